@@ -7,16 +7,18 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator;
 
-/// <summary>Creates new instances of the program's domain modules, with default options.</summary>
+/// <summary>Creates a new module with default options for each workload type (etcd, Prometheus and Alertmanager).</summary>
 internal delegate ImmutableArray<IDomainModule> ModuleFactory();
 
-/// <summary>Lists the domain modules of this program. This is the only place where a new domain must be registered.</summary>
+/// <summary>
+/// Lists the module for each workload type (etcd, Prometheus and Alertmanager). A new workload type must be registered only in this class.
+/// </summary>
 internal static class Modules
 {
     /// <summary>Creates new modules with default options.</summary>
     public static ImmutableArray<IDomainModule> Create() => [new EtcdModule(), new PrometheusModule(), new AlertmanagerModule()];
 
-    /// <summary>The manifest kinds of all domains, including disabled domains.</summary>
+    /// <summary>The manifest kinds of all workload types, including disabled types.</summary>
     public static ImmutableArray<DocumentKind> AllKinds { get; } = KindsOf(Create());
 
     public static ImmutableArray<DocumentKind> KindsOf(ImmutableArray<IDomainModule> modules) =>

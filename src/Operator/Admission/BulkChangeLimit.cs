@@ -15,8 +15,11 @@ internal sealed class BulkChangeLimit(int limit)
         "One commit changes more clusters than the operator's configuration lets pass without an approval."
     );
 
-    /// <summary>Returns the reason why the changes may not be applied together, or null if they are allowed.</summary>
-    /// <param name="changed">The manifests whose spec differs from the active spec.</param>
+    /// <summary>
+    /// Checks a commit against the limit. Returns the reason for rejecting the commit, or null if the commit is within the limit or is
+    /// approved.
+    /// </summary>
+    /// <param name="changed">The manifests that would change the spec of an existing cluster.</param>
     /// <param name="left">The managed clusters that no longer have a manifest.</param>
     /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>
     public BulkRefusal? Check(

@@ -4,19 +4,19 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Admission;
 
 /// <summary>
-/// Limits how many clusters undergo a disruptive change at the same time. A cluster holds a slot from its first disruptive step until it
-/// finishes or is blocked. Waiting clusters receive slots in order of arrival.
+/// Limits how many clusters undergo a disruptive change at the same time. A cluster acquires a slot before its first disruptive step and
+/// releases the slot when the change finishes or is blocked. Waiting clusters receive slots in order of arrival.
 /// </summary>
-/// <remarks>Repairs of degraded clusters use a separate pool of the same size, so they never wait for planned changes.</remarks>
+/// <remarks>
+/// Repairs of degraded clusters use a second pool with the same number of slots, so a repair never waits for a planned change.
+/// </remarks>
 /// <param name="changes">The signal to notify when a slot is released.</param>
 internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimeProvider time)
 {
-    /// <summary>
-    /// How long a cluster keeps its slot without completing a step. After the timeout, the cluster may acquire a slot again.
-    /// </summary>
+    /// <summary>A cluster loses its slot if it completes no step within this time. The cluster may then request a new slot.</summary>
     public static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(15);
 
-    /// <summary>How long a waiting cluster remains in the queue without repeating its request.</summary>
+    /// <summary>A waiting cluster is removed from the queue if it does not request a slot again within this time.</summary>
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private readonly Lock _lock = new();
@@ -24,8 +24,8 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
     private readonly Dictionary<ClusterKey, Waiter> _waiting = [];
 
     /// <summary>
-    /// Returns whether the cluster holds a slot for a planned change. A repair slot does not count, so a repair cannot unblock a waiting
-    /// change.
+    /// Returns true if the cluster holds a slot for a planned change. A slot for a repair does not count, because a repair must not let a
+    /// planned change bypass the maintenance window.
     /// </summary>
     public bool IsChanging(ClusterKey cluster)
     {

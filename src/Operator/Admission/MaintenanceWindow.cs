@@ -6,10 +6,14 @@ using Quartz;
 namespace GitOpsOperator.Operator.Admission;
 
 /// <summary>A recurring period in which clusters may be disrupted.</summary>
-/// <param name="NextOpening">Returns the first opening after the given time, or null if the window never opens again.</param>
+/// <param name="NextOpening">
+/// Returns the next time that the window opens after the given time, or null if the window never opens again.
+/// </param>
 internal sealed record MaintenanceWindow(Func<DateTimeOffset, DateTimeOffset?> NextOpening, TimeSpan Duration, TimeZoneInfo TimeZone)
 {
-    /// <summary>Key patterns of the clusters that the window applies to. The wildcard <c>*</c> matches any number of characters.</summary>
+    /// <summary>
+    /// The name patterns that select the clusters for this window. The wildcard <c>*</c> matches any number of characters.
+    /// </summary>
     public ImmutableArray<string> Clusters { get; init; } = ["*"];
 
     /// <param name="cron">

@@ -5,12 +5,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Admission;
 
 /// <summary>
-/// Decides whether a step may run. It checks the stop switch first, then the maintenance windows, and then the concurrency limit. Repairs
-/// and changes that have already started do not wait for a maintenance window.
+/// Decides whether the operator may run a step on a cluster. The checks run in this order: the stop annotation, the maintenance windows and
+/// the concurrency limit. A repair does not wait for a maintenance window, and neither does a change that has already started.
 /// </summary>
-/// <param name="stopped">Returns the reason for a manual stop, or null if the operator is not stopped.</param>
-/// <param name="windowsOf">Returns the windows of the repository that owns a cluster, or null if no repository owns it.</param>
-/// <param name="changes">The signal that is notified when a postponed step may be able to run.</param>
+/// <param name="stopped">Returns the reason why a user stopped the operator, or null if the operator is not stopped.</param>
+/// <param name="windowsOf">Returns the maintenance windows of the cluster's repository, or null if no repository owns the cluster.</param>
+/// <param name="changes">The signal to notify when a postponed step may be able to run.</param>
 internal sealed class OperatorAdmission(
     Func<Denied?> stopped,
     DisruptionLimiter limiter,

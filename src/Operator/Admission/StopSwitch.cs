@@ -6,8 +6,9 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Admission;
 
 /// <summary>
-/// Stops all changes without a Git commit. The switch is an annotation on the ConfigMap that has the same name as the Lease. A change in
-/// progress stops after its current step. The operator continues to observe, plan and report.
+/// Lets a user stop all changes to clusters without making a Git commit. The user annotates the operator's ConfigMap, which has the same
+/// name as the leader election Lease. A change in progress stops after its current step. The operator continues to observe, plan and
+/// report.
 /// </summary>
 internal sealed class StopSwitch
 {
@@ -19,11 +20,11 @@ internal sealed class StopSwitch
     private readonly WatchedConfigMap[] _maps = [];
 
     /// <param name="names">
-    /// The names of the ConfigMaps, starting with the operator's own. A shard also watches the ConfigMap that all shards share, which is
-    /// unaffected by changes to the shard count.
+    /// The names of the ConfigMaps to watch, starting with the operator's own ConfigMap. A shard also watches a ConfigMap that all shards
+    /// share. The shared ConfigMap still applies after the number of shards changes.
     /// </param>
     /// <param name="state">Receives the reason for the stop.</param>
-    /// <param name="changes">The signal to notify when the annotation may have been added or removed.</param>
+    /// <param name="changes">The signal to notify when the stop annotation may have been added or removed.</param>
     public StopSwitch(KubernetesCache cache, string @namespace, IEnumerable<string> names, OperatorState state, ChangeSignal changes)
     {
         var telling = new Lock();

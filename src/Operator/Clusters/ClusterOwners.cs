@@ -7,10 +7,10 @@ namespace GitOpsOperator.Operator.Clusters;
 /// <summary>
 /// A snapshot of which repository owns each cluster. A cluster belongs to the repository from which it was created, even while that
 /// repository is unreadable. Another repository may take over the cluster only after the operator has confirmed that the owner no longer
-/// defines it.
+/// defines the cluster.
 /// </summary>
 /// <param name="managed">The name of the owning repository for each managed cluster.</param>
-/// <param name="made">The recorded origin of each cluster that exists in Kubernetes.</param>
+/// <param name="made">The repository URL and file path that are recorded on each cluster in Kubernetes.</param>
 internal sealed class ClusterOwners(
     RepositoryScopes scopes,
     IReadOnlyDictionary<ClusterKey, string> managed,
@@ -54,9 +54,9 @@ internal sealed class ClusterOwners(
             .ToDictionary(asked => asked.Cluster, asked => asked.WhyNot!);
 
     /// <summary>
-    /// Returns true if the cluster's origin annotations are out of date. They are out of date if they name a different URL or the folder of
-    /// a different repository entry. They must also name the kustomization, Flux Kustomization or Application that now includes the
-    /// manifest.
+    /// Returns true if the cluster's origin annotations are out of date. The annotations must name the current repository URL and a file in
+    /// the folder that is configured for this repository. If a Kustomization or an Argo CD Application includes the manifest, the
+    /// annotations must name the file of that Kustomization or Application.
     /// </summary>
     /// <param name="repository">The name of the repository.</param>
     public bool IsMadeElsewhere(ClusterDocument document, string repository, string url) =>

@@ -12,9 +12,9 @@ namespace GitOpsOperator.Operator.Clusters;
 /// Runs a separate reconcile loop for each managed cluster, so that a stuck or failing cluster does not delay other clusters. The reports
 /// from these loops are stored in the operator's state.
 /// </summary>
-/// <param name="scopes">The scopes of all configured repositories.</param>
-/// <param name="shard">This operator's shard. The supervisor neither manages nor releases the clusters of other shards.</param>
-/// <param name="notify">Receives an event for each released cluster that keeps running.</param>
+/// <param name="scopes">The URL and folder of each configured repository.</param>
+/// <param name="shard">This operator's shard. The supervisor ignores the clusters of other shards.</param>
+/// <param name="notify">Receives an event when the operator stops managing a cluster that is still running.</param>
 internal sealed class ClusterSupervisor(
     IEnumerable<IClusterDomain> domains,
     RepositoryScopes scopes,
@@ -42,10 +42,12 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    /// <summary>Sets a repository's manifest as the desired state of a cluster.</summary>
-    /// <param name="repository">The name of the repository.</param>
-    /// <param name="origin">The new origin to record on the cluster's objects. Null if the recorded origin is already correct.</param>
-    /// <returns>False if another repository has claimed the cluster in the meantime.</returns>
+    /// <summary>Sets a manifest as the desired state of its cluster.</summary>
+    /// <param name="repository">The name of the repository that contains the manifest.</param>
+    /// <param name="origin">
+    /// The repository URL and file path to record on the cluster's objects. Null if the recorded values are already correct.
+    /// </param>
+    /// <returns>False if another repository already manages the cluster.</returns>
     public bool Desire(string repository, ClusterDocument document, DocumentSource source, ClusterOrigin? origin = null)
     {
         lock (_lock)
@@ -78,8 +80,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Returns the clusters that a repository manages, each with the file that last defined it. The file is null if no manifest has been
-    /// accepted yet.
+    /// Returns the managed clusters of a repository, each with the path of its manifest file. The path is null if the operator has not
+    /// accepted a manifest for the cluster yet.
     /// </summary>
     public IReadOnlyDictionary<ClusterKey, string?> ListByRepository(string repository)
     {
@@ -92,8 +94,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Returns how a cluster's last manifest was included. Returns null if the manifest was read directly or has not been read since
-    /// startup.
+    /// Returns the Kustomize, Flux or Argo CD source that included the cluster's last manifest. Returns null if the manifest is a plain
+    /// file or has not been read since the operator started.
     /// </summary>
     public ManifestOrigin? FindManifestOrigin(ClusterKey cluster)
     {
@@ -104,7 +106,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Returns this shard's live clusters that were created from a repository, including clusters that the repository no longer defines.
+    /// Returns the running clusters in this shard that were created from the given repository. The result includes clusters whose manifests
+    /// have been removed.
     /// </summary>
     public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> RunningFrom(string repository) =>
         RunningInAllShardsFrom(repository).Where(running => _shard.Has(running.Key));
@@ -132,11 +135,11 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Keeps a cluster at its last accepted spec because its current manifest cannot be used. Selected resources are skipped, because their
-    /// errors are passed along with the manifests of the clusters that select them.
+    /// Keeps a cluster at its last accepted spec because the cluster's manifest in Git cannot be used. The call has no effect for a
+    /// monitor, rule or other selected resource. Errors in those resources are reported on the clusters that select them.
     /// </summary>
     /// <param name="repository">The name of the repository.</param>
-    /// <param name="source">The context of the manifest, including the reason why it cannot be used.</param>
+    /// <param name="source">The manifest's repository and commit, and the reason why the manifest cannot be used.</param>
     public void KeepAccepted(ClusterKey cluster, string repository, DocumentSource source)
     {
         lock (_lock)
@@ -154,12 +157,14 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Reconciles the live clusters of a repository that has been unreadable since startup, using their last accepted specs. Clusters that
-    /// were suspended or orphaned before the restart are not reconciled.
+    /// Keeps reconciling a repository's running clusters when the operator has not been able to read the repository since it started. Each
+    /// cluster uses its last accepted spec. Clusters that were suspended or orphaned before the restart are not reconciled.
     /// </summary>
     /// <param name="error">The reason why the repository cannot be read.</param>
-    /// <param name="leftAlone">The clusters that were suspended or orphaned. If this is unknown (null), no cluster is reconciled.</param>
-    /// <param name="source">The context that accompanies the repository's manifests.</param>
+    /// <param name="leftAlone">
+    /// The clusters that were suspended or orphaned. Null means that these clusters are unknown, and then no cluster is reconciled.
+    /// </param>
+    /// <param name="source">The repository's URL and settings, which apply to all of its clusters.</param>
     public void KeepUnread(string repository, string error, IReadOnlySet<ClusterKey>? leftAlone, DocumentSource source)
     {
         var reason = $"the repository '{repository}' could not be read since this operator was started: {error}";
@@ -198,7 +203,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Returns the live clusters of a repository that the operator does not change because they are suspended or orphaned.
+    /// Returns the repository's running clusters that are suspended or no longer have a manifest. The operator does not reconcile these
+    /// clusters.
     /// </summary>
     public ImmutableArray<ClusterKey> LeftAlone(string repository)
     {
@@ -253,8 +259,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Updates the list of orphans, which are clusters that were created from the repository but no longer have a manifest. The update is
-    /// skipped until the operator knows for certain which clusters the repository defines.
+    /// Updates the repository's list of orphaned clusters. An orphaned cluster is still running but no longer has a manifest. The call has
+    /// no effect until the operator knows the complete list of clusters that the repository defines.
     /// </summary>
     public void RefreshOrphans(string repository)
     {
@@ -282,8 +288,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// True if every cluster with a known desired state has been observed and no cluster is being changed. A cluster whose last reconcile
-    /// pass failed is not idle, because the pass may have interrupted a change and will be retried.
+    /// True if no cluster is being changed and every cluster with a known desired state has been observed. A cluster is not idle if its
+    /// last reconcile pass failed. The failure may have interrupted a change, and the pass will be retried.
     /// </summary>
     public bool IsIdle
     {
@@ -341,7 +347,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Starts a task for a cluster under its repository's service account. The task is canceled together with the cluster's loop.
+    /// Starts a task for a cluster, impersonating the service account of the cluster's repository. The task is canceled when the cluster's
+    /// reconcile loop stops.
     /// </summary>
     private void Start(Managed managed, Func<CancellationToken, Task> work)
     {
@@ -354,8 +361,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Stores a report only if the cluster is still managed. Otherwise, a loop that is shutting down could restore the report of a released
-    /// cluster.
+    /// Stores a cluster's report only if the cluster is still managed. Without this check, a reconcile loop that is shutting down could
+    /// restore the report of a cluster that is no longer managed.
     /// </summary>
     private void Report(ClusterKey key, Managed? managed)
     {
@@ -394,7 +401,10 @@ internal sealed class ClusterSupervisor(
 
         public Task Loop { get; set; } = Task.CompletedTask;
 
-        /// <summary>The origin that was last written to the cluster's objects, or null if no origin has been written.</summary>
+        /// <summary>
+        /// The repository URL and file path that this process last recorded on the cluster's objects. Null if this process has not recorded
+        /// them.
+        /// </summary>
         public ClusterOrigin? Origin { get; set; }
 
         /// <summary>True if the cluster's desired state is known.</summary>

@@ -17,13 +17,14 @@ internal sealed partial class OrphanRenewal(
 )
 {
     /// <summary>
-    /// The interval between renewal checks for one orphan. The shortest-lived certificates are valid for one hour and must be renewed in
-    /// the last 20 minutes.
+    /// How often the certificates of an orphaned cluster are checked. The shortest-lived certificates are valid for one hour and must be
+    /// renewed in the last 20 minutes of that hour.
     /// </summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The interval for detecting new orphans. It is short so that renewal checks start soon after a manifest is removed.
+    /// How often to check for newly orphaned clusters. The interval is short so that certificate checks start soon after a manifest is
+    /// removed.
     /// </summary>
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(10);
 

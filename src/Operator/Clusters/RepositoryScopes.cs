@@ -6,7 +6,7 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Clusters;
 
-/// <summary>Maps live clusters to the configured repository entries that own them.</summary>
+/// <summary>Finds the entry under <c>repositories</c> in the operator's configuration that owns a running cluster.</summary>
 internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scopes)
 {
     private readonly ImmutableArray<RepositoryScope> _scopes = [.. scopes];
@@ -16,12 +16,13 @@ internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scope
     public string? ServiceAccountOf(string repository) => _scopes.FirstOrDefault(scope => scope.Name == repository)?.ServiceAccount;
 
     /// <summary>
-    /// Returns the entry with the innermost folder that contains the cluster's manifest. If no folder matches, for example after
-    /// <c>path</c> was changed, returns the first entry for the same repository. Returns null if the repository is not configured.
+    /// Returns the configured repository whose folder contains the cluster's manifest. If folders are nested, the innermost folder wins. If
+    /// no folder matches, for example after <c>path</c> was changed, returns the first repository with a matching URL. Returns null if no
+    /// URL matches.
     /// </summary>
     /// <param name="cluster">
-    /// The cluster's key. An origin does not record the branch, so entries for different branches are distinguished by their allowed
-    /// namespaces.
+    /// The cluster's key. A cluster does not record its Git branch. If several branches of one repository are configured, the entry that
+    /// allows the cluster's namespace wins.
     /// </param>
     public RepositoryScope? Find(ClusterOrigin origin, ClusterKey? cluster = null)
     {

@@ -7,9 +7,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>
-/// Identifies the subset of clusters that one of several operators manages. Clusters are assigned by rendezvous hashing, so each cluster
-/// belongs to the shard with the highest hash for its key. A new shard receives clusters from all existing shards, and no cluster moves
-/// between existing shards.
+/// Identifies one operator's share of the clusters when several operators divide the work. Clusters are assigned by rendezvous hashing:
+/// each cluster belongs to the shard with the highest hash for the cluster's key. A new shard receives clusters from all existing shards,
+/// and no cluster moves between existing shards.
 /// </summary>
 /// <param name="Index">The zero-based index of the shard.</param>
 /// <param name="Of">The total number of shards.</param>
@@ -18,21 +18,25 @@ public readonly record struct Shard(int Index, int Of)
     private const string HolderEnding = " shards";
 
     /// <summary>
-    /// The maximum number of shards. With more shards, the cost of their watches would make them slower than a single operator.
+    /// The maximum number of shards. With more shards, the additional Kubernetes watches would make sharding slower than a single operator.
     /// </summary>
     public const int Most = 32;
 
-    /// <summary>The single shard of an unsharded operator, which contains all clusters.</summary>
+    /// <summary>The only shard of an operator that does not use sharding. This shard contains all clusters.</summary>
     public static readonly Shard Whole = new(0, 1);
 
     public bool IsWhole => Of == 1;
 
     /// <summary>
-    /// The holder identity that all shards use on their common Lease. It locks out operators that have a different shard count.
+    /// The holder identity that all shards write to their shared Lease. The identity contains the shard count, so an operator with a
+    /// different shard count cannot acquire the Lease.
     /// </summary>
     public string CommonHolder => string.Create(CultureInfo.InvariantCulture, $"{Of}{HolderEnding}");
 
-    /// <summary>Returns the shards that hold a common Lease. If a single replica holds the Lease, returns only <c>Whole</c>.</summary>
+    /// <summary>
+    /// Returns all shards that the holder identity of a shared Lease represents. Returns only <c>Whole</c> if the holder is a replica of an
+    /// unsharded operator.
+    /// </summary>
     /// <param name="holder">The Lease's <c>holderIdentity</c>.</param>
     public static IEnumerable<Shard> HoldingLease(string? holder) =>
         holder?.EndsWith(HolderEnding, StringComparison.Ordinal) == true
@@ -40,7 +44,7 @@ public readonly record struct Shard(int Index, int Of)
             ? Enumerable.Range(0, of).Select(index => new Shard(index, of))
             : [Whole];
 
-    /// <summary>Returns the instance name of this shard, derived from the operator ID that all shards share.</summary>
+    /// <summary>Returns this shard's ID, such as <c>default-shard-1</c>. Without sharding, returns the operator ID.</summary>
     public string InstanceOf(string operatorId) =>
         IsWhole ? operatorId : string.Create(CultureInfo.InvariantCulture, $"{operatorId}-shard-{Index}");
 

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>A cluster's manifest at a specific revision.</summary>
-/// <param name="Source">The origin of the manifest and the information that was known about the cluster at that revision.</param>
+/// <param name="Source">The manifest's repository and commit, and the cluster's status as recorded on the status branch.</param>
 internal sealed record SourcedDocument(ClusterDocument Document, DocumentSource Source)
 {
     public ClusterKey Cluster => Document.Key;

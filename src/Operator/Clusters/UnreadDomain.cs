@@ -9,7 +9,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>
-/// Replaces a domain whose clusters cannot be observed because the command may not read Secrets. Every operation on a cluster throws.
+/// A placeholder for a workload type, such as Alertmanager, whose clusters cannot be observed without permission to read Secrets. Every
+/// operation on one of these clusters throws an exception.
 /// </summary>
 /// <param name="why">The reason from <see cref="DomainServices.SecretsDenied"/>.</param>
 internal sealed class UnreadDomain(string domain, string why) : IClusterDomain

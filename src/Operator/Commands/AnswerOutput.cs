@@ -27,8 +27,8 @@ internal static class AnswerOutput
         };
 
     /// <summary>
-    /// Prints the warnings that precede all other output. With a JSON format, the warnings are written to standard error so that the JSON
-    /// remains valid.
+    /// Prints the warnings before any other output. If the output format is JSON, the warnings are written to standard error so that the
+    /// JSON remains valid.
     /// </summary>
     public static async Task PrintWarningsAsync(ClusterAnswers all, string output)
     {
@@ -46,8 +46,8 @@ internal static class AnswerOutput
     }
 
     /// <summary>
-    /// Appends the skipped checks and the caveat to the text. Users may see only standard output, for example in a comment that a CI job
-    /// posts.
+    /// Appends the skipped checks and a summary of other problems to the text. Standard error is not enough for these notes, because a CI
+    /// job may post only standard output as a comment.
     /// </summary>
     private static string WithCaveat(string text, ClusterAnswers all)
     {

@@ -31,7 +31,8 @@ internal sealed record ClusterAnswers(IReadOnlyCollection<CommandAnswer> Answers
     public ImmutableArray<string> NotChecked { get; init; } = [];
 
     /// <summary>
-    /// A closing line that summarizes the problems that the per-cluster results do not show. Null if no such problem exists.
+    /// The last line of the output, which summarizes problems that are missing from the per-cluster results. Null if there are no such
+    /// problems.
     /// </summary>
     public string? Caveat
     {

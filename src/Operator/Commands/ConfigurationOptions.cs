@@ -22,8 +22,8 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
     };
 
     /// <summary>
-    /// Creates the <c>--kubeconfig</c> option. Its value is null if the flag is omitted, and the caller is responsible for reading the
-    /// environment variable.
+    /// Creates the <c>--kubeconfig</c> option. If the flag is omitted, the value is null and the caller must check
+    /// <c>GITOPS_OPERATOR_KUBECONFIG</c>.
     /// </summary>
     public static Option<string?> Kubeconfig() =>
         new("--kubeconfig")

@@ -4,7 +4,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Finds manifests that the operator ignores because their domain is disabled in the configuration.</summary>
+/// <summary>
+/// Finds manifests that the operator ignores because their workload type (etcd, Prometheus or Alertmanager) is disabled in the
+/// configuration.
+/// </summary>
 internal static class DisabledDomains
 {
     public static readonly Rule Rule = new(

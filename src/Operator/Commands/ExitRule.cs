@@ -42,8 +42,8 @@ internal static class ExitRule
         };
 
     /// <summary>
-    /// Returns the exit code for a cluster's report. A cluster that the operator may not change counts as blocked, because it is not known
-    /// to match Git.
+    /// Returns the exit code for a cluster's report. If the operator may not change the cluster, the cluster counts as blocked, because it
+    /// might not match Git.
     /// </summary>
     public static ExitCode CodeFor(ClusterReport report) =>
         report.Phase switch

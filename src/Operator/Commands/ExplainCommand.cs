@@ -139,8 +139,8 @@ internal static class ExplainCommand
     }
 
     /// <summary>
-    /// Returns the running operator's explanation. Returns null if the operator cannot provide one and the command can observe the cluster
-    /// directly.
+    /// Queries the running operator for an explanation of the cluster's state. If the operator has no explanation and <c>canLook</c> is
+    /// true, returns null so that the command observes the cluster directly.
     /// </summary>
     /// <param name="canLook">True if a configuration file specifies where to find the manifests.</param>
     private static async Task<string?> AskAsync(
@@ -161,7 +161,7 @@ internal static class ExplainCommand
                 return $"{StatusText.Format(status, report, colors)}\n{WithoutFindings($"{explanation}", report.Findings ?? [])}";
             }
 
-            // Select throws an error that lists the clusters that the operator knows.
+            // The operator does not know the cluster, so Select throws an error that lists the known clusters.
             return canLook ? null : new ClusterSelection(cluster, null).Select(status).Single().Cluster;
         }
         catch (CommandException unanswered) when (canLook)
@@ -171,7 +171,10 @@ internal static class ExplainCommand
         }
     }
 
-    /// <summary>Removes the warnings from an explanation that the preceding status already lists as findings.</summary>
+    /// <summary>
+    /// Removes duplicate warnings from an explanation. A warning is a duplicate if it appears in the cluster status, which is printed above
+    /// the explanation.
+    /// </summary>
     internal static string WithoutFindings(string explanation, IEnumerable<string> findings)
     {
         var shown = findings.Select(finding => $"! {finding}".TrimEnd('.')).ToHashSet();

@@ -9,9 +9,12 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Predicts whether the operator would reject a commit of a local folder, and lists the checks that cannot run locally.</summary>
-/// <param name="scopes">The scopes of all configured repositories.</param>
-/// <param name="running">The origins of the live clusters.</param>
+/// <summary>
+/// Predicts whether the operator would reject the manifests in a local folder after they are committed. Also lists the checks that cannot
+/// run locally.
+/// </summary>
+/// <param name="scopes">The URL and folder of each configured repository.</param>
+/// <param name="running">The repository URL and file path that are recorded on each running cluster.</param>
 internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictionary<ClusterKey, ClusterOrigin> running)
 {
     /// <summary>Returns an error for each manifest whose cluster is still defined by another repository.</summary>
@@ -29,13 +32,13 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
             .. from entry in folder.Documents
             let owner = FindOwner(entry.Cluster)
             where owner is not null && defined.Contains((entry.Cluster.ToString(), owner))
-            // Skip owners that track the same Git repository, because the same commit may remove their manifest.
+            // Skip the cluster if its owner is another entry for this Git repository. The same commit may remove the owner's manifest.
             where !place.Repositories.Any(repository => repository.Name == owner)
             select RepositoryRules.OfAnother(entry.Document, ClusterOwners.BelongsTo(entry.Cluster, owner)),
         ];
     }
 
-    /// <summary>Returns the relevant operator checks that the command skipped, each with the reason.</summary>
+    /// <summary>Returns the checks that the operator would run on this folder but that the command skipped, each with the reason.</summary>
     /// <param name="limit">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
     public IEnumerable<string> ListNotChecked(FolderDocuments folder, int limit)
     {

@@ -47,7 +47,7 @@ internal sealed record FolderDocuments(
         var place = FolderPlace.Find(folder.Path, configuration.Repositories, defined, known);
         if (place is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
         {
-            // Clusters that were created from plain files may have different names in a Kustomize build.
+            // Retry without Kustomize. A build can rename clusters, so its names may not match clusters that were created from plain files.
             var plain = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain).Read().Interpret(new(kinds)).Documents;
             place = FolderPlace.Find(folder.Path, configuration.Repositories, plain, known);
         }
@@ -68,8 +68,8 @@ internal sealed record FolderDocuments(
         DriftMode ModeOf(ClusterDocument document) => place?.FindRepository(document.Entry.Path)?.Mode ?? source.Mode;
     }
 
-    /// <summary>Removes the files that the operator would not read, and returns a warning for each manifest in those files.</summary>
-    /// <param name="place">The folder's location in the repository. If it is unknown (null), all files are kept.</param>
+    /// <summary>Filters out the files that the operator would not read, and returns a warning for each manifest in those files.</summary>
+    /// <param name="place">The folder's location in the repository. If the location is unknown (null), no file is filtered out.</param>
     public static (LocalDocuments Followed, ImmutableArray<Finding> Outside) Divide(
         LocalDocuments read,
         FolderPlace? place,

@@ -6,7 +6,7 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>The location of a local folder or file within the repository that it will be committed to.</summary>
+/// <summary>The location of a local folder or file within its Git repository.</summary>
 internal sealed class FolderPlace
 {
     private readonly string _path;
@@ -18,18 +18,21 @@ internal sealed class FolderPlace
     private FolderPlace(string path, bool isFile, ImmutableArray<RepositoryConfiguration> repositories) =>
         (_path, _isFile, _repositories) = (path, isFile, repositories);
 
-    /// <summary>The configuration entries that track the repository.</summary>
+    /// <summary>The entries under <c>repositories</c> in the operator's configuration that refer to this Git repository.</summary>
     public ImmutableArray<RepositoryConfiguration> Repositories => _repositories;
 
-    /// <summary>True if no repository URL matched, so the repository was inferred from a running cluster that the folder defines.</summary>
+    /// <summary>
+    /// True if the repository was guessed because the checkout matches no configured URL. The guess is the repository of a running cluster
+    /// whose manifest is in the folder.
+    /// </summary>
     public bool IsGuessed { get; private init; }
 
     /// <summary>The repository folders that the operator reads, formatted for messages.</summary>
     public string Followed => string.Join(" and ", _repositories.Select(repository => $"{repository.Path}/").Distinct());
 
     /// <summary>
-    /// Finds the folder's location from its Git checkout. If that fails, infers the location from a running cluster that the folder
-    /// defines.
+    /// Finds the folder's location in its Git checkout. If the checkout matches no configured repository, uses the location of a running
+    /// cluster whose manifest is in the folder.
     /// </summary>
     /// <param name="documents">The manifests in the folder.</param>
     /// <param name="known">The running operator's cluster reports. Empty if the operator was not queried.</param>
@@ -69,7 +72,9 @@ internal sealed class FolderPlace
     /// <summary>Returns whether the operator would read the given file in the folder.</summary>
     public bool IsFollowed(string file) => FindRepository(file) is not null;
 
-    /// <summary>Returns the configuration entry whose path contains the given file, or null if no entry contains it.</summary>
+    /// <summary>
+    /// Returns the configured repository whose <c>path</c> contains the given file, or null if the file is outside all configured paths.
+    /// </summary>
     public RepositoryConfiguration? FindRepository(string file) =>
         _repositories.FirstOrDefault(repository => repository.Scope.Contains(PathInRepository(file)));
 

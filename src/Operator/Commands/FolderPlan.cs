@@ -96,8 +96,8 @@ internal static class FolderPlan
     }
 
     /// <summary>
-    /// Switches repositories with <c>render: auto</c> to plain mode if the running operator reads them that way. Only the operator knows
-    /// which mode it selected.
+    /// Resolves <c>render: auto</c> to <c>plain</c> for each repository that the running operator reads without Kustomize. Only the
+    /// operator knows which render mode it selected.
     /// </summary>
     private static void AdoptPlainReadings(OperatorConfiguration configuration, IEnumerable<OperatorStatusDto> statuses)
     {

@@ -4,11 +4,11 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>
-/// The validated manifests of a folder, together with the repositories whose <c>allow</c> section and limits were applied.
-/// </summary>
-/// <param name="Repositories">The names of the repositories. Empty if no repository is configured.</param>
-/// <param name="IsGuessed">True if the repository was chosen only because it is the best fit among several repositories.</param>
+/// <summary>The result of validating a folder against the <c>allow</c> section and limits of the configured repositories.</summary>
+/// <param name="Repositories">The names of the repositories whose restrictions were applied. Empty if no repository is configured.</param>
+/// <param name="IsGuessed">
+/// True if the folder's repository is unknown, so the configured repository that produces the fewest errors was used.
+/// </param>
 internal sealed record JudgedFolder(DesiredState State, ImmutableArray<string> Repositories, bool IsGuessed)
 {
     /// <param name="place">The folder's location, or null if the folder is not in a checkout of a configured repository.</param>

@@ -17,7 +17,7 @@ namespace GitOpsOperator.Operator.Commands;
 /// </summary>
 internal sealed class LiveClusterSession : IAsyncDisposable
 {
-    /// <summary>The message for repositories that are readable but define no clusters.</summary>
+    /// <summary>The message to print if the repositories are readable but define no clusters.</summary>
     public const string NothingDefined = "No document of the configured repositories defines a cluster";
 
     private readonly ScratchFolder _scratch;
@@ -35,8 +35,8 @@ internal sealed class LiveClusterSession : IAsyncDisposable
 
     /// <summary>Starts a session and waits until the live state has been loaded from Kubernetes.</summary>
     /// <param name="configuration">
-    /// The configuration to use. Its state directory is replaced with a temporary directory, so that a running operator's mirrors are not
-    /// modified.
+    /// The configuration to use. The session replaces the state directory with a temporary directory, so that it does not modify the Git
+    /// mirrors of a running operator.
     /// </param>
     public static async Task<LiveClusterSession> BeginAsync(
         OperatorConfiguration configuration,

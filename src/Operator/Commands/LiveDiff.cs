@@ -25,7 +25,8 @@ internal static class LiveDiff
         {
             try
             {
-                // Drift is measured against the accepted manifest. Only the plan shows whether the newest manifest has been accepted.
+                // Drift is measured against the last manifest that the operator accepted. Only the plan shows whether that manifest is the
+                // newest one in Git.
                 var domain = look.Domains[document.Key.Domain];
                 var plan = (await domain.PlanAsync(document, source, cancellationToken)).Forecast;
                 var drifts = await domain.DriftsAsync(document, source, cancellationToken);
@@ -65,8 +66,8 @@ internal static class LiveDiff
         $"what git says is refused [{refusal.Rule}]: {refusal.Reason}. {refusal.Remediation}";
 
     /// <summary>
-    /// Returns whether the manifest in Git has been fully applied. A plan with steps does not rule this out, because steps also correct
-    /// drift and repair failed members.
+    /// Returns true if the manifest in Git has been fully applied. The plan may still contain steps in that case, because the operator also
+    /// uses steps to correct drift and repair failed members.
     /// </summary>
     internal static bool IsFollowed(PlanForecast plan, bool isSpecChanged, bool hasDrift)
     {
@@ -80,10 +81,10 @@ internal static class LiveDiff
             return false;
         }
 
-        // A manifest is accepted before its restarts run, and those restarts may be stuck or waiting for a maintenance window.
+        // The operator accepts a manifest before it restarts the pods. The restarts may still be stuck or waiting for a maintenance window.
         return hasDrift || (plan.Summary.Restart == 0 && plan.Stop is null);
     }
 
-    /// <summary>Returns the reason and remediation of a blocker that an approval can resolve. Returns null for other blockers.</summary>
+    /// <summary>Returns the reason for a blocker and its fix if an approval can unblock the cluster. Otherwise, returns null.</summary>
     public static string? DescribeWaysOut(Blocker? stop) => stop?.OffersApproval() == true ? $"{stop.Reason}. {stop.Remediation}" : null;
 }

@@ -88,7 +88,9 @@ internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
             }
             : source;
 
-    /// <summary>Sets the plan's source to the local file, even if an identical manifest from a commit is already active.</summary>
+    /// <summary>
+    /// Labels the plan with the path of the local file, even if the cluster already runs an identical manifest from a commit.
+    /// </summary>
     private static PlanView Named(PlanView view, ClusterDocument document, DocumentSource source) =>
         PlanView.Create(view.Forecast with { Source = $"{document.Entry.Path}:{document.Entry.Line}", Commit = source.Commit }, source);
 
@@ -104,8 +106,9 @@ internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
         since is { } then ? blocker with { Reason = $"{blocker.Reason} (since {DriftTime.Shown(then)})" } : blocker;
 
     /// <summary>
-    /// Returns the clusters that the running operator reports as blocked or refused. The operator can detect blockers that a single
-    /// observation would miss. Temporary blockers, such as a maintenance window, are excluded because they do not change the plan.
+    /// Returns the clusters that the running operator reports as blocked or refused. The operator observes clusters continuously, so it
+    /// detects blockers that this command would miss. Temporary blockers, such as a maintenance window, are excluded because they do not
+    /// change the plan.
     /// </summary>
     private static async Task<IReadOnlyDictionary<ClusterKey, ClusterReport>> FindStoppedAsync(
         OperatorShards running,

@@ -20,9 +20,11 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
     }
 
     /// <summary>
-    /// Works like <see cref="Interpret(DocumentReader)"/>, but applies the restrictions of the repository entry that tracks each file.
+    /// Works like <see cref="Interpret(DocumentReader)"/>, but also checks each file against the restrictions of its configured repository.
     /// </summary>
-    /// <param name="place">The folder's location in the repository. If it is unknown (null), the best-fitting repository is used.</param>
+    /// <param name="place">
+    /// The folder's location in the repository. If the location is unknown (null), the repository that produces the fewest errors is used.
+    /// </param>
     public DesiredState Interpret(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration, FolderPlace? place)
     {
         if (place is null)
@@ -43,7 +45,7 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
         };
     }
 
-    /// <summary>Interprets all files with the <c>allow</c> section and the limits of one repository.</summary>
+    /// <summary>Parses all files and checks them against the <c>allow</c> section and the limits of one repository.</summary>
     /// <param name="repository">The repository, or null if no repository is configured.</param>
     private DesiredState InterpretAs(
         ImmutableArray<DocumentKind> kinds,
@@ -62,8 +64,8 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
     }
 
     /// <summary>
-    /// Interprets all files with the policy of a guessed repository. The guess may be wrong, so the repository's limits apply only if it is
-    /// the only configured repository.
+    /// Parses all files and checks them against the <c>allow</c> section of a guessed repository. The guess may be wrong, so the
+    /// repository's size limits apply only if no other repository is configured.
     /// </summary>
     public DesiredState InterpretAsBestFit(
         ImmutableArray<DocumentKind> kinds,

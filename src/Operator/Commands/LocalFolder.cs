@@ -10,7 +10,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>A folder or file that the user has named. It is read with the same renderer as the operator's repositories.</summary>
+/// <summary>
+/// A folder or file that the user passed on the command line. The command renders it in the same way as the operator renders a repository.
+/// </summary>
 /// <param name="mode">The value of <c>--render</c>. Null to use the repository's setting.</param>
 internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> modules, RenderMode? mode = null)
 {
@@ -21,13 +23,13 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     private WorkingFolder Folder => field ??= new(path, _copy?.Root, new(_kinds, TimeProvider.System));
 
-    /// <summary>Reads the path as if the operator tracked it.</summary>
+    /// <summary>Reads the path as if it were the configured folder of a repository.</summary>
     /// <exception cref="IOException">The path does not exist or cannot be read.</exception>
     public LocalDocuments Read() => ReadOwn(RenderMode.Kustomize);
 
     /// <summary>
-    /// Reads the path with the settings from the operator's configuration. A tracked folder may include files from this folder, in the way
-    /// that an overlay includes its base. In that case, the result contains the manifests that the operator builds from those files.
+    /// Reads the path with the settings from the operator's configuration. This folder may be a Kustomize base that the repository's
+    /// configured folder includes. In that case, the result contains the final manifests that the operator builds from the base.
     /// </summary>
     /// <param name="place">The folder's location, or null if the folder is not in a configured repository.</param>
     /// <exception cref="IOException">The path does not exist or cannot be read.</exception>
@@ -44,7 +46,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             return ReadOwn(isPlain ? RenderMode.Plain : RenderMode.Kustomize);
         }
 
-        // The remaining files are only listed, so that the command can warn that the operator does not read them.
+        // Also list the files that no configured repository uses, so that the command can warn that the operator ignores them.
         var rest = ToDocuments(Render(RenderMode.Plain, RepositoryIdentity.Unknown, followed: null));
         return new(
             [
@@ -75,8 +77,8 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     }
 
     /// <summary>
-    /// Reads a single file, but skips a Kustomize patch with a warning. A pre-commit hook passes every changed file, and a patch can be
-    /// validated only as part of its build.
+    /// Reads a single file. If the file is a Kustomize patch, it is skipped with a warning, because a patch can be validated only as part
+    /// of a build. This case occurs when a pre-commit hook passes every changed file.
     /// </summary>
     private LocalDocuments ReadFile(RenderMode chosen)
     {
@@ -126,7 +128,8 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     }
 
     /// <summary>
-    /// Keeps the builds that use a file of this folder. A build is kept whole, because a cluster's plan needs all its resources.
+    /// Keeps only the Kustomize builds that use a file from this folder. All manifests of such a build are kept, because planning a cluster
+    /// requires all of its resources.
     /// </summary>
     private static LocalDocuments SelectAffected(LocalDocuments all)
     {
@@ -158,8 +161,8 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             _ => throw new InvalidOperationException($"Unknown result of a reading: {files.GetType().Name}"),
         };
 
-    /// <param name="Folder">The tracked path, relative to the repository's root.</param>
-    /// <param name="IsFailed">True if the build failed, so it is unknown which other files it uses.</param>
+    /// <param name="Folder">The repository's configured folder, relative to the repository's root.</param>
+    /// <param name="IsFailed">True if the Kustomize build failed. The input files of a failed build are unknown.</param>
     private sealed record FollowedFolder(string Folder, LocalDocuments Documents, ImmutableHashSet<string> Inputs, bool IsFailed)
     {
         public bool Covers(string pathInRepository, string file) =>

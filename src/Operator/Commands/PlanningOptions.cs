@@ -9,9 +9,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// Defines the shared flags of <c>plan</c>, <c>diff</c> and <c>explain</c>, and resolves their settings. A configuration file takes
-/// precedence, and the running operator supplies the remaining settings. If the operator does not respond, the command prints the values
-/// that it assumes.
+/// Defines the shared flags of <c>plan</c>, <c>diff</c> and <c>explain</c>, and loads the settings for these commands. Settings in a
+/// configuration file take precedence, and the running operator supplies the rest. If the operator does not respond, the command assumes
+/// values for the missing settings and prints them.
 /// </summary>
 internal sealed class PlanningOptions(ModuleFactory modules)
 {
@@ -28,11 +28,12 @@ internal sealed class PlanningOptions(ModuleFactory modules)
     public bool HasFile(ParseResult parsed) => _configuration.IsThere(parsed);
 
     /// <summary>
-    /// Returns the operator to query. The flags take precedence over the configuration file, and the default is the operator that
+    /// Returns a client for the operator to query. The flags take precedence over the configuration file. The default is the operator that
     /// <c>deploy/</c> installs.
     /// </summary>
     /// <param name="id">
-    /// An operator ID in the default namespace, for when the user did not specify an operator. Null means <c>default</c>.
+    /// The operator ID to use if the user did not specify an operator. This operator must run in <c>gitops-operator-system</c>. Null means
+    /// the ID <c>default</c>.
     /// </param>
     public OperatorShards Find(ParseResult parsed, string? id = null)
     {
@@ -50,8 +51,8 @@ internal sealed class PlanningOptions(ModuleFactory modules)
     }
 
     /// <summary>
-    /// Groups clusters by the operator that manages them. A new cluster is assigned to the operator from the flags or the configuration
-    /// file, or otherwise to the default operator.
+    /// Groups clusters by the operator that manages them. A new cluster is assigned to the operator that the flags or the configuration
+    /// file specify. If neither specifies an operator, the default operator is used.
     /// </summary>
     public async Task<IReadOnlyList<(OperatorShards Operator, IReadOnlySet<ClusterKey> Clusters)>> FindAsync(
         ParseResult parsed,
@@ -79,7 +80,10 @@ internal sealed class PlanningOptions(ModuleFactory modules)
             : [.. groups.Select(group => (Find(parsed, group.Key), (IReadOnlySet<ClusterKey>)group.ToHashSet()))];
     }
 
-    /// <summary>Reads the settings for planning. Prints conflicting settings and assumed values to standard error.</summary>
+    /// <summary>
+    /// Reads the settings for planning. Prints a warning to standard error if the file differs from the running operator's settings or if
+    /// values must be assumed.
+    /// </summary>
     public async Task<OperatorConfiguration> ReadAsync(ParseResult parsed, OperatorShards running, CancellationToken cancellationToken)
     {
         // Validate the operator's name first, so that an invalid name fails the command instead of falling back to assumed settings.
@@ -131,13 +135,13 @@ internal sealed class PlanningOptions(ModuleFactory modules)
             await Console.Error.WriteLineAsync($"{missing.TrimEnd('.')}. Assumed instead: {string.Join(", ", options)}");
         }
 
-        // The operator ID is needed because it labels the managed objects.
+        // Include the operator ID, because the objects of managed clusters are labeled with that ID.
         return _configuration.ReadOver(parsed, $"operatorId: \"{running.Id}\"\n{AsYaml(assumed)}", differing: []);
     }
 
     /// <summary>
-    /// Returns the domain sections whose values must be assumed because the configuration file omits them. A file at the operator's default
-    /// path is treated as complete.
+    /// Returns the workload sections, such as <c>prometheus</c>, that are missing from the configuration file and need assumed values. A
+    /// file at the operator's default path is treated as complete.
     /// </summary>
     private List<DomainOptions> FindAssumed(ParseResult parsed)
     {

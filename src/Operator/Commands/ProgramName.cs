@@ -14,8 +14,8 @@ internal static partial class ProgramName
     private const string Plugin = "kubectl gitops";
 
     /// <summary>
-    /// The name under which the program was started. A symbolic link's name appears in the process arguments, and a renamed executable's
-    /// name appears in the process path.
+    /// The name under which the program was started. If the program was started through a symbolic link, the name is in the process
+    /// arguments. If the executable was renamed, the name is in the process path.
     /// </summary>
     public static string Current { get; } =
         CalledAs().Append(Environment.ProcessPath).Any(path => Path.GetFileNameWithoutExtension(path) == PluginFile) ? Plugin : Own;

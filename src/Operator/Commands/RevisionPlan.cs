@@ -17,7 +17,8 @@ using GitOpsOperator.Sync.Git.Network;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// Implements <c>plan --revision</c>, which shows the effect of merging a branch in the same way as a pull request comment.
+/// Implements <c>plan --revision</c>, which shows the effect of merging a branch. The output matches the operator's comment on a pull
+/// request.
 /// </summary>
 internal static class RevisionPlan
 {
@@ -97,7 +98,9 @@ internal static class RevisionPlan
         return head ?? throw new IOException(error!.Message);
     }
 
-    /// <summary>Returns warnings for changed manifests that the operator ignores because their domain is disabled.</summary>
+    /// <summary>
+    /// Returns warnings for changed manifests that the operator ignores because their workload type, such as Prometheus, is disabled.
+    /// </summary>
     private static ImmutableArray<Finding> FindIgnored(GitMirror mirror, Proposal proposal, OperatorConfiguration configuration)
     {
         if (mirror.ReadFiles(proposal.Head) is not RevisionFiles.Read head)
@@ -110,7 +113,7 @@ internal static class RevisionPlan
         return [.. DisabledDomains.Find([.. changed], configuration.Modules)];
     }
 
-    /// <summary>Stands in for live clusters when the plan must not read any.</summary>
+    /// <summary>A stub for reviews that must not read any live cluster.</summary>
     private sealed class NoClusters : ILiveClusters
     {
         public Task<ImmutableArray<DriftFact>> DriftAsync(

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Commands;
 
 internal static class RootCommandFactory
 {
-    /// <summary>Creates the root command with the built-in commands and the commands of all domains.</summary>
+    /// <summary>Creates the root command with the built-in commands and the commands that are specific to each workload type.</summary>
     public static RootCommand Create(ModuleFactory modules)
     {
         var root = Own(modules);

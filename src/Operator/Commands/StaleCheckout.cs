@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// Detects a checkout that does not contain the operator's current commit. A plan of that checkout appears to undo the missing commits,
-/// although merging the branch would keep them.
+/// Detects a local checkout that is behind the commit that the operator has applied. A plan of that checkout appears to undo the missing
+/// commits, although merging the branch would keep them.
 /// </summary>
 internal static class StaleCheckout
 {
@@ -28,7 +28,7 @@ internal static class StaleCheckout
             return [];
         }
 
-        // Other entries for the same URL may follow other branches, which do not affect these files.
+        // Check only the configured repositories that read these files. Other entries with the same URL may track other branches.
         var names = files.Select(file => place.FindRepository(file.EntryPath)?.Name).OfType<string>().ToHashSet();
         return statuses
             .SelectMany(status => status.Repositories ?? [])

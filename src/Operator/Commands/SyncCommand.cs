@@ -141,7 +141,7 @@ internal static class SyncCommand
             return ExitCode.Error;
         }
 
-        // Suspended and orphaned clusters do not affect the exit code, because Git specifies that they are not reconciled.
+        // Suspended and orphaned clusters do not affect the exit code, because the user excluded them from reconciliation in Git.
         return ExitRule.Worst([
             .. state.Repositories.All.Select(repository =>
                 repository.Report.Error is null ? ExitRule.CodeFor(repository.Report.Findings) : ExitCode.Error

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Formats the message that replaces the plan for a cluster whose manifest was removed.</summary>
+/// <summary>Formats the message that is shown instead of a plan when a cluster's manifest has been removed.</summary>
 internal static class UnmanagedText
 {
     private const string Outcome = "no longer in git: keeps running, and is no longer managed";

@@ -27,8 +27,8 @@ internal static partial class UsageError
     }
 
     /// <summary>
-    /// Returns an unknown option that the parser treated as a positional argument. The check is skipped if the command line contains
-    /// <c>--</c>, which marks real arguments.
+    /// Returns an unknown option that the parser treated as a positional argument. The check is skipped if the command line contains the
+    /// <c>--</c> separator, because arguments after the separator may start with dashes.
     /// </summary>
     private static string? MisspeltOption(ParseResult parsed) =>
         parsed

@@ -119,7 +119,7 @@ internal static class ValidateCommand
             configuration.Repositories = [RevisionPlan.Choose(configuration, repository)];
         }
 
-        // The operator's environment may enable a domain that the configuration file does not mention.
+        // Validate every workload type that the file does not explicitly disable, because the operator's environment may enable it.
         var written = SettingsTree.Read(configuration.FileText);
         var kinds = Modules.KindsOf([
             .. modules.Where(module => module.IsEnabled || !SettingsTree.Has(written, $"{module.Options?.Section}", "enabled")),
@@ -131,7 +131,7 @@ internal static class ValidateCommand
             throw new ConfigurationException([$"--repository {repository}: it reads {place!.Followed}, and {path} has no document there"]);
         }
 
-        // Omit these warnings with --repository, because another configuration entry may read the files.
+        // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
         outside = repository is null ? outside : [];
         var judged = JudgedFolder.Create(read, [.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
         var state = judged.State;
@@ -172,7 +172,8 @@ internal static class ValidateCommand
             await output.WriteLineAsync(summary.ToText().AsMemory(), cancellationToken);
         }
 
-        // A pre-commit hook passes every changed file, but a folder without manifests is usually a wrong path.
+        // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit hook
+        // passes every changed file.
         if (Directory.Exists(path) && findings.IsEmpty && state.Documents.Length + state.Parts.Length == 0)
         {
             await Console.Error.WriteLineAsync($"no supported manifests in the folder {path}, so nothing was checked. Check the path");

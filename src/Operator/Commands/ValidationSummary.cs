@@ -5,7 +5,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Counts the manifests, files and findings of a <c>validate</c> run. Kinds with the same noun share a count.</summary>
+/// <summary>
+/// Counts the manifests, files, errors and warnings of a <c>validate</c> run. Related kinds are counted together under one noun, such as
+/// "monitor".
+/// </summary>
 internal sealed class ValidationSummary(
     DesiredState state,
     IEnumerable<SourceFile> files,
@@ -49,7 +52,10 @@ internal sealed class ValidationSummary(
         return counts;
     }
 
-    /// <summary>Returns a count for every noun, including zeros. Clusters come first.</summary>
+    /// <summary>
+    /// Returns the number of manifests for each noun in the summary, such as "cluster" or "rule". Counts of zero are included, and clusters
+    /// are listed first.
+    /// </summary>
     private IEnumerable<(string Noun, int Count)> CountByNoun(IEnumerable<ClusterKey> keys)
     {
         var byNoun = keys.ToLookup(key => kinds.FirstOrDefault(kind => kind.Domain == key.Domain)?.SummaryNoun);

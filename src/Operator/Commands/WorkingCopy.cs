@@ -47,8 +47,8 @@ internal sealed class WorkingCopy(string root)
             : [];
 
     /// <summary>
-    /// The path of the checkout's Git configuration file. A linked worktree shares the main worktree's file, which is found through
-    /// <c>commondir</c>.
+    /// The path of the checkout's Git configuration file. A linked worktree uses the configuration of the main worktree, whose location is
+    /// stored in the <c>commondir</c> file.
     /// </summary>
     private string Configuration
     {

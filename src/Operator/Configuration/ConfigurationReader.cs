@@ -23,7 +23,7 @@ public static class ConfigurationReader
     public static OperatorConfiguration Read(string path, Func<string, string?> environment, Action<OperatorConfiguration> @override) =>
         Read(path, environment, @override, Modules.Create);
 
-    /// <param name="modules">Creates the domain modules. Each module may have its own section in the file.</param>
+    /// <param name="modules">Creates the module for each workload type. Each module may have its own section in the file.</param>
     /// <param name="isOutside">
     /// True if the caller runs outside the operator's pod. Files that are mounted into that pod may then be missing.
     /// </param>
@@ -69,7 +69,7 @@ public static class ConfigurationReader
     {
         if (path is not null)
         {
-            // Parse the file before merging it, so that errors report the line numbers of the file.
+            // Parse the file before merging it with the fallback settings, so that errors report the file's own line numbers.
             CheckLists(Parse(path, modules), path);
         }
 
@@ -185,7 +185,9 @@ public static class ConfigurationReader
         ITypeInspector Sections(ITypeInspector inner) => new EmptyValues(new DomainSections(inner, modules));
     }
 
-    /// <summary>Creates the root configuration with the program's modules. All other types are created by the default factory.</summary>
+    /// <summary>
+    /// Passes the workload modules to the constructor of the root configuration object. The default factory creates all other types.
+    /// </summary>
     private sealed class ConfigurationFactory(ModuleFactory modules) : ObjectFactoryBase
     {
         private readonly DefaultObjectFactory _others = new();

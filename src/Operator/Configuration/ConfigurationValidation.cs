@@ -13,8 +13,8 @@ internal static partial class ConfigurationValidation
     private static readonly TimeSpan SettleFloor = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The minimum for <c>timing.staleness</c>. A limit below the response time of a healthy API server would pause all clusters
-    /// intermittently.
+    /// The minimum for <c>timing.staleness</c>. If the value were below the API server's normal response time, the operator would
+    /// intermittently pause all clusters.
     /// </summary>
     private static readonly TimeSpan StalenessFloor = TimeSpan.FromSeconds(3);
 

@@ -5,7 +5,8 @@ using YamlDotNet.Serialization.TypeInspectors;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// Adds a top-level configuration key for each domain. The section under that key is deserialized into the domain's options.
+/// Adds a top-level configuration section for each workload type, such as <c>prometheus</c>. The section is deserialized into the options
+/// of that workload's module.
 /// </summary>
 internal sealed class DomainSections(ITypeInspector inner, ModuleFactory modules) : TypeInspectorSkeleton
 {
@@ -26,7 +27,8 @@ internal sealed class DomainSections(ITypeInspector inner, ModuleFactory modules
     }
 
     /// <param name="defaults">
-    /// The options of an unused module instance, which supply the defaults. Parsed values are written to the configuration's own module.
+    /// A separate options object that supplies only the default values. Parsed values are written to the module in the configuration, not
+    /// to this object.
     /// </param>
     private sealed class Section(DomainOptions defaults) : IPropertyDescriptor
     {
@@ -54,8 +56,8 @@ internal sealed class DomainSections(ITypeInspector inner, ModuleFactory modules
         public IObjectDescriptor Read(object target) => new ObjectDescriptor(OptionsIn(target), Type, Type);
 
         /// <summary>
-        /// Copies the parsed values into the existing options object, because the domain holds a reference to that object. An empty section
-        /// keeps the defaults.
+        /// Copies the parsed values into the existing options object, because the workload module holds a reference to that object. An
+        /// empty section keeps the defaults.
         /// </summary>
         public void Write(object target, object? value)
         {

@@ -7,8 +7,8 @@ using YamlDotNet.Serialization.TypeInspectors;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// Keeps the default of an option that is written without a value. YAML parses the missing value as null, which a numeric option would
-/// otherwise convert to 0, meaning "unlimited". An empty list entry is an error.
+/// Keeps an option's default if its key has no value in the YAML file. Without this class, an empty numeric option would become 0, which
+/// means "unlimited". An empty list entry is an error.
 /// </summary>
 internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
 {
@@ -113,8 +113,8 @@ internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
 }
 
 /// <summary>
-/// Marks a security setting that is absent by default. If the key is written without a value, the setting still counts as present.
-/// Validation then reports any missing required options instead of disabling the protection.
+/// Marks an optional security section that must not be disabled by accident. If the section's key has no value in the YAML file, the
+/// section still counts as present. Validation then reports the missing required options.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class ThereWhenEmptyAttribute : Attribute;

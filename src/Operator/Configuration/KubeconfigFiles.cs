@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 internal static class KubeconfigFiles
 {
-    /// <summary>All candidate paths, in order of precedence.</summary>
+    /// <summary>The paths at which a kubeconfig file may exist, in order of precedence.</summary>
     public static ImmutableArray<string> Places =>
         EnvironmentSetting.Read("KUBECONFIG")?.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } listed
             ? [.. listed]

@@ -10,7 +10,9 @@ internal static class MissingFile
 
     public static string Error(string option, string path) => $"{option}: {path}{Problem}";
 
-    /// <summary>Returns whether an error has the form of <see cref="Error"/>, with or without advice after a semicolon.</summary>
+    /// <summary>
+    /// Returns true if a validation error was created by <see cref="Error"/>. The message may have additional advice after a semicolon.
+    /// </summary>
     public static bool Matches(string error) =>
         error.EndsWith(Problem, StringComparison.Ordinal) || error.Contains($"{Problem};", StringComparison.Ordinal);
 

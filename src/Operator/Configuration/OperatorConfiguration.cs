@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 public sealed class OperatorConfiguration
 {
-    /// <summary>Creates a configuration with the domains of this program.</summary>
+    /// <summary>Creates a default configuration with the modules for etcd, Prometheus and Alertmanager.</summary>
     public OperatorConfiguration()
         : this(Operator.Modules.Create()) { }
 
@@ -98,24 +98,28 @@ public sealed class OperatorConfiguration
     internal string? PodNamespace { get; set; }
 
     /// <summary>
-    /// The namespace from which the operator connects to clusters, or null if it is unknown. An empty string means any namespace. Sharded
-    /// operators need this because each shard may run in its own namespace, and the first shard queries the clusters of all shards.
+    /// The namespace from which the operator connects to clusters, or null if it is unknown. For a sharded operator, the value is an empty
+    /// string, which means any namespace. Each shard may run in its own namespace, and the first shard also queries the clusters of the
+    /// other shards.
     /// </summary>
     [YamlIgnore]
     internal string? OperatorNamespace => Shard.Of > 1 ? "" : PodNamespace;
 
     /// <summary>
-    /// The reason why a command may not read Secrets, as a sentence without a final period. Null if the command may read them. Clusters
-    /// that do not need Secrets are still observed.
+    /// The reason why a command may not read Secrets, as a sentence without a final period. Null if the command may read Secrets. Without
+    /// that permission, the command can observe only the clusters that do not need Secrets.
     /// </summary>
     [YamlIgnore]
     internal string? SecretsDenied { get; set; }
 
-    /// <summary>The domain modules. Each module holds the options from its section of the configuration file.</summary>
+    /// <summary>
+    /// The module for each workload type (etcd, Prometheus and Alertmanager). Each module holds the options from its section of the
+    /// configuration file.
+    /// </summary>
     [YamlIgnore]
     public ImmutableArray<IDomainModule> Modules { get; }
 
-    /// <summary>The manifest kinds that the enabled domains manage. The operator ignores other kinds.</summary>
+    /// <summary>The manifest kinds of the enabled workload types. The operator ignores other kinds.</summary>
     [YamlIgnore]
     public ImmutableArray<DocumentKind> Kinds => [.. Modules.Where(module => module.IsEnabled).SelectMany(module => module.Kinds)];
 
@@ -123,7 +127,7 @@ public sealed class OperatorConfiguration
     internal ImmutableArray<DocumentKind> KindsOf(RepositoryConfiguration repository) =>
         [.. Kinds, .. Operator.Modules.KindsOfOthers(Modules.Where(module => module.IsEnabled), repository.AlsoRead)];
 
-    /// <summary>Opens a mirror that renders a repository's folder as configured.</summary>
+    /// <summary>Opens the local Git mirror of a repository, using the repository's configured folder and render mode.</summary>
     internal GitMirror OpenMirror(
         RepositoryConfiguration repository,
         string directory,
@@ -143,13 +147,13 @@ public sealed class OperatorConfiguration
         };
 
     /// <summary>
-    /// The ID of this shard, which is used in the Lease name, the status branch and HTTP responses. Managed objects are labeled only with
-    /// <see cref="OperatorId"/>, so that a cluster can move between shards.
+    /// The ID of this shard, which is used in the Lease name, the status branch and HTTP responses. Managed objects are labeled with
+    /// <see cref="OperatorId"/> instead of this ID, so that a cluster can move between shards.
     /// </summary>
     internal string InstanceId => Shard.Shard.InstanceOf(OperatorId);
 
     /// <summary>
-    /// The namespace and name of the Lease that this operator's replicas share. Related objects derive their names from it.
+    /// The namespace and name of the Lease that this operator's replicas share. The operator's ConfigMaps are named after this Lease.
     /// </summary>
     internal (string Namespace, string Name) SharedObject => LeaderElection.SharedObject(OperatorId, Kubeconfig, Shard.Shard);
 
@@ -160,8 +164,8 @@ public sealed class OperatorConfiguration
     internal PullRequestConfiguration? ReviewsOf(RepositoryConfiguration repository) => Shard.Index == 0 ? repository.PullRequests : null;
 
     /// <summary>
-    /// Returns the ID that distinguishes this operator's status branch, comments and commit statuses when several operators follow a
-    /// repository.
+    /// Returns the ID that identifies this operator in the status branch name, pull request comments and commit statuses. The ID prevents
+    /// conflicts if several operators track the same repository.
     /// </summary>
     internal string StatusIdOf(RepositoryConfiguration repository) =>
         repository.StatusBranch.Length > 0 ? repository.StatusBranch[(repository.StatusBranch.IndexOf('/') + 1)..] : InstanceId;

@@ -62,7 +62,8 @@ internal static class PlanSettings
     }
 
     /// <summary>
-    /// Returns whether a repository's <c>allow.namespaces</c> matches a namespace with a pattern more specific than <c>*</c>.
+    /// Returns true if a pattern in the repository's <c>allow.namespaces</c> matches the namespace. The catch-all pattern <c>*</c> does not
+    /// count.
     /// </summary>
     private static bool IsNamedBy(RepositoryConfiguration repository, string @namespace) =>
         repository.Allow.Namespaces.Any(pattern =>

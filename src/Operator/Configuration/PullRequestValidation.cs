@@ -19,7 +19,7 @@ internal static class PullRequestValidation
         {
             yield return $"{where}.forge: '{pulls.Forge}' is not known; known: {string.Join(", ", kinds.Select(known => known.Name))}";
 
-            // Validate the remaining options against the first provider, so that one run reports all errors.
+            // The Git provider is invalid. Continue with the first supported provider, so that one run also reports the other errors.
             kind = kinds[0];
         }
 

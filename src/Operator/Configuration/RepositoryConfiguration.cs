@@ -205,8 +205,8 @@ public sealed class RepositoryConfiguration
     internal IEnumerable<MaintenanceWindow> Windows => MaintenanceWindows.Select(window => window.Window);
 
     /// <summary>
-    /// Returns <see cref="Remote"/> with the GitHub App as its token source if <c>useForGit</c> is set. Otherwise, returns the options
-    /// unchanged.
+    /// Returns the connection options from <see cref="Remote"/>. If <c>useForGit</c> is set, the returned options authenticate with a token
+    /// from the GitHub App.
     /// </summary>
     internal RepositoryOptions OpenRemote(TimeProvider time) =>
         PullRequests is { App.UseForGit: true } pulls && PullRequestValidation.Options(this, pulls) is { } forge

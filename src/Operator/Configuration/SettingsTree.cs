@@ -94,7 +94,8 @@ internal static class SettingsTree
         {
             differing.Add($"{Repositories}.{Child(merged, Name)}.{Url}");
 
-            // Live clusters record the operator's URL as their origin, so that URL must still match.
+            // Running clusters are annotated with the repository URL from the operator's settings. Add that URL to formerUrls so that the
+            // clusters still belong to this repository.
             IEnumerable<YamlNode> former = [same.Children[Url], .. FormerUrlsOf(same), .. FormerUrlsOf(repository)];
             merged.Children[FormerUrls] = new YamlSequenceNode(former.Distinct());
         }
@@ -103,8 +104,8 @@ internal static class SettingsTree
     }
 
     /// <summary>
-    /// Returns the operator's entry for a repository in the file. Entries are matched by URL, because different repositories may have the
-    /// same name. An entry without a URL is matched by name.
+    /// Finds the repository in the running operator's settings that corresponds to a repository in the file. Repositories are matched by
+    /// URL, because different repositories may have the same name. An entry without a URL is matched by name.
     /// </summary>
     private static YamlMappingNode? FindSame(YamlMappingNode repository, List<YamlMappingNode> known)
     {
@@ -145,7 +146,7 @@ internal static class SettingsTree
     private static string IdentityOf(YamlMappingNode repository) =>
         Child(repository, Url) is YamlScalarNode { Value: { } url } ? RepositoryUrl.IdentityOf(url) : "/";
 
-    /// <summary>Returns the identities of a repository's current and former URLs.</summary>
+    /// <summary>Returns a repository's current and former URLs in normalized form.</summary>
     private static IEnumerable<string> IdentitiesOf(YamlMappingNode repository) =>
         FormerUrlsOf(repository)
             .OfType<YamlScalarNode>()

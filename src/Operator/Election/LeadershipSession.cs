@@ -15,7 +15,7 @@ internal sealed class LeadershipSession : IAsyncDisposable
         (_elections, Lost, _stop) = (elections, lost, stop);
 
     /// <summary>
-    /// A task that completes when another process acquires one of the Leases. It is canceled when the Leases are released.
+    /// A task that completes when another process acquires one of the Leases. The task is canceled when this process releases the Leases.
     /// </summary>
     public Task Lost { get; }
 

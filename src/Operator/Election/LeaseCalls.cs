@@ -6,8 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Election;
 
 /// <summary>
-/// Reads, creates and replaces one Lease, with a timeout on each request. A replacement succeeds only if the Lease is unchanged since it
-/// was read.
+/// Reads, creates and replaces one Lease, with a timeout on each request. A replacement fails if another client has modified the Lease
+/// since it was read.
 /// </summary>
 internal sealed class LeaseCalls(IKubernetes client, LeaseTerms terms, TimeProvider time)
 {

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Operator.Election;
 
 /// <summary>
 /// Acquires, renews and releases a Lease. Each process measures time only with its own monotonic clock, so clock skew and clock jumps
-/// cannot produce two leaders. The client library's elector is unsuitable because it uses the wall clock and can report leadership after
-/// losing it.
+/// cannot produce two leaders. The leader election in the Kubernetes client library is unsuitable. It uses the wall clock and can still
+/// report leadership after the Lease is lost.
 /// </summary>
 /// <param name="leadership">Receives updates about the state of the Lease.</param>
 internal sealed partial class LeaseElection(
@@ -22,7 +22,8 @@ internal sealed partial class LeaseElection(
     private V1Lease? _held;
 
     /// <summary>
-    /// The URL of this process's web UI for standby replicas, or null if it is not served. Set it before acquiring the Lease.
+    /// The URL at which standby replicas reach this process's web UI, or null if the web UI is not served. Set this property before
+    /// acquiring the Lease.
     /// </summary>
     public Uri? Page { get; set; }
 
@@ -40,7 +41,8 @@ internal sealed partial class LeaseElection(
                 var lease = await _calls.ReadAsync(cancellationToken);
                 if (lease is not null && lease.Metadata.ResourceVersion != seen?.Metadata.ResourceVersion)
                 {
-                    // Start the expiry timer after the response arrives, because the holder's renewal happened before that time.
+                    // Start the expiry timer when the response arrives. The holder renewed the Lease before that moment, so the timer
+                    // cannot expire too early.
                     seen = lease;
                     seenAt = time.GetTimestamp();
                     leadership.SeeOtherPage(PageOf(lease));
@@ -74,9 +76,9 @@ internal sealed partial class LeaseElection(
     }
 
     /// <summary>
-    /// Renews the Lease and returns when this process has lost it. An unresponsive API server does not end the loop. In that case,
-    /// <see cref="LeadershipState.IsLeader"/> expires automatically and is restored only by a successful renewal of this process's own
-    /// Lease.
+    /// Renews the Lease repeatedly and returns when this process has lost the Lease. If the API server is unresponsive, the method keeps
+    /// retrying, and <see cref="LeadershipState.IsLeader"/> becomes false at the renew deadline. Leadership resumes only if a later renewal
+    /// succeeds.
     /// </summary>
     public async Task KeepAsync(CancellationToken cancellationToken)
     {
@@ -104,8 +106,8 @@ internal sealed partial class LeaseElection(
     }
 
     /// <summary>
-    /// Releases the Lease so that another replica does not have to wait for it to expire. All work that depends on the Lease must have
-    /// stopped, including <see cref="KeepAsync"/>.
+    /// Releases the Lease so that another replica can take over without waiting for the Lease to expire. Before calling this method, stop
+    /// all work that depends on the Lease, including <see cref="KeepAsync"/>.
     /// </summary>
     /// <param name="cancellationToken">
     /// Limits the wait. On cancellation, the method returns without throwing and the Lease is left to expire.
@@ -157,8 +159,8 @@ internal sealed partial class LeaseElection(
                 return true;
             }
 
-            // A conflict can be caused by an earlier renewal whose response was lost or abandoned, or by a client that annotated the Lease.
-            // This process still holds the Lease if the holder identity is unchanged.
+            // A conflict does not prove that the Lease is lost. An earlier renewal may have succeeded without a response, or another client
+            // may have annotated the Lease. Read the Lease again and check the holder identity.
             _held = await _calls.ReadAsync(cancellationToken);
             if (_held?.Spec?.HolderIdentity != terms.Identity)
             {
@@ -170,7 +172,8 @@ internal sealed partial class LeaseElection(
     }
 
     /// <summary>
-    /// Returns the URL of the holder's web UI. Only IP addresses are accepted, so the annotation cannot trigger a DNS lookup.
+    /// Reads the URL of the holder's web UI from the Lease's annotation. The host must be an IP address, so that the annotation cannot
+    /// trigger a DNS lookup.
     /// </summary>
     private static Uri? PageOf(V1Lease lease) =>
         Uri.TryCreate(lease.GetAnnotation(LeaseCalls.PageAnnotation), UriKind.Absolute, out var page)

@@ -23,7 +23,8 @@ internal sealed record LeaseTerms(
 )
 {
     /// <summary>
-    /// The minimum gap between the renew deadline and the Lease's expiry. It covers the 2-second timeout of a request to etcd.
+    /// The minimum gap between the renew deadline and the Lease's expiry. The gap lets a request to a managed etcd cluster, which has a
+    /// 2-second timeout, finish before another replica takes over.
     /// </summary>
     public static readonly TimeSpan LeastMargin = TimeSpan.FromSeconds(3);
 

@@ -15,7 +15,9 @@ internal static class ApiServerProbe
     /// </summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
-    /// <summary>Prints the address of the API server to standard error, so that it is separate from the command's results.</summary>
+    /// <summary>
+    /// Prints the address of the API server. The address is written to standard error to keep it separate from the command's results.
+    /// </summary>
     public static Task PrintApiAddressAsync(IKubernetes client) => Console.Error.WriteLineAsync($"Kubernetes API: {client.BaseUri}");
 
     /// <inheritdoc cref="AskAsync(Kubernetes, TimeSpan, TimeProvider, CancellationToken)"/>

@@ -26,7 +26,7 @@ internal sealed class BackgroundWork(
     private readonly List<Task> _running = [];
     private int _disposed;
 
-    /// <summary>Starts the Kubernetes watches and waits until the live state is known.</summary>
+    /// <summary>Starts the Kubernetes watches and waits until their caches have synced.</summary>
     public async Task StartAsync(bool writeOutputs, CancellationToken cancellationToken)
     {
         Run(cache.RunAsync);

@@ -69,8 +69,8 @@ internal sealed partial class BudgetStart(
 
         try
         {
-            // The kubelet evicts a pod that exceeds the sizeLimit, but the limit is not visible inside the container. Read it from the pod,
-            // whose name is the container's host name.
+            // The kubelet evicts a pod that exceeds the sizeLimit, but the limit is not visible inside the container. Read the limit from
+            // the pod's spec. The pod's name is the container's host name.
             var name = Environment.MachineName;
             var pod = await api.Client.CoreV1.ReadNamespacedPodAsync(name, @namespace, cancellationToken: cancellationToken);
             return FindSizeLimit(pod, Path.GetFullPath(configuration.StateDirectory)) ?? FindFileSystemBytes();

@@ -15,7 +15,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>Registers the services for cluster state, admission and reconciliation.</summary>
+/// <summary>Registers the services that store cluster reports, decide when a step may run and reconcile the clusters.</summary>
 internal static class ClusterServices
 {
     public static IServiceCollection AddState(this IServiceCollection services, OperatorConfiguration configuration)

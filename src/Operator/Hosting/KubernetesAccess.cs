@@ -60,8 +60,8 @@ internal static class KubernetesAccess
         new(client, Configuration(kubeconfig, context).TlsServerName, LeaderElectionConfiguration.IsInPod(kubeconfig), time, goesOn);
 
     /// <summary>
-    /// Parses a kubeconfig file. The client library's parser is avoided because it first scans all of the library's types, which takes
-    /// longer than some entire commands.
+    /// Parses a kubeconfig file without the parser of the Kubernetes client library. That parser first scans all of the library's types,
+    /// which takes longer than the rest of a short command.
     /// </summary>
     private static K8SConfiguration Read(string file)
     {

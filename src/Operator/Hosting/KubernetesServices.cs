@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Hosting;
 /// <summary>Registers the services for Kubernetes access and leader election.</summary>
 internal static class KubernetesServices
 {
-    /// <summary>The service key for the election on the Lease that all shards share.</summary>
+    /// <summary>The dependency injection key for the leader election on the Lease that all shards share.</summary>
     public const string Shards = "shards";
 
     /// <summary>Registers a single API connection and a single cache of Kubernetes objects.</summary>
@@ -55,8 +55,9 @@ internal static class KubernetesServices
         );
 
     /// <summary>
-    /// Registers the pod connector for a process that changes clusters, but only if the process runs outside Kubernetes. Examples are a
-    /// local trial and <c>sync</c> in CI. An operator pod connects to members directly, so it treats an unreachable member as unresponsive.
+    /// Lets a process outside Kubernetes reach members through the API server. Examples are an operator on a developer's machine and
+    /// <c>sync</c> in CI. Inside a pod, this method has no effect. An operator in a pod connects to members directly and treats an
+    /// unreachable member as unresponsive.
     /// </summary>
     public static IServiceCollection AddPodConnectionsFromOutside(this IServiceCollection services, OperatorConfiguration configuration) =>
         LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig) ? services : services.AddPodConnections(configuration, goesOn: true);
@@ -89,8 +90,8 @@ internal static class KubernetesServices
     }
 
     /// <summary>
-    /// Registers the election for the Lease that all shards share. The holder identity contains the shard count, so these shards remain
-    /// inactive while shards with a different count are running.
+    /// Registers the leader election for the Lease that all shards share. The holder identity contains the shard count. After the count
+    /// changes, the new shards therefore remain inactive until the old shards have stopped.
     /// </summary>
     private static IServiceCollection AddShards(this IServiceCollection services, OperatorConfiguration configuration, LeaseTerms own)
     {

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Hosting;
 /// <summary>Builds the long-running host that polls repositories until the process is stopped.</summary>
 internal static class OperatorHost
 {
-    /// <summary>The number of scheduled jobs per repository. The jobs are polling, maintenance and pull request review.</summary>
+    /// <summary>The number of scheduled jobs per repository. The jobs poll Git, prune the local mirror and review pull requests.</summary>
     private const int JobsOfRepository = 3;
 
     /// <param name="clock">The clock to use, or null for the system clock.</param>
@@ -57,8 +57,8 @@ internal static class OperatorHost
     }
 
     /// <summary>
-    /// Returns the delay before a repository's second poll. Polls are spread across the interval because each concurrent poll needs its own
-    /// Git process.
+    /// Returns the delay before a repository's second poll. Each repository has a different delay, which spreads the polls across the
+    /// interval. Simultaneous polls would each need their own Git process.
     /// </summary>
     private static TimeSpan Share(TimeSpan interval, int index, int count) => interval * (index + 1) / count;
 

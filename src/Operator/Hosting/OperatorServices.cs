@@ -2,7 +2,9 @@ using GitOpsOperator.Operator.Configuration;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>Registers the services that all commands share. They are listed in the order in which they process a change.</summary>
+/// <summary>
+/// Registers the services that all commands share. The registrations follow the order in which the services process a commit.
+/// </summary>
 internal static class OperatorServices
 {
     public static IServiceCollection AddOperator(this IServiceCollection services, OperatorConfiguration configuration) =>
@@ -21,7 +23,9 @@ internal static class OperatorServices
             .AddStatusBranches(configuration)
             .AddSingleton<BackgroundWork>();
 
-    /// <summary>Works like <see cref="Build"/>, for a read-only command that may run outside the Kubernetes network.</summary>
+    /// <summary>
+    /// Builds the services for a read-only command. Unlike <see cref="Build"/>, this method supports running outside the pod network.
+    /// </summary>
     public static ServiceProvider BuildForReading(OperatorConfiguration configuration, ILoggerFactory loggers) =>
         Started(loggers, TimeProvider.System).AddOperator(configuration).AddPodConnections(configuration).BuildServiceProvider();
 

@@ -26,7 +26,8 @@ internal static class OutputServices
 {
     /// <summary>
     /// The maximum number of concurrent writes to status branches. Each write needs a Git process of about 45 MB, and many repositories
-    /// need a write at the same time after startup. If this many Git servers hang, the status updates of other repositories must wait.
+    /// need a write at the same time after startup. If all of these writes hang on unresponsive Git servers, the status updates of other
+    /// repositories must wait.
     /// </summary>
     private const int StatusBranchesAtOnce = 8;
 
@@ -100,7 +101,8 @@ internal static class OutputServices
             );
             services.AddSingleton(provider =>
             {
-                // A manual edit of a custom resource counts as drift of its cluster and is reported on the status branch with other drift.
+                // A manual edit of a cluster's custom resource counts as drift, so the status branch reports it together with the cluster's
+                // other drift.
                 var mirrors = provider.GetServices<CustomResourceMirror>().ToList();
                 var state = provider.GetRequiredService<OperatorState>();
                 var writer = new StatusBranchWriter(
@@ -130,8 +132,8 @@ internal static class OutputServices
     }
 
     /// <summary>
-    /// Returns the ID of the writer that owns a status branch. The ID includes the shard if the branch name is configured, because shards
-    /// that share a branch would otherwise delete each other's files.
+    /// Returns the ID that marks this operator as the owner of a status branch. If <c>statusBranch</c> is set, the ID includes the shard
+    /// index. Without the index, shards that are configured with the same branch would delete each other's files.
     /// </summary>
     private static async Task<string?> WriterIdAsync(
         IServiceProvider provider,

@@ -20,13 +20,14 @@ internal sealed partial class StartReport(
     private Task<string>? _asked;
 
     /// <summary>
-    /// Starts the first request to the API server early. The first connection is slow, so it overlaps with the creation of the HTTP
-    /// endpoints.
+    /// Starts the first request to the API server in the background. The first connection is slow, so the HTTP endpoints are created in the
+    /// meantime.
     /// </summary>
     public void AskAhead(CancellationToken cancellationToken) => _asked = Task.Run(() => AskAsync(cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Writes the report and waits until the API server responds. Watches start only afterward, so an outage is logged only once.
+    /// Logs the startup information and waits until the API server responds. The watches start only afterward, so an API server outage is
+    /// logged once instead of once per watch.
     /// </summary>
     public async Task WriteAsync(CancellationToken cancellationToken)
     {

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Provides a monotonic clock that starts at the wall-clock time of its creation. Repeating schedules use it because they would stall if
-/// the wall clock were set back.
+/// A monotonic clock whose initial value is the current wall-clock time. Recurring jobs use this clock, because they would stall if they
+/// used the wall clock and it was set back.
 /// </summary>
 internal sealed class SteadyTime(TimeProvider real) : TimeProvider
 {

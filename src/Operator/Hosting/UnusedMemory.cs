@@ -10,17 +10,19 @@ internal static class UnusedMemory
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The operator counts as idle if it allocates fewer bytes than this in one interval. A metrics scrape for 1,000 clusters allocates a
-    /// tenth of this amount. A commit that changes those clusters allocates ten times this amount.
+    /// The operator counts as idle if it allocates fewer than this many bytes in 30 seconds. A metrics scrape for 1,000 clusters allocates
+    /// a tenth of this amount. A commit that changes 1,000 clusters allocates ten times this amount.
     /// </summary>
     private const long Rest = 512 << 20;
 
-    /// <summary>The number of reclaimable bytes that justifies a collection pause of about 0.1 seconds.</summary>
+    /// <summary>
+    /// The minimum number of unused heap bytes that triggers a garbage collection. The collection pauses the process for about 0.1 seconds.
+    /// </summary>
     private const long Worth = 48 << 20;
 
     /// <summary>
-    /// The number of allocated bytes after which an idle operator collects garbage regardless of the reclaimable amount. The runtime does
-    /// not know that long-lived objects have become garbage until it collects them.
+    /// After allocating this many bytes, an idle operator collects garbage even if little memory appears unused. The runtime cannot detect
+    /// that long-lived objects are garbage until it runs a collection.
     /// </summary>
     private const long Much = 4L << 30;
 

@@ -25,7 +25,7 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
         Notify();
     }
 
-    /// <summary>Marks all clusters as possibly changed and wakes the consumer.</summary>
+    /// <summary>Marks all clusters as changed and wakes the consumer.</summary>
     public void NotifyAny()
     {
         lock (_lock)
@@ -50,14 +50,14 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
         }
     }
 
-    /// <summary>Waits for a notification, and then waits for the window to elapse.</summary>
+    /// <summary>Waits for a notification, and then waits for the debounce window so that more notifications can join the batch.</summary>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
         await _wake.Reader.ReadAsync(cancellationToken);
         await Task.Delay(window, time, cancellationToken);
         while (_wake.Reader.TryRead(out _))
         {
-            // The upcoming batch already covers this signal.
+            // Discard signals that arrived during the window, because the next batch includes their changes.
         }
     }
 

@@ -10,7 +10,8 @@ namespace GitOpsOperator.Operator.Outputs;
 internal sealed class LeaderClient : IDisposable
 {
     /// <summary>
-    /// The header that marks a forwarded request. It prevents a forwarding loop if two replicas each consider the other the leader.
+    /// The header that marks a forwarded request. The header prevents a forwarding loop if two replicas both believe that the other replica
+    /// is the leader.
     /// </summary>
     public const string Marker = "X-GitOps-Operator-Standby";
 

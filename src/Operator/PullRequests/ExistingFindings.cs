@@ -3,7 +3,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>The findings that already exist on the target branch and are therefore not attributed to a pull request.</summary>
+/// <summary>
+/// The validation errors and warnings that already exist on the target branch. A review does not attribute them to the pull request.
+/// </summary>
 internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerable<SourceFile> targetFiles)
 {
     private readonly Dictionary<FindingIdentity, int> _counts = GroupByIdentity(existing, targetFiles)
@@ -26,8 +28,8 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
             finding.Field,
             finding.Message,
             finding.Rule,
-            // If an author edits an invalid manifest without fixing it, the edit has no effect. Report the error again so that the author
-            // notices.
+            // If an author edits an invalid manifest without fixing the error, the edit has no effect on the cluster. Report the error
+            // again so that the author notices.
             finding.Severity == FindingSeverity.Error
                 ? texts.Of(finding)
                 : ""
@@ -35,7 +37,8 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
     }
 
     /// <summary>
-    /// The identity of a finding. It excludes the line number, so that a finding does not count as new when an edit moves it.
+    /// The key for comparing findings between two revisions. The key excludes the line number, so that a finding does not count as new when
+    /// an edit moves it to another line.
     /// </summary>
     /// <param name="Document">The text of the manifest that has the error. Empty for warnings.</param>
     private sealed record FindingIdentity(

@@ -7,7 +7,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Provides the cluster data that pull request reviews need: plans before a merge and progress after it.</summary>
+/// <summary>
+/// Provides cluster data for pull request comments. A comment shows each cluster's plan before the merge and the rollout progress after the
+/// merge.
+/// </summary>
 internal interface ILiveClusters
 {
     Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
@@ -18,15 +21,18 @@ internal interface ILiveClusters
     /// </summary>
     Task<ImmutableArray<DriftFact>> DriftAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
 
-    /// <summary>Returns the given clusters that belong to another repository, each with instructions for resolving the conflict.</summary>
+    /// <summary>
+    /// Returns the subset of the given clusters that belong to another repository. Each cluster has a message that explains how to resolve
+    /// the conflict.
+    /// </summary>
     IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters);
 
     /// <summary>The repository's applied revision, or null if no revision has been applied yet.</summary>
     string? Followed { get; }
 
     /// <summary>
-    /// Returns the revision at which the clusters are held because newer commits exceed the bulk change limit. Returns null if no commit is
-    /// held back.
+    /// Returns the revision that the clusters still run if newer commits are blocked for changing too many clusters at once. Returns null
+    /// if no commit is blocked.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     Task<string?> FindHeldAtAsync(CancellationToken cancellationToken);

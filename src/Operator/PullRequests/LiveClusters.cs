@@ -16,7 +16,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <summary>Provides plans and reports for the clusters that the operator manages.</summary>
 /// <param name="repository">The name of the repository whose pull requests are reviewed.</param>
 /// <param name="account">The service account to impersonate, as <c>NAMESPACE/NAME</c>, or null to use the operator's own account.</param>
-/// <param name="records">The store that records the last revision within the bulk change limit. Null when running as a command.</param>
+/// <param name="records">The ConfigMap that stores the last revision that passed the bulk change limit. Null in a CLI command.</param>
 internal sealed class LiveClusters(
     IEnumerable<IClusterDomain> domains,
     ClusterSupervisor supervisor,

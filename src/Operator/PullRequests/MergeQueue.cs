@@ -5,8 +5,8 @@ using GitOpsOperator.Sync.Git.Mirror;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// Sets the commit status of entries in the Git provider's merge queue. If the operator's status is a required check, the queue cannot
-/// merge without it. Each entry gets its own review, because two valid pull requests can be invalid in combination.
+/// Sets the commit status of entries in the Git provider's merge queue. If that status is a required check, the queue cannot merge an entry
+/// until the operator sets the status. Each entry gets its own review, because two valid pull requests can be invalid in combination.
 /// </summary>
 internal sealed partial class MergeQueue(
     PullRequestSettings settings,
@@ -81,7 +81,8 @@ internal sealed partial class MergeQueue(
         // Only a user with write access can queue a pull request, so the entry is trusted regardless of its author.
         var review = await reviewer.ReviewAsync(proposal, withoutLiveState: null, cancellationToken);
 
-        // A failed status would remove the entry from the queue, although enough memory may become available later.
+        // Report an entry that exceeds the memory budget as pending. A failed status would remove the entry from the queue, although enough
+        // memory may become available later.
         var state = proposal.IsOverBudget ? CommitState.Pending : StateOf(review);
         var status = new CommitStatus(settings.StatusContext, state, ReviewMessages.Verdict(review), null)
         {
@@ -101,7 +102,8 @@ internal sealed partial class MergeQueue(
     }
 
     /// <summary>
-    /// Returns the commit status for a queued merge. Queuing a pull request accepts its risks, so only invalid or refused changes fail.
+    /// Returns the commit status for an entry in the merge queue. A user who queues a pull request accepts its risks, so the status fails
+    /// only if a change is invalid or refused.
     /// </summary>
     private static CommitState StateOf(Review review)
     {

@@ -18,17 +18,24 @@ internal sealed class MergedPulls(
 )
 {
     /// <summary>
-    /// The maximum number of merged pull requests to resume after a restart. The comments of older pull requests are not updated.
+    /// The maximum number of merged pull requests whose comments the operator continues to update after a restart. The most recent pull
+    /// requests are chosen.
     /// </summary>
     private const int MaxResumed = 10;
 
-    /// <summary>Whether every pull request that was merged before startup has been resumed or needs no further updates.</summary>
+    /// <summary>
+    /// True if the operator has finished searching for pull requests that were merged before it started and still need comment updates.
+    /// </summary>
     private bool _resumed;
 
-    /// <summary>The target revision at the last search for pull requests that were merged before startup.</summary>
+    /// <summary>
+    /// The revision of the target branch when the operator last searched for pull requests that were merged before it started.
+    /// </summary>
     private string? _resumedAt;
 
-    /// <summary>Resumes tracking, after a restart, of merged pull requests whose comments do not show a final result yet.</summary>
+    /// <summary>
+    /// After a restart, finds the merged pull requests whose comments do not show a final result yet, and starts tracking them again.
+    /// </summary>
     public async Task ResumeAsync(string target, CancellationToken cancellationToken)
     {
         if (_resumed || _resumedAt == target)
@@ -45,7 +52,7 @@ internal sealed class MergedPulls(
         {
             if (mirror.ParentOf(pull.MergeCommit!) is not { } before)
             {
-                // The merge is too recent to be in the mirror. The next poll fetches the commit.
+                // The local Git mirror does not have the merge commit yet. The next poll fetches the commit.
                 isAnyMissing = true;
                 continue;
             }
@@ -87,7 +94,8 @@ internal sealed class MergedPulls(
             var now = await forge.FindAsync(number, cancellationToken);
             if (now is { State: PullRequestState.Open } && now.Target == settings.Branch)
             {
-                // The pull request was reopened, is being merged, or was missed because the list changed while it was being read.
+                // The pull request is still open although it was missing from the list of open pull requests. It may have been reopened or
+                // be in the middle of a merge, or the list may have changed during paging.
                 return;
             }
 
@@ -106,7 +114,8 @@ internal sealed class MergedPulls(
             proposal = isReviewed ? proposals.AsMerged(known.WithHeld ?? proposal, commit) : CompareMerge(before, commit);
             if (proposal.IsOverBudget)
             {
-                // An over-budget proposal lists no changes, so it would be reported as complete. Throw to retry after a backoff.
+                // If the changes exceed the memory budget, the list of changes is empty and the rollout would appear complete. Throw to
+                // retry after a backoff.
                 throw new IOException(proposal.Blocker!.By.Reason);
             }
 
@@ -117,7 +126,8 @@ internal sealed class MergedPulls(
 
         if (!known.IsAsMerged && !isReviewed)
         {
-            // The merged head differs from the reviewed head. Its changes are unknown until the merge commit is fetched.
+            // The commit that was merged is not the commit that the operator reviewed. The merged changes are unknown until the merge
+            // commit is fetched.
             return;
         }
 

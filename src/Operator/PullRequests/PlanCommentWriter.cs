@@ -23,8 +23,8 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
         known is { Comment: not null, Digest: not null, IsMuted: false } && time.GetUtcNow() - known.CommentSeen >= TimeToCheck;
 
     /// <summary>
-    /// Checks whether a user has edited the comment, and if so, marks it to be rewritten. A deleted comment is not recreated until its
-    /// content changes.
+    /// Checks whether a user has edited the operator's comment. An edited comment is marked to be rewritten. A deleted comment is not
+    /// recreated until the operator has new text to post.
     /// </summary>
     public async Task CheckAsync(int number, PullRequestMemory known, CancellationToken cancellationToken)
     {
@@ -39,8 +39,8 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
         known.CommentSeen = time.GetUtcNow();
     }
 
-    /// <summary>Writes the comment, unless the conversation is locked.</summary>
-    /// <param name="orMakeOne">Whether to create the comment if it does not exist.</param>
+    /// <summary>Writes the operator's comment, unless the pull request's conversation is locked.</summary>
+    /// <param name="orMakeOne">True to create the comment if it does not exist.</param>
     public async Task WriteCommentAsync(
         int number,
         PullRequestMemory known,
@@ -66,13 +66,15 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
         {
             if (known.Comment is { } standing)
             {
-                // The result is null if a user deleted the comment. The comment is then recreated, because its content has changed.
+                // The result is null if a user deleted the comment. The operator then recreates the comment, because it has new text to
+                // post.
                 known.Comment = await forge.EditCommentAsync(number, standing.Id, comment.Body, cancellationToken);
             }
 
             if (known.Comment is null && orMakeOne)
             {
-                // The Git provider may create the comment even if the request fails. After a failure, search again to avoid a duplicate.
+                // The Git provider may create the comment even if the request fails. After a failure, search for the comment again to avoid
+                // posting a duplicate.
                 known.Searched = false;
                 known.Comment = await forge.CommentAsync(number, comment.Body, cancellationToken);
                 known.Searched = true;
@@ -80,7 +82,7 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
         }
         catch (ForgeException error) when (error.Kind == ForgeErrorKind.Locked && (known.IsLocked || known.Merged is not null))
         {
-            // Do not retry until the text changes.
+            // The conversation is locked. Do not retry until the comment's text changes.
             known.IsMuted = true;
         }
 

@@ -47,7 +47,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             return new(change.Cluster, StageOfRemoved(change.Cluster, newest));
         }
 
-        // If a later version of the manifest is invalid, the merged version remains in effect.
+        // An invalid manifest in a later commit does not supersede the merged manifest, which remains in effect.
         var isSuperseded = newest?.DiffersFrom(document) ?? documents.IsWithdrawn(followed, change.Cluster);
         if (isSuperseded)
         {
@@ -66,7 +66,8 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
 
         if (AdmissionBlockers.IsOne(report.Blocker?.Rule))
         {
-            // The change is postponed, as the review predicted. This outcome is not worse than the reviewed plan.
+            // The change is only postponed, for example by a maintenance window. The review predicted this delay, so do not report the
+            // outcome as worse than the reviewed plan.
             return new(
                 change.Cluster,
                 StageOfPostponed(report.Blocker!),

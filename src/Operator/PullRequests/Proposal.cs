@@ -5,9 +5,10 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// The manifest changes that would result from merging a head commit into the target. A proposal does not depend on live state.
+/// The manifest changes that would result from merging a pull request's head commit into the target branch. These changes do not depend on
+/// the state of the live clusters.
 /// </summary>
-/// <param name="Target">The revision that the head was merged into.</param>
+/// <param name="Target">The revision of the target branch that was used for the merge.</param>
 internal sealed record Proposal(
     string Target,
     string Head,
@@ -18,13 +19,15 @@ internal sealed record Proposal(
     ReviewBlocker? Blocker
 )
 {
-    /// <summary>The digests that the manifests approve after the merge.</summary>
+    /// <summary>The digests in the approval annotations of all manifests after the merge.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
 
     /// <summary>The estimated memory use of the proposal, in bytes.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>Whether the proposal was rejected because it exceeds the budget. A later attempt may succeed.</summary>
+    /// <summary>
+    /// True if the changes could not be read within the repository's memory or CPU time budget. A later attempt may succeed.
+    /// </summary>
     public bool IsOverBudget { get; private init; }
 
     public static Proposal OverBudget(string target, string head, string message) =>

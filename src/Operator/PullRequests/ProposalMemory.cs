@@ -6,21 +6,25 @@ using GitOpsOperator.Sync.Budgets;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// Limits how much of a repository's memory budget reviews can use. Pull requests may use half of the memory that the tracked branch leaves
-/// free, or a quarter if the author is untrusted. These limits reserve memory for trusted authors and for the branch itself.
+/// Limits the share of a repository's memory budget that pull request reviews can use. Pull requests may use half of the memory that the
+/// tracked branch does not need. For untrusted authors, the limit is a quarter. These limits reserve memory for trusted authors and for the
+/// tracked branch.
 /// </summary>
 /// <param name="maxReadTime">The CPU time limit for reading one revision.</param>
 internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime)
 {
     private const string What = "The pull request";
 
-    /// <summary>The estimated size of a changed cluster's plan and its section of the comment.</summary>
+    /// <summary>
+    /// The estimated number of bytes for one changed cluster. The estimate covers the cluster's plan and its section of the pull request
+    /// comment.
+    /// </summary>
     private const long BytesPerChange = 4096;
 
     private readonly BudgetClaim _target = account.Claim();
     private readonly BudgetClaim _proposals = account.Claim();
 
-    /// <summary>Records the total size of the cached proposals, in bytes.</summary>
+    /// <summary>Records the total size of the cached changes of all pull requests, in bytes.</summary>
     public void Count(long bytes) => _proposals.Set(bytes);
 
     public ReadingMeter BeginTarget(string revision) =>
@@ -42,8 +46,11 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
 
     public ReadingMeter BeginHead() => new(What, account) { MaxBytes = account.Room / 2, MaxTime = maxReadTime / 4 };
 
-    /// <summary>Returns the proposal with its estimated size, if it fits in the budget together with the cached proposals.</summary>
-    /// <param name="proposal">The proposal, whose <c>Bytes</c> so far covers only the changed files.</param>
+    /// <summary>
+    /// Checks that a pull request's changes fit in the memory budget together with the cached changes of other pull requests. Returns the
+    /// proposal with its estimated size.
+    /// </summary>
+    /// <param name="proposal">The changes to check. On input, <c>Bytes</c> covers only the changed files.</param>
     /// <exception cref="OverBudgetException">The proposal exceeds the memory budget.</exception>
     public Proposal Admit(Proposal proposal, bool isTrusted)
     {
@@ -53,8 +60,8 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     }
 
     /// <summary>
-    /// Estimates the size of a change. A changed field is stored twice, in the diff and in the manifest. Unchanged fields are shared with
-    /// the target's manifest, and each selected resource costs only one reference.
+    /// Estimates the memory use of one cluster's change. A changed field is stored twice, in the diff and in the manifest. Unchanged fields
+    /// are shared with the target branch's manifest. Each selected resource, such as a monitor, costs only one reference.
     /// </summary>
     private static long Estimate(ProposedChange change) =>
         BytesPerChange

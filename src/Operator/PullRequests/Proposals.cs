@@ -8,22 +8,27 @@ using GitOpsOperator.Sync.Git.Mirror;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// Builds proposals by merging commits from the mirror in memory and comparing the manifests. Code from a pull request is never executed.
+/// Computes the manifest changes of a pull request by merging its commits in memory and comparing the result with the target branch. Code
+/// from a pull request is never executed.
 /// </summary>
-/// <param name="memory">The memory budget for reviews. Null if no other repository shares the memory, as in a command.</param>
+/// <param name="memory">The memory budget for reviews. Null in a CLI command, where no other repository shares the memory.</param>
 internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> kinds, DocumentPolicy policy, ProposalMemory? memory = null)
 {
     private readonly DocumentReader _reader = new(kinds, policy: policy);
 
     private TargetRevisions Targets => field ??= new(mirror, _reader, memory);
 
-    /// <summary>Records the total size of the cached proposals, which reduces the budget for the next proposal.</summary>
+    /// <summary>
+    /// Records the total size of the cached changes of all pull requests. This size reduces the memory that is available for the next pull
+    /// request.
+    /// </summary>
     public void CountKept(long bytes) => memory?.Count(bytes);
 
     /// <summary>
-    /// Returns the proposal with its estimated size. If it does not fit in the budget, returns a proposal that is marked as over budget.
+    /// Returns the proposal with its estimated memory use. If the proposal exceeds the memory budget, the result has <c>IsOverBudget</c>
+    /// set.
     /// </summary>
-    /// <param name="isTrusted">Whether the author has write access to the repository.</param>
+    /// <param name="isTrusted">True if the author has write access to the repository.</param>
     public Proposal Admit(Proposal proposal, bool isTrusted)
     {
         try
@@ -76,7 +81,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private Proposal CompareWithinBudget(string target, string head, string tree)
     {
-        // Read the target first, so that the head is charged only for the files that it changes.
+        // Read the target branch first, so that only the files that the pull request changes count against its memory budget.
         Targets.Read(target);
         try
         {
@@ -130,7 +135,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         findings = findings.AddRange(Lost(places, after, findings, new(read), truncations.AfterMerge, before));
         var introduced = Targets.Read(target).Existing.FindIntroduced(findings, read.Files);
 
-        // If a file is already unreadable on the target branch, it only delays the release of a removed cluster. Report the removal anyway.
+        // Report a removed cluster even if the target branch already has an unreadable file. Such a file only delays the moment when the
+        // operator stops managing the cluster.
         var deciding = findings.RemoveAll(finding => finding.Subject is null && !introduced.Contains(finding));
         return new(
             target,
@@ -156,7 +162,10 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public bool IsWithdrawn(string revision, ClusterKey cluster) => Target(revision).IsWithdrawn(cluster);
 
-    /// <summary>Extends a proposal with the changes made since an earlier revision at which the clusters are still held.</summary>
+    /// <summary>
+    /// Adds the commits that are on the target branch but not applied yet to a pull request's changes. <c>inForce</c> is the revision that
+    /// the clusters still run.
+    /// </summary>
     /// <exception cref="IOException">A revision is missing, or the mirror is damaged.</exception>
     public Proposal Since(string inForce, Proposal proposal)
     {
@@ -175,7 +184,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return proposal with { Changes = ProposedChanges.Between(before, after, FindPlaces(before)) };
     }
 
-    /// <summary>Returns the current errors, at a later revision, of the manifests that a merge made invalid.</summary>
+    /// <summary>Returns the errors that remain at the given revision in the manifests that a merged pull request made invalid.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public ImmutableArray<Finding> ErrorsLeft(Proposal merged, string revision)
     {
@@ -201,7 +210,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     private static bool IsOfSameDocument(Finding one, Finding other) =>
         one.Subject == other.Subject && (one.Subject is not null || one.Location.Path == other.Location.Path);
 
-    /// <summary>Returns a merged proposal with its manifests replaced by the versions in the merge commit.</summary>
+    /// <summary>Updates the changes of a merged pull request to use the manifests from the actual merge commit.</summary>
     /// <exception cref="IOException">The commit is missing, or the mirror is damaged.</exception>
     public Proposal AsMerged(Proposal proposal, string mergeCommit)
     {
@@ -218,7 +227,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     }
 
     /// <summary>
-    /// Returns an error for each cluster that the operator would keep after the merge because its file is empty, invalid or truncated.
+    /// Returns an error for each cluster whose file would be empty, invalid or truncated after the merge. The operator would keep managing
+    /// these clusters.
     /// </summary>
     private IEnumerable<Finding> Lost(
         Dictionary<ClusterKey, string> places,

@@ -25,7 +25,7 @@ internal static class ProposedChanges
     {
         var key = becomes.Key;
 
-        // Selected resources that the merge would make invalid keep their previous version.
+        // If the merge would make a selected resource such as a monitor invalid, the cluster keeps the previous version of that resource.
         var followed = was is null ? becomes : becomes.After(was);
         var fields = FieldChange.Between(was?.Fields ?? ImmutableSortedDictionary<string, string>.Empty, followed.Fields);
         if (fields.IsEmpty)
@@ -36,8 +36,8 @@ internal static class ProposedChanges
         // Fixing an invalid manifest does not count as adding a cluster.
         var isNew = !places.ContainsKey(key);
 
-        // Share fields to save memory. A Prometheus holds the fields of all its monitors, and a proposal is cached while its pull request
-        // is open.
+        // Share unchanged fields with the previous manifest to save memory. A Prometheus manifest holds the fields of all its monitors, and
+        // it is cached while the pull request is open.
         var document = was is null ? becomes : becomes.ShareFieldsWith(was);
         return new(key, becomes.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document) { Former = was };
     }

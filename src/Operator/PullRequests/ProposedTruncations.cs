@@ -12,10 +12,10 @@ internal sealed class ProposedTruncations(GitMirror mirror, DocumentReader reade
         new(reader, path => mirror.ReadFileOfTree(tree, path) is { } merged ? mirror.ReadFileVersions(target, path).Prepend(merged) : []);
 
     /// <summary>
-    /// Adds the clusters that were lost from a truncated file on the target branch, if the pull request changes that file. The operator
-    /// still keeps these clusters, and the merge may release them.
+    /// Adds to <c>places</c> the clusters whose manifests were cut off from a truncated file on the target branch. Only files that the pull
+    /// request changes are checked. The operator still manages these clusters, but it may stop managing them after the merge.
     /// </summary>
-    /// <param name="places">The file of each cluster that the target defines.</param>
+    /// <param name="places">The file of each cluster that the target branch defines.</param>
     /// <exception cref="IOException">The mirror is damaged.</exception>
     public void AddKeptClusters(Dictionary<ClusterKey, string> places)
     {

@@ -6,7 +6,9 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Derives the commit status and the reviewed plans from a review.</summary>
+/// <summary>
+/// Converts a pull request review into a commit status and into the plans that are stored for comparison after the merge.
+/// </summary>
 internal static class PullOutcome
 {
     /// <param name="url">The URL of the review comment.</param>
@@ -16,7 +18,8 @@ internal static class PullOutcome
             review.Verdict switch
             {
                 ReviewVerdict.NothingToDo or ReviewVerdict.Safe => CommitState.Success,
-                // Merging is how a user accepts these risks. A required check that waited for a separate approval would never pass.
+                // These risks do not fail the check, because a user accepts them by merging. A required check that waited for a separate
+                // approval would never pass.
                 ReviewVerdict.LetsGo or ReviewVerdict.Outage or ReviewVerdict.Irreversible => CommitState.Notice,
                 ReviewVerdict.Refused or ReviewVerdict.Invalid => CommitState.Failure,
                 ReviewVerdict.Waits => CommitState.Pending,

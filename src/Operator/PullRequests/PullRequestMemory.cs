@@ -4,7 +4,8 @@ using GitOpsOperator.Sync.Forges;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// The cached state of a pull request between passes. If the state is lost, the operator searches the pull request's comments again.
+/// The state of a pull request that the operator caches between polls. If this state is lost, the operator searches the pull request for
+/// its own comment again.
 /// </summary>
 internal sealed class PullRequestMemory
 {
@@ -13,10 +14,16 @@ internal sealed class PullRequestMemory
 
     public Proposal? Proposal { get; set; }
 
-    /// <summary>The reviewed proposal, which includes the target's held-back changes. Null until the first review.</summary>
+    /// <summary>
+    /// The reviewed changes, including any changes on the target branch that the bulk change limit still blocks. Null until the first
+    /// review.
+    /// </summary>
     public Proposal? WithHeld { get; set; }
 
-    /// <summary>The time at which to retry an over-budget proposal, or null if the proposal is within the budget.</summary>
+    /// <summary>
+    /// The time at which to retry reading a pull request that exceeded the memory or CPU time budget. Null if the pull request is within
+    /// the budget.
+    /// </summary>
     public DateTimeOffset? ReadAgainAt { get; set; }
 
     public Review? Review { get; set; }
@@ -39,7 +46,8 @@ internal sealed class PullRequestMemory
     public bool IsLocked { get; private set; }
 
     /// <summary>
-    /// Whether the comment was rejected because the conversation is locked. Only the commit status is updated until it is unlocked.
+    /// True if the Git provider rejected the comment because the conversation is locked. Until the conversation is unlocked, the operator
+    /// updates only the commit status.
     /// </summary>
     public bool IsMuted { get; set; }
 
@@ -51,13 +59,17 @@ internal sealed class PullRequestMemory
     /// <summary>The backoff after a failure, or null if the last attempt succeeded.</summary>
     public PullPause? Pause { get; set; }
 
-    /// <summary>The pull request after its merge, or null if it has not been merged.</summary>
+    /// <summary>
+    /// The pull request as the Git provider reported it after the merge, or null if the pull request has not been merged.
+    /// </summary>
     public PullRequest? Merged { get; set; }
 
     /// <summary>Whether <see cref="Proposal"/> contains the manifests from the merge commit.</summary>
     public bool IsAsMerged { get; set; }
 
-    /// <summary>Records whether the conversation is locked. After it is unlocked, a previously rejected comment is written again.</summary>
+    /// <summary>
+    /// Records whether the conversation is locked. When the conversation is unlocked, the operator retries a comment that was rejected.
+    /// </summary>
     public void RecordLockState(bool isLocked)
     {
         if (IsMuted && !isLocked)

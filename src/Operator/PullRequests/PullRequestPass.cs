@@ -8,8 +8,8 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// Keeps the comment and commit status of every open pull request in a repository up to date, and reports rollout progress on merged pull
-/// requests. An unchanged pull request causes no API request.
+/// Updates the comment and commit status of every open pull request in a repository. Also reports rollout progress on merged pull requests.
+/// A pull request that has not changed since its last review causes no API request.
 /// </summary>
 /// <param name="conflict">Returns an error if an operator in another Kubernetes cluster uses the same ID, otherwise null.</param>
 internal sealed partial class PullRequestPass(
@@ -40,7 +40,7 @@ internal sealed partial class PullRequestPass(
 
     private MergedPulls Merged => field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _known, _comments);
 
-    /// <summary>Processes every pull request once. Passes never overlap.</summary>
+    /// <summary>Processes every pull request once. Calls to this method never overlap.</summary>
     public async Task PassAsync(CancellationToken cancellationToken)
     {
         try
@@ -50,7 +50,7 @@ internal sealed partial class PullRequestPass(
         }
         catch (Exception error) when (error is ForgeException or IOException)
         {
-            // A later pass publishes the remaining updates. No request is sent until the Git provider's retry delay has elapsed.
+            // A later poll publishes the remaining updates. No request is sent until the Git provider's retry delay has elapsed.
             Tell(error.Message);
         }
 
@@ -59,13 +59,13 @@ internal sealed partial class PullRequestPass(
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
-        // After a restart, the last accepted revision is known before the mirror has fetched it.
+        // After a restart, the operator knows the last accepted revision, but the local Git mirror may not contain that commit yet.
         if (mirror.Revision is not { } target || !mirror.Has(target))
         {
             return;
         }
 
-        // Wait for the repository's first sync, which decides whether the folder is rendered.
+        // Wait for the repository's first sync, which decides whether the folder is rendered with Kustomize.
         if (mirror is { Renderer: not null, Mode: RenderMode.Auto })
         {
             return;
@@ -159,7 +159,7 @@ internal sealed partial class PullRequestPass(
             return;
         }
 
-        // The pull request may have changed during planning. In that case, discard the review and let the next pass plan the new head.
+        // The pull request may have changed during planning. In that case, discard the review. The next poll reviews the new head commit.
         if (await forge.FindAsync(pull.Number, cancellationToken) is not { State: PullRequestState.Open } now || now.Head != pull.Head)
         {
             LogMoved(settings.Repository, pull.Number);
@@ -177,7 +177,7 @@ internal sealed partial class PullRequestPass(
         }
         catch (ForgeException error) when (error is { RetryAt: null, Kind: not ForgeErrorKind.Auth })
         {
-            // Setting the commit status may still succeed.
+            // The comment could not be written, but setting the commit status may still succeed.
             refusal = error;
         }
 
@@ -211,7 +211,8 @@ internal sealed partial class PullRequestPass(
     }
 
     /// <summary>
-    /// Adds the target branch's held-back changes to the proposal. The merge either releases those changes or is held back with them.
+    /// Adds the target branch's changes that the bulk change limit still blocks to the pull request's changes. After the merge, both sets
+    /// of changes are either applied together or blocked together.
     /// </summary>
     private async Task<Proposal> IncludeHeldAsync(Proposal proposal, CancellationToken cancellationToken) =>
         proposal.Blocker is null && await clusters.FindHeldAtAsync(cancellationToken) is { } inForce && mirror.Has(inForce)

@@ -21,9 +21,10 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
     public IReadOnlyList<int> Except(IEnumerable<int> numbers) => [.. _pulls.Keys.Except(numbers)];
 
     /// <summary>
-    /// Runs an action for a pull request, with a separate backoff so that one failing pull request does not block the rest.
+    /// Runs an action for a pull request. Each pull request has its own backoff, so that one failing pull request does not block the
+    /// others.
     /// </summary>
-    /// <param name="head">The head commit to process. A new head bypasses the backoff.</param>
+    /// <param name="head">The head commit to process. A new head commit bypasses the backoff.</param>
     public async Task RunWithBackoffAsync(int number, string? head, Func<PullRequestMemory, Task> look)
     {
         var known = _pulls.TryGetValue(number, out var before) ? before : _pulls[number] = new();
@@ -40,8 +41,8 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
         }
         catch (ForgeException error) when (error.RetryAt is not null || error.Kind == ForgeErrorKind.Auth)
         {
-            // Pause all requests to the Git provider. If this pull request caused a server error, its backoff lets the rest run first next
-            // time.
+            // Rethrow to pause all requests to the Git provider. After a server error, also back off this pull request, so that the other
+            // pull requests are processed first on the next attempt.
             known.Pause = error.Kind == ForgeErrorKind.Server ? PullPause.After(known.Pause, head, time.GetUtcNow()) : known.Pause;
             throw;
         }

@@ -12,7 +12,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Plans a proposal against the current live state.</summary>
+/// <summary>Plans a pull request's changes against the current state of the live clusters.</summary>
 /// <param name="mode">The repository's default drift mode, for manifests that do not specify one.</param>
 internal sealed partial class Reviewer(
     string repositoryUrl,
@@ -84,7 +84,8 @@ internal sealed partial class Reviewer(
     }
 
     /// <summary>
-    /// Returns the refusal that the merge would cause by exceeding the bulk change limit, or null if the merge is within the limit.
+    /// Checks whether the merge would change more clusters than one commit may change. Returns the reason for rejecting the merge, or null
+    /// if the merge is within the limit.
     /// </summary>
     private BulkRefusal? FindBulkRefusal(Proposal proposal) =>
         limit.Check(
@@ -149,8 +150,8 @@ internal sealed partial class Reviewer(
         }
         catch (Exception error) when (error is SecretsDeniedException or not CommandException && !cancellationToken.IsCancellationRequested)
         {
-            // A failure for one cluster must not prevent planning the rest. An unexpected error's message could contain sensitive data, so
-            // only its type is published.
+            // A failure for one cluster must not prevent planning the other clusters. For an unexpected error, the comment shows only the
+            // exception type, because the message could contain sensitive data.
             LogNotPlanned(change.Cluster, error);
             return review with
             {
@@ -162,8 +163,9 @@ internal sealed partial class Reviewer(
     }
 
     /// <summary>
-    /// Returns the selected resources that the change would cause to be excluded. The cluster's current report is not a reliable baseline,
-    /// because the cluster may be on an older commit or belong to another shard.
+    /// Returns the monitors, rules and other selected resources that the cluster could no longer load because of the change. The method
+    /// compares the plans with and without the change. The cluster's current report is not a reliable baseline, because the cluster may be
+    /// on an older commit or belong to another shard.
     /// </summary>
     private async Task<ImmutableArray<string>> FindLeftOutAsync(
         ProposedChange change,

@@ -5,7 +5,9 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>The manifests and findings of a revision that pull requests are compared with.</summary>
+/// <summary>
+/// The manifests, errors and warnings of one revision of the target branch. Pull requests are compared with this revision.
+/// </summary>
 internal sealed record TargetRevision(
     string Revision,
     DesiredState State,
@@ -15,7 +17,7 @@ internal sealed record TargetRevision(
 );
 
 /// <summary>Reads revisions of the target branch, and caches the last revision for the next pull request.</summary>
-/// <param name="memory">The memory budget for reviews. Null if no other repository shares the memory, as in a command.</param>
+/// <param name="memory">The memory budget for reviews. Null in a CLI command, where no other repository shares the memory.</param>
 internal sealed class TargetRevisions(GitMirror mirror, DocumentReader reader, ProposalMemory? memory)
 {
     private const int MaxFailedCommits = 20;
@@ -39,7 +41,8 @@ internal sealed class TargetRevisions(GitMirror mirror, DocumentReader reader, P
     }
 
     /// <summary>
-    /// Reads the newest commit that builds. Clusters remain on that commit while the build fails, so a fix must be compared with it.
+    /// Reads the newest commit whose Kustomize build succeeds. While later commits fail to build, the clusters keep running that commit. A
+    /// pull request that fixes the build must therefore be compared with that commit.
     /// </summary>
     private RevisionFiles ReadLastBuildable(string revision, Action<long>? spend)
     {

@@ -52,7 +52,8 @@ internal static class CompactText
     }
 
     /// <summary>
-    /// Checks for truncation, which the gzip reader does not report. A complete stream ends with the length of its uncompressed content.
+    /// Returns true if the gzip stream is complete. The gzip reader does not report truncation, so this method checks the uncompressed
+    /// length that is stored at the end of the stream.
     /// </summary>
     private static bool IsWhole(ReadOnlySpan<byte> compressed, long length) =>
         compressed.Length > sizeof(uint) && BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) == length;

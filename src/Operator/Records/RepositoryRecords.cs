@@ -29,8 +29,8 @@ internal sealed partial class RepositoryRecords(
     private long? _refusedAt;
 
     /// <summary>
-    /// Whether access was denied recently. The denial expires because the permission can be restored, for example when a RoleBinding is
-    /// recreated.
+    /// True if the API server recently denied access to the ConfigMap. The flag expires because the permission can be restored, for example
+    /// when a RoleBinding is recreated.
     /// </summary>
     private bool IsRefused => _refusedAt is { } refused && time.GetElapsedTime(refused) < Freshness;
 
@@ -95,7 +95,7 @@ internal sealed partial class RepositoryRecords(
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Conflict)
         {
-            // A concurrent write for another repository created the ConfigMap first.
+            // Another repository's write created the ConfigMap in the meantime, so patch the ConfigMap instead.
             await PatchAsync(map, cancellationToken);
         }
     }

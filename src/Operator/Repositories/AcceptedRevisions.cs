@@ -3,8 +3,8 @@ using GitOpsOperator.Operator.Records;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Persists the last accepted revision of each repository. The mirror on disk may be lost with the pod. Without this record, the operator
-/// would not detect a branch that was rewritten during a restart.
+/// Stores the last accepted revision of each repository in a ConfigMap, because the local Git mirror may be lost with the pod. Without the
+/// stored revision, the operator would not detect a force push that happened while it was restarting.
 /// </summary>
 internal sealed class AcceptedRevisions(RepositoryRecords records)
 {

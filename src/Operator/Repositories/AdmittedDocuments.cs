@@ -6,22 +6,27 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// The manifests of the last revision that passed the bulk change limit, including the manifests of other shards. New commits are compared
-/// with this baseline, so that every shard counts the same changes, even after a restart.
+/// The baseline for the bulk change limit, which restricts how many clusters one commit may change. The baseline consists of the manifests
+/// of the last revision that passed the limit. It includes the manifests of all shards, so that every shard counts the same changes, even
+/// after a restart.
 /// </summary>
-/// <param name="records">The store that persists the revision, or null if the revision does not need to survive a restart.</param>
+/// <param name="records">The ConfigMap that stores the revision, or null if the revision does not need to survive a restart.</param>
 internal sealed class AdmittedDocuments(string repository, RepositoryRecords? records)
 {
     private readonly string _key = KeyFor(repository);
     private ImmutableDictionary<ClusterKey, ClusterDocument>? _documents;
 
-    /// <summary>A revision that passed the limit but could not be persisted, or null if no write is pending.</summary>
+    /// <summary>
+    /// A revision that passed the bulk change limit but could not be written to the ConfigMap. Null if no write is pending.
+    /// </summary>
     private (string Revision, ImmutableDictionary<ClusterKey, ClusterDocument> Documents)? _unwritten;
 
-    /// <summary>Returns the key of the record that stores the admitted revision.</summary>
+    /// <summary>Returns the ConfigMap key that stores the last revision that passed the bulk change limit.</summary>
     public static string KeyFor(string repository) => $"{repository}.admitted";
 
-    /// <summary>Returns the admitted manifests, keyed by cluster. Clusters whose manifests are unknown are omitted.</summary>
+    /// <summary>
+    /// Returns the manifests that last passed the bulk change limit, keyed by cluster. Clusters whose manifests are unknown are omitted.
+    /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<IReadOnlyDictionary<ClusterKey, ClusterDocument>> ReadAsync(DocumentsAt at, CancellationToken cancellationToken)
     {
@@ -33,10 +38,11 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords? re
     }
 
     /// <summary>
-    /// Makes a revision the new baseline. If the revision cannot be persisted, the old baseline remains and changes accumulate against it.
+    /// Makes a revision the new baseline for the bulk change limit. If the revision cannot be written to the ConfigMap, later commits are
+    /// still compared with the old baseline.
     /// </summary>
     /// <param name="documents">The valid manifests of the revision.</param>
-    /// <param name="gone">The clusters that no manifest defines anymore.</param>
+    /// <param name="gone">The clusters that no longer have a manifest.</param>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task AdmitAsync(
         string revision,
@@ -59,7 +65,10 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords? re
         }
     }
 
-    /// <summary>Retries admitting a revision that could not be persisted, for example because the operator was stopped.</summary>
+    /// <summary>
+    /// Retries writing the baseline revision to the ConfigMap. The first write may have been skipped, for example because a user had
+    /// stopped the operator.
+    /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RetryAsync(CancellationToken cancellationToken)
     {
@@ -71,8 +80,8 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords? re
     }
 
     /// <summary>
-    /// Discards the revision that could not be persisted. Call this method when a later revision is held back, which leaves the clusters
-    /// unchanged.
+    /// Discards the revision that could not be written to the ConfigMap. Call this method when the bulk change limit blocks a later
+    /// revision, because the clusters then remain unchanged.
     /// </summary>
     public void DropUnwritten() => _unwritten = null;
 

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Persists the list of live clusters that the operator must not change because they are suspended or no longer defined in Git. If Git is
-/// unreadable at startup, the operator maintains every cluster that is not on this list.
+/// Stores the list of running clusters that are suspended or no longer defined in Git. The operator must not change these clusters. If Git
+/// is unreadable at startup, the operator keeps reconciling every cluster that is not on this list.
 /// </summary>
 internal sealed class LeftAloneClusters(RepositoryRecords records)
 {

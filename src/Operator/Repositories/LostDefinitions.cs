@@ -6,8 +6,9 @@ using GitOpsOperator.Sync.Files;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Finds clusters whose manifest has disappeared although its file still exists. Deleting a file releases its clusters. The operator keeps
-/// a cluster if its file is truncated, invalid, outside the configured folder, or replaced by a pointer or template.
+/// Finds clusters whose manifest may have been removed by accident, because the manifest's file still exists. Deleting a file makes the
+/// operator stop managing the file's clusters. In contrast, the operator keeps managing a cluster if the file is truncated, invalid or
+/// outside the configured folder. The same applies if the content was replaced by a pointer or template.
 /// </summary>
 internal static class LostDefinitions
 {
@@ -80,7 +81,8 @@ internal static class LostDefinitions
             return origin is null && !scope.Contains(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
         }
 
-        // A managed cluster does not need an exact match, because an overlay can override the name and namespace in the file.
+        // For a managed cluster, any lost manifest of the same workload type counts. The names may differ, because a Kustomize overlay can
+        // override the name and namespace.
         bool IsCutOff(ClusterKey cluster, ImmutableHashSet<ClusterKey> lost) =>
             lost.Contains(cluster) || (lost.Any(other => other.Domain == cluster.Domain) && !isLetGo(cluster));
     }

@@ -4,15 +4,20 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Rejects a revision that loses manifests because a Flux, Argo CD or Kustomize source can no longer be resolved.</summary>
+/// <summary>
+/// Rejects a revision if manifests are missing from it because a Flux, Argo CD or Kustomize source can no longer be resolved.
+/// </summary>
 /// <param name="records">
-/// The store that provides the last admitted revision after a restart, or null if the revision is not persisted.
+/// The ConfigMap that stores the last applied revision across restarts, or null if the revision is not stored.
 /// </param>
 internal sealed class LostSourceGuard(string repository, GitMirror mirror, RepositoryRecords? records)
 {
     private SourceSummary? _applied;
 
-    /// <summary>Loads the sources of the last admitted revision on the first call after startup.</summary>
+    /// <summary>
+    /// Loads the Flux, Argo CD and Kustomize sources of the revision that was applied before the restart. Only the first call has an
+    /// effect.
+    /// </summary>
     /// <exception cref="IOException">The API server does not respond, or the mirror is damaged.</exception>
     public async Task RecallAsync(string newest, CancellationToken cancellationToken)
     {
@@ -26,7 +31,9 @@ internal sealed class LostSourceGuard(string repository, GitMirror mirror, Repos
         _applied = (files as RevisionFiles.Read)?.Sources ?? SourceSummary.Empty;
     }
 
-    /// <summary>Returns the files unchanged, or a failure if a source was lost.</summary>
+    /// <summary>
+    /// Returns a failure if a source from the applied revision can no longer be resolved. Otherwise, returns the given files.
+    /// </summary>
     public RevisionFiles Check(RevisionFiles files) => files.RejectLostSource(_applied ?? SourceSummary.Empty);
 
     public void MarkApplied(RevisionFiles.Read read) => _applied = read.Sources;

@@ -32,7 +32,9 @@ internal static class ReadingDifference
             : null;
     }
 
-    /// <summary>Returns every defined object. The value is null for a manifest that has an error.</summary>
+    /// <summary>
+    /// Returns the manifest of every cluster and selected resource in the state. The value is null if the manifest has an error.
+    /// </summary>
     private static Dictionary<ClusterKey, ClusterDocument?> Index(DesiredState? state)
     {
         var defined = (state?.Documents ?? []).Concat(state?.Parts ?? []).ToDictionary(one => one.Key, ClusterDocument? (one) => one);

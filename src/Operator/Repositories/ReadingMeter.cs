@@ -16,19 +16,26 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
     private readonly TimeSpan _began = ProcessorTimeOfThread();
     private long _spent;
 
-    /// <summary>The number of bytes that the read may use before it is charged to the account.</summary>
+    /// <summary>
+    /// The number of bytes that the read operation may use for free. Only additional bytes count against the repository's memory budget.
+    /// </summary>
     public long Credit { get; init; }
 
-    /// <summary>The maximum number of bytes that the read may use, even if the account has more available.</summary>
+    /// <summary>
+    /// The maximum number of bytes that the read operation may use, even if the repository's memory budget has more available.
+    /// </summary>
     public long MaxBytes { get; init; } = long.MaxValue;
 
     /// <summary>
-    /// The CPU time limit. It must be null for a read that switches threads. The limit uses CPU time so that a busy node does not cause
-    /// failures.
+    /// The CPU time limit for the read operation. CPU time is measured per thread, so the limit must be null if the operation switches
+    /// threads. A wall-clock limit would cause failures on a busy node.
     /// </summary>
     public TimeSpan? MaxTime { get; init; }
 
-    /// <summary>Reserves long-term memory for the result, and throws if the budget is insufficient.</summary>
+    /// <summary>
+    /// A callback that reserves memory for the parsed manifests after the read operation finishes. The callback throws if the memory budget
+    /// is insufficient.
+    /// </summary>
     public Action<DesiredState>? Admit { get; init; }
 
     public long Spent => _spent;

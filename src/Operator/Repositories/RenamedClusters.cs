@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Detects attempts to rename a cluster, where a file defines a new cluster in place of a cluster that is still running. The new cluster
-/// starts without data.
+/// Detects attempts to rename a cluster. In such an attempt, the file of a running cluster now defines a cluster with a different name. The
+/// operator creates that cluster as a new cluster without data.
 /// </summary>
 internal static class RenamedClusters
 {
@@ -32,7 +32,7 @@ internal static class RenamedClusters
         return gone.Count == 0 ? null : gone.Min();
     }
 
-    /// <summary>Describes the effect on both clusters, as a sentence without a final period.</summary>
+    /// <summary>Describes the effect of the attempted rename on the old and new clusters, as a sentence without a final period.</summary>
     public static string Explain(ClusterKey added, ClusterKey former) =>
         $"a cluster cannot be renamed: {added} is a new one and begins empty; {former} keeps running with its data, and is no longer "
         + "managed. How the data comes along: docs/operations.md, \"Another name or namespace\"";
@@ -42,8 +42,9 @@ internal static class RenamedClusters
         new(FindingSeverity.Warning, added.Location, "metadata.name", Explain(added.Key, former), RepositoryRules.NotRenamed.Id, added.Key);
 
     /// <summary>
-    /// Compares paths by suffix. A cluster stores its path from the repository root, but a command may receive only a subfolder or a single
-    /// file. Suffix matching is not suitable for Kustomize builds, because every overlay has a file with the same name.
+    /// Returns true if two paths refer to the same file. Paths are compared by suffix, because a cluster records its full path in the
+    /// repository and a command may receive only a subfolder or a single file. Suffix matching is not suitable for Kustomize builds,
+    /// because every overlay has a file with the same name.
     /// </summary>
     private static bool IsSameFile(string made, string path) =>
         made.Length > 0

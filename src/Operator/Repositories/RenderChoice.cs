@@ -32,11 +32,15 @@ internal sealed class RenderChoice(
     private string RecordKey => $"{repository}.render";
 
     /// <summary>
-    /// The mode that the running clusters still use after the <c>render</c> setting has changed, or null if no change is pending.
+    /// The render mode that the running clusters still use after the <c>render</c> setting has changed. Null if the clusters already use
+    /// the configured mode.
     /// </summary>
     public RenderMode? PreviousMode { get; private set; }
 
-    /// <summary>Sets the mirror's mode on the first call. The live clusters must have been listed.</summary>
+    /// <summary>
+    /// Selects the render mode for the repository. Only the first call has an effect. The running clusters must already be loaded from
+    /// Kubernetes.
+    /// </summary>
     /// <param name="revision">The newest revision.</param>
     /// <exception cref="IOException">The API server does not respond, or the mirror is damaged.</exception>
     public async Task DecideAsync(string revision, CancellationToken cancellationToken)
@@ -58,7 +62,8 @@ internal sealed class RenderChoice(
     }
 
     /// <summary>
-    /// Persists the current mode. Call this method only after a revision was applied in that mode, or if no mode change is pending.
+    /// Stores the current render mode in the ConfigMap. If the mode has changed, call this method only after a revision was applied in the
+    /// new mode.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RememberAsync(CancellationToken cancellationToken)
@@ -86,7 +91,7 @@ internal sealed class RenderChoice(
             return recorded == Plain ? RenderMode.Plain : RenderMode.Kustomize;
         }
 
-        // The clusters run the last admitted revision. A newer revision may already rely on Kustomize.
+        // Compare the render modes at the revision that the clusters run, because a newer revision may already rely on Kustomize.
         var admitted = await ReadAsync(AdmittedDocuments.KeyFor(repository), cancellationToken);
         var inForce = admitted is not null && mirror.Has(admitted) ? admitted : revision;
         var rendered = mirror.ReadFiles(inForce, mode: RenderMode.Kustomize);
@@ -98,7 +103,9 @@ internal sealed class RenderChoice(
         return Compare(inForce, rendered, meter: null) is null ? null : RenderMode.Plain;
     }
 
-    /// <summary>Returns a warning that describes the difference between the modes if the operator kept plain mode automatically.</summary>
+    /// <summary>
+    /// If <c>render: auto</c> selected plain mode, returns a warning that describes how the result of Kustomize would differ.
+    /// </summary>
     /// <exception cref="IOException">The mirror is damaged.</exception>
     public IEnumerable<Finding> Report(string revision, IReadingMeter? meter)
     {
@@ -148,8 +155,8 @@ internal sealed class RenderChoice(
             : null;
 
     /// <summary>
-    /// Returns whether a cluster's path annotation points to a Kustomize, Flux or Argo CD source. This check is the fallback if the stored
-    /// mode is lost.
+    /// Returns true if a cluster's path annotation points to a Kustomize, Flux or Argo CD source. The operator uses this check if the
+    /// render mode is missing from the ConfigMap.
     /// </summary>
     private bool WasRendered(KeyValuePair<ClusterKey, ClusterOrigin> cluster, RevisionFiles rendered)
     {
@@ -166,7 +173,8 @@ internal sealed class RenderChoice(
         records is null ? null : await records.ReadAsync(key, cancellationToken);
 
     /// <summary>
-    /// Meters a read whose result is discarded. The read does not replace the memory reservation of the applied revision.
+    /// Enforces the budget while reading manifests that are only compared and then discarded. The memory reservation of the applied
+    /// revision remains unchanged.
     /// </summary>
     private sealed class SpendOnlyMeter(IReadingMeter inner) : IReadingMeter
     {

@@ -32,7 +32,7 @@ internal sealed class RepositoryBudgets
         // of the clusters.
         Memory = new("memory", MemoryOption, Math.Max((memory / 4 * 3) - OwnBytes, memory / 4), sharedPart: 0.25, repositories);
 
-        // Keep one eighth free, because a child process can grow between two measurements.
+        // Keep one eighth of the memory free, because a child process can grow between two measurements of its size.
         _children = new(memory / 8 * 7, Math.Max(Memory.Share, LeastForGit), MemoryOption);
     }
 
@@ -42,8 +42,8 @@ internal sealed class RepositoryBudgets
     public RepositoryShare ShareOf(string repository) => new(repository, _disk[repository], _children);
 
     /// <summary>
-    /// Sets the size of the state directory. One sixteenth is kept free for data that has no reservation, such as indexes, merges and
-    /// commits.
+    /// Sets the disk budget from the size of the state directory. One sixteenth of the space is kept free for data that the budget does not
+    /// track, such as Git indexes, merges and commits.
     /// </summary>
     public void LimitDisk(long bytes) => _disk.Bytes = bytes / 16 * 15;
 

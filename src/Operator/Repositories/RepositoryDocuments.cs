@@ -18,7 +18,9 @@ internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documen
     /// <summary>The revision that was read, or null if the caller does not need it.</summary>
     public string? Revision { get; init; }
 
-    /// <summary>Removes the clusters that belong to other repositories, and adds a finding with the reason for each.</summary>
+    /// <summary>
+    /// Removes the clusters that belong to other repositories, and adds a finding for each removed cluster that explains the conflict.
+    /// </summary>
     public RevisionDocuments Without(IReadOnlyDictionary<ClusterKey, string> others) =>
         new(
             Documents.RemoveAll(document => others.ContainsKey(document.Cluster)),
@@ -31,7 +33,8 @@ internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documen
 }
 
 /// <summary>
-/// Reads the manifests of one repository. Each manifest is returned with the last commit that changed it and its cluster's recorded status.
+/// Reads the manifests of one repository. The result also contains the last commit that changed each manifest, and each cluster's status
+/// from the status branch.
 /// </summary>
 /// <param name="readStatuses">Reads the recorded statuses from the status branch. Throws <see cref="IOException"/> on failure.</param>
 internal sealed class RepositoryDocuments(
@@ -46,17 +49,18 @@ internal sealed class RepositoryDocuments(
     private RecordedClusterStatuses _statuses = RecordedClusterStatuses.None;
 
     /// <summary>
-    /// The error from the last attempt to read the statuses, or null if the attempt succeeded. No new cluster is created while the statuses
-    /// are unreadable.
+    /// The error from the last attempt to read the status branch, or null if the attempt succeeded. The operator creates no new clusters
+    /// while the status branch is unreadable.
     /// </summary>
     public string? StatusUnread { get; private set; }
 
     /// <summary>
-    /// Whether the status branch may contain statuses that this process has not read yet. A branch with an unreadable tip counts as empty.
+    /// True if the status branch may contain statuses that this process has not read yet. If the branch's newest commit is unreadable, the
+    /// branch counts as empty.
     /// </summary>
     public bool AwaitsStatuses { get; private set; } = true;
 
-    /// <summary>The source information to use for any cluster while no revision can be read.</summary>
+    /// <summary>The repository URL and settings to use for every cluster while no revision of the repository can be read.</summary>
     public DocumentSource Unread => new(mirror.Options.Url, "", mode) { Policy = reader.Policy };
 
     public async Task ReadStatusesAsync(CancellationToken cancellationToken)
@@ -101,9 +105,11 @@ internal sealed class RepositoryDocuments(
         );
     }
 
-    /// <summary>Returns the source information that accompanies a cluster's manifest.</summary>
+    /// <summary>
+    /// Returns the repository, commit and recorded status that the reconcile loop receives together with a cluster's manifest.
+    /// </summary>
     /// <param name="commit">The last commit that changed the manifest.</param>
-    /// <param name="approvals">The digests that any manifest in the revision approves.</param>
+    /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>
     public DocumentSource SourceOf(ClusterKey cluster, string commit, ImmutableArray<string> approvals)
     {
         var statuses = _statuses;

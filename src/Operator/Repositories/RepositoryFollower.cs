@@ -10,8 +10,8 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Syncs one repository. Each pass polls the remote and applies the manifests of a new revision to the clusters. If the revision cannot be
-/// read, the clusters keep their current manifests.
+/// Syncs one repository. Each sync polls the Git server and applies the manifests of a new revision to the clusters. If the revision cannot
+/// be read, the clusters keep their current manifests.
 /// </summary>
 internal sealed partial class RepositoryFollower(
     string name,
@@ -32,15 +32,18 @@ internal sealed partial class RepositoryFollower(
     /// <summary>The number of recent commit IDs to keep. Users normally query a commit soon after they push it.</summary>
     private const int MaxCommits = 1000;
 
-    /// <summary>The delay before retrying an over-budget revision, as a multiple of the time that the failed read took.</summary>
+    /// <summary>
+    /// If reading a revision exceeds the budget, the operator waits before it retries. The delay is the duration of the failed read
+    /// multiplied by this factor.
+    /// </summary>
     private const int PauseFactor = 10;
 
-    /// <summary>The last revision that exceeded the budget.</summary>
+    /// <summary>The last revision that exceeded the memory or CPU time budget, with the error and the earliest time for a retry.</summary>
     private (string Revision, string Why, DateTimeOffset Until)? _refused;
 
     /// <summary>
-    /// Whether the last accepted revision has been loaded from the records. Until then, the mirror may be outdated because another replica
-    /// was active.
+    /// True if the last accepted revision has been loaded from the ConfigMap. Until then, the local Git mirror may be outdated, because
+    /// another replica may have accepted newer commits.
     /// </summary>
     private bool _isRecalled = accepted is null;
 
@@ -48,7 +51,6 @@ internal sealed partial class RepositoryFollower(
 
     public string Url => mirror.Options.Url;
 
-    /// <summary>The repository's current report.</summary>
     public RepositoryReport Report => known[name].Report;
 
     public async Task PassAsync(CancellationToken cancellationToken)
@@ -76,12 +78,13 @@ internal sealed partial class RepositoryFollower(
                 await sources.RecallAsync(revision, cancellationToken);
                 (after, var unusable) = await ApplyAsync(before, revision, cancellationToken);
 
-                // Report a history rewrite first, because it may be a user's attempt to undo the unusable revision.
+                // If the history was rewritten, report that error instead of the error in the unusable revision. The user may have
+                // force-pushed to undo that revision.
                 error = failure?.Kind == SyncErrorKind.Rewritten ? error : unusable ?? error;
             }
             catch (IOException unread)
             {
-                // If the mirror is damaged, the next poll fetches it again and then applies the revision.
+                // If the local Git mirror is damaged, the next poll fetches the repository again and then applies the revision.
                 error ??= unread.Message;
             }
         }
@@ -99,7 +102,7 @@ internal sealed partial class RepositoryFollower(
         }
         catch (IOException unanswered)
         {
-            // The next pass tries again.
+            // The next poll retries the request to the API server.
             error ??= unanswered.Message;
         }
 
@@ -117,8 +120,8 @@ internal sealed partial class RepositoryFollower(
     }
 
     /// <summary>
-    /// Persists the state that the operator needs if Git is unreadable after a restart. If no revision has been readable since startup,
-    /// maintains the clusters from that state instead.
+    /// Stores the state that the operator needs if Git is unreadable after a restart. If this process has not been able to read any
+    /// revision, the method instead loads that state and uses it to keep the clusters reconciled.
     /// </summary>
     private async Task RememberAsync(RepositorySnapshot after, string? error, CancellationToken cancellationToken)
     {
@@ -157,7 +160,9 @@ internal sealed partial class RepositoryFollower(
         return all with { Revision = revision, Findings = all.Findings.AddRange(rendering.Report(revision, meter: null)) };
     }
 
-    /// <param name="isApplied">Whether the fetched revision will be applied. If so, it is persisted as the last accepted revision.</param>
+    /// <param name="isApplied">
+    /// True if the fetched revision will be applied. The revision is then stored as the last accepted revision.
+    /// </param>
     /// <returns>The sync error, or null if the poll succeeded.</returns>
     private async Task<SyncError?> PollAsync(bool isApplied, CancellationToken cancellationToken)
     {
@@ -192,7 +197,7 @@ internal sealed partial class RepositoryFollower(
         }
     }
 
-    /// <summary>Reads the recorded statuses. A failure blocks only the creation of new clusters.</summary>
+    /// <summary>Reads the cluster statuses from the status branch. A failure blocks only the creation of new clusters.</summary>
     private async Task ReadStatusesAsync(CancellationToken cancellationToken)
     {
         await documents.ReadStatusesAsync(cancellationToken);

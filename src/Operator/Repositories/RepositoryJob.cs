@@ -3,7 +3,8 @@ using Quartz;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Runs one sync pass for a repository. Each repository has its own job key, so passes for the same repository never overlap.
+/// Polls one repository and applies its newest revision. Each repository has its own job key, so two runs for the same repository never
+/// overlap.
 /// </summary>
 [DisallowConcurrentExecution]
 internal sealed class RepositoryJob(RepositoryRegistry repositories) : IJob

@@ -18,8 +18,8 @@ internal sealed class RepositoryMemory(
 )
 {
     /// <summary>
-    /// The estimated size of a cluster's reconcile loop, report and cached objects. It is slightly below the measured size for etcd
-    /// clusters.
+    /// The estimated memory use of a cluster's reconcile loop, report and cached objects. The estimate is slightly below the measured value
+    /// for etcd clusters.
     /// </summary>
     public const long BytesPerCluster = 88 * 1024;
 
@@ -30,19 +30,21 @@ internal sealed class RepositoryMemory(
     private readonly BudgetClaim _earlierFiles = account.Claim();
 
     /// <summary>
-    /// The size of the last admitted revision. The initial value lets the first revision after startup pass if all of its clusters are
-    /// already running.
+    /// The size in bytes of the manifests in the last revision that fit in the budget. The initial value is the maximum, so that the first
+    /// revision after startup is accepted if all of its clusters are already running.
     /// </summary>
     private long _documentBytes = long.MaxValue;
 
-    /// <summary>The memory that is reserved for the manifests from before the restart, until a revision is admitted.</summary>
+    /// <summary>
+    /// The number of bytes that the manifests used before the restart. This memory remains reserved until a revision is accepted.
+    /// </summary>
     private long _recalledBytes;
 
     private string RecordKey => $"{repository}.mebibytes";
 
     /// <summary>
-    /// Reserves memory for the clusters that are already running at startup, so that a repository that is read earlier cannot use that
-    /// memory.
+    /// Reserves memory for the clusters that are already running at startup. Otherwise, another repository that is read first could use
+    /// that memory.
     /// </summary>
     public void CountRunning() => _followed.Set(clusters.RunningFrom(repository).Count() * BytesPerCluster);
 
@@ -65,7 +67,8 @@ internal sealed class RepositoryMemory(
     }
 
     /// <summary>
-    /// Persists the size of the admitted manifests. The size is rounded down to whole mebibytes, so that most commits do not cause a write.
+    /// Stores the size of the accepted manifests in the ConfigMap. The size is rounded down to whole mebibytes, so that most commits do not
+    /// cause a write.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public Task RememberDocumentsAsync(CancellationToken cancellationToken) =>
@@ -74,8 +77,8 @@ internal sealed class RepositoryMemory(
             : records.WriteAsync(RecordKey, (_documentBytes / Mebibyte).ToString(CultureInfo.InvariantCulture), cancellationToken);
 
     /// <summary>
-    /// Creates a meter for reading a revision. Its credit lets a repository with an exhausted budget still read a commit that reduces its
-    /// size.
+    /// Creates a meter that enforces the budget while a revision is read. The meter allows some extra memory, so that a repository with an
+    /// exhausted budget can still read a commit that removes manifests.
     /// </summary>
     public ReadingMeter BeginReading(string revision) =>
         new(Describe(revision), account)
@@ -109,7 +112,10 @@ internal sealed class RepositoryMemory(
         _recalledBytes = 0;
     }
 
-    /// <summary>Reads the status branch within the budget, and replaces the reservation of the previous read.</summary>
+    /// <summary>
+    /// Reads the status branch within the memory budget. The memory for the result replaces the memory that was reserved for the previous
+    /// result.
+    /// </summary>
     /// <exception cref="OverBudgetException">The status branch exceeds the budget.</exception>
     public async Task<T> ReadStatusesAsync<T>(Func<Action<long>, Task<T>> read)
     {
@@ -120,13 +126,14 @@ internal sealed class RepositoryMemory(
     }
 
     /// <summary>
-    /// Reads the previous process's status files within the budget. The status branch writer keeps these files in memory.
+    /// Reads the status files from before the restart and counts them against the memory budget. The status branch writer keeps these files
+    /// in memory.
     /// </summary>
     /// <exception cref="OverBudgetException">The files exceed the budget.</exception>
     public async Task ReadEarlierFilesAsync(Func<Action<long>, Task> read)
     {
-        // In the previous process, the per-cluster estimate covered these files. The credit ensures that a restart does not need a larger
-        // budget.
+        // Before the restart, these files were covered by the memory estimate for each cluster. Allow the extra memory, so that a restart
+        // does not need a larger budget.
         using var meter = new ReadingMeter("The status branch", account) { Credit = _followed.Bytes / 4 };
         await read(meter.Spend);
         _earlierFiles.Set(Math.Max(0, meter.Spent - meter.Credit));

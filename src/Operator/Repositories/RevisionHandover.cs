@@ -14,8 +14,8 @@ namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
 /// Applies a revision to the clusters of one repository. A cluster receives its new manifest if the repository owns the cluster, the
-/// manifest is valid, and the cluster's wave has started. Every other cluster keeps its accepted manifest, and a finding reports the
-/// reason.
+/// manifest is valid, and the cluster's rollout wave has started. Every other cluster keeps its last accepted manifest, and the operator
+/// reports the reason.
 /// </summary>
 internal sealed class RevisionHandover(
     string repository,
@@ -31,15 +31,16 @@ internal sealed class RevisionHandover(
     private readonly RepositoryScope _scope = new(repository, mirror.Options.Url, mirror.Options.Path, []);
     private readonly AdmittedDocuments _admitted = new(repository, records);
 
-    /// <summary>
-    /// The clusters that the last revision defined but that this repository could not take ownership of, each with the reason.
-    /// </summary>
+    /// <summary>The clusters that the last revision defines but that this repository could not claim, each with the reason.</summary>
     private IReadOnlyDictionary<ClusterKey, string> _notTaken = ImmutableDictionary<ClusterKey, string>.Empty;
 
-    /// <summary>The progress of the rollout in waves, or null if no rollout is in progress.</summary>
+    /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public RolloutReport? Rollout => rollout?.Report;
 
-    /// <summary>Whether an ownership conflict has been resolved or has changed since the last revision was applied.</summary>
+    /// <summary>
+    /// True if a conflict with another repository over a cluster has changed or been resolved. The last revision must then be applied
+    /// again.
+    /// </summary>
     public bool HasUnreadClusters =>
         _notTaken.Count > 0 && clusters.Owners is var owners && _notTaken.Any(entry => WhyNot(owners, entry.Key) != entry.Value);
 
@@ -69,8 +70,9 @@ internal sealed class RevisionHandover(
         var managed = clusters.ListByRepository(repository);
         findings = findings.AddRange(Lost(revision, read, said, managed, documents, findings));
 
-        // An unreadable file may define additional clusters, so no cluster may be released while such a file exists. A symlink or submodule
-        // protects only the clusters that were defined at or below its path, and those clusters already have findings.
+        // An unreadable file may contain the manifest of any cluster, so the operator keeps managing all clusters while such a file exists.
+        // A symlink or submodule protects only the clusters that were defined at or below its path. Errors have already been reported for
+        // those clusters.
         var isWhole = !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
         var named = desired.Select(document => document.Cluster).ToHashSet();
         var running = clusters.RunningFrom(repository).Select(entry => entry.Key).ToHashSet();
@@ -81,7 +83,7 @@ internal sealed class RevisionHandover(
             kept.Remove(cluster);
         }
 
-        // New clusters, monitors and rules do not take part in a rollout.
+        // Only existing clusters take part in a rollout, so exclude invalid manifests of new clusters, monitors and rules.
         ImmutableArray<ClusterKey> unusable = [.. kept.Keys.Where(WasAccepted)];
         if (isWhole)
         {
@@ -144,8 +146,8 @@ internal sealed class RevisionHandover(
         ImmutableArray<string> approvals = [.. said.Documents.SelectMany(document => document.Document.Approvals)];
         foreach (var (cluster, why) in kept)
         {
-            // Keeping a cluster assigns it to this repository. An invalid manifest must not let a repository claim a cluster in a namespace
-            // or of a kind that it may not use.
+            // KeepAccepted makes this repository the cluster's owner. An invalid manifest must not let the repository claim a cluster whose
+            // namespace or kind is not allowed.
             var source = documents.SourceOf(cluster, revision, approvals) with
             {
                 Held = why,
@@ -166,15 +168,16 @@ internal sealed class RevisionHandover(
     }
 
     /// <summary>
-    /// Persists the last applied revision if the earlier write was skipped, for example because the operator was stopped.
+    /// Retries writing the last applied revision to the ConfigMap. The first write may have been skipped, for example because a user had
+    /// stopped the operator.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public Task RememberAsync(CancellationToken cancellationToken) => _admitted.RetryAsync(cancellationToken);
 
     /// <summary>
-    /// Returns the reason why this repository cannot own a cluster now, or null if it can. If two repositories define a new cluster, the
-    /// first repository in the configuration wins. At startup, a repository therefore waits until all earlier repositories have been
-    /// polled.
+    /// Returns the reason why this repository cannot own a cluster now, or null if there is no conflict. If two repositories define the
+    /// same new cluster, the repository that is listed first in the configuration wins. At startup, a repository therefore claims new
+    /// clusters only after all repositories listed before it have been polled.
     /// </summary>
     private string? WhyNot(ClusterOwners owners, ClusterKey cluster) =>
         owners.IsNew(cluster)
@@ -224,14 +227,15 @@ internal sealed class RevisionHandover(
             ),
         ];
 
-        // If this process has read a cluster's manifest, the cluster already remains managed while any file is unreadable.
+        // Check only the clusters whose manifests this process has never read. The other clusters already remain managed while any file is
+        // unreadable.
         var unseen = places.Keys.Where(cluster => managed.GetValueOrDefault(cluster) is null && !IsLetGo(cluster));
         return lost.Concat(LostDefinitions.FindMoved(unseen, defined, findings.AddRange(lost)));
 
         bool IsLetGo(ClusterKey cluster) => !managed.ContainsKey(cluster) && !documents.WasManaged(cluster);
     }
 
-    /// <summary>Returns the clusters that the revision releases, each with the file that defined it.</summary>
+    /// <summary>Returns the clusters that the revision no longer defines, each with the file that contained its manifest.</summary>
     /// <param name="admitted">The manifests that last passed the bulk change limit.</param>
     /// <param name="managed">This shard's clusters, each with its file, or null if the file is unknown.</param>
     /// <param name="defined">The clusters that the revision defines, including clusters with invalid manifests.</param>
@@ -246,9 +250,11 @@ internal sealed class RevisionHandover(
             .Where(entry => !defined.Contains(entry.Key))
             .ToDictionary();
 
-    /// <summary>Returns an error for each changed or released cluster if the revision exceeds the bulk change limit.</summary>
+    /// <summary>
+    /// If the revision changes or removes more clusters than the bulk change limit allows, returns an error for each of those clusters.
+    /// </summary>
     /// <param name="admitted">The manifests that last passed the limit.</param>
-    /// <param name="left">The clusters that the revision releases, each with its file.</param>
+    /// <param name="left">The clusters that the revision no longer defines, each with its former file.</param>
     private ImmutableArray<Finding> TooMany(
         ImmutableArray<SourcedDocument> desired,
         IReadOnlyDictionary<ClusterKey, ClusterDocument> admitted,
@@ -257,8 +263,8 @@ internal sealed class RevisionHandover(
         bool usesWaves
     )
     {
-        // Waves already prevent a mistake from reaching all clusters. However, waves compare commits, so they cannot detect a change of
-        // render mode.
+        // With rollout waves, changed clusters do not count toward the limit, because waves already prevent a mistake from reaching all
+        // clusters. A change of render mode still counts, because waves detect only differences between commits.
         var changed = !usesWaves
             ? desired.Where(document => IsChange(document, admitted)).Select(document => document.Document).ToList()
             : [];
@@ -279,7 +285,8 @@ internal sealed class RevisionHandover(
     {
         if (document.Document.IsSwitchedOff)
         {
-            // Disabling reconciliation does not modify the cluster, and an emergency may require disabling it for all clusters.
+            // Do not count a manifest that disables reconciliation. It does not modify the cluster, and in an emergency a user may need to
+            // disable reconciliation for all clusters.
             return false;
         }
 
@@ -288,14 +295,15 @@ internal sealed class RevisionHandover(
             return document.Document.DiffersFrom(last);
         }
 
-        // The status branch shows whether the cluster already had this manifest before the restart. If so, the manifest is not a new
-        // change, even if it differs from the accepted version because a rule refuses it.
+        // The status branch shows whether the cluster already received this manifest before the restart. Such a manifest is not a new
+        // change. It may still differ from the accepted manifest if a safety rule refused it.
         var isFollowed = document.Source.Known?.Revision == document.Source.Commit;
         return !isFollowed && clusters.IsChange(document.Document);
     }
 
     /// <summary>
-    /// Returns the manifest that a cluster uses while it waits for its wave, or null if no known revision contains that manifest.
+    /// Returns the older manifest that a cluster keeps using until its rollout wave starts. Returns null if no known revision contains that
+    /// manifest.
     /// </summary>
     private static SourcedDocument? InForce(SourcedDocument newest, HeldCluster waiting)
     {
@@ -305,7 +313,7 @@ internal sealed class RevisionHandover(
         }
 
         return new(
-            // Instructions about the live cluster, such as approvals, take effect without waiting for the wave.
+            // Take approvals and similar instructions from the newest manifest, because they must not wait for the rollout wave.
             document.WithAnswersOf(newest.Document),
             newest.Source with
             {

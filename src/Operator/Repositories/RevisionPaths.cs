@@ -16,15 +16,17 @@ internal sealed class RevisionPaths(RevisionFiles.Read read)
     ];
 
     /// <summary>
-    /// Returns true if all manifests in the file were read. Returns false for a built file, because a Kustomize patch can delete a
-    /// manifest.
+    /// Returns true if all manifests in the file were read. Returns false if the file is part of a Kustomize build, because a patch can
+    /// delete a manifest from the build.
     /// </summary>
     public bool IsReadWhole(string file) => _whole.Contains(file);
 
-    /// <summary>Returns the files of the revision that may now contain a manifest that was last seen in the given file.</summary>
+    /// <summary>
+    /// Given the file that last contained a manifest, returns the files in this revision that may contain the manifest now.
+    /// </summary>
     /// <param name="searchesIncluded">
-    /// True to also return the files that the given file includes. After a restart, the operator knows only the entry file from the
-    /// cluster's annotation.
+    /// True to also return the files that the given file includes. After a restart, the operator knows only the top-level file, such as a
+    /// kustomization, from the cluster's annotation.
     /// </param>
     public IReadOnlyCollection<string> FindSources(string file, bool searchesIncluded)
     {

@@ -11,7 +11,10 @@ namespace GitOpsOperator.Operator.Repositories;
 /// <param name="readVersions">Returns the versions of a file, newest first.</param>
 internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumerable<SourceFile>> readVersions)
 {
-    /// <summary>The maximum number of versions to examine. It bounds the search in a file that has only been appended to.</summary>
+    /// <summary>
+    /// The maximum number of file versions to examine. Without a limit, the search would read the whole history of a file that only ever
+    /// grew at the end.
+    /// </summary>
     private const int MaxVersions = 20;
 
     private readonly Dictionary<string, ImmutableHashSet<ClusterKey>> _lost = [];
@@ -34,7 +37,8 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     }
 
     /// <summary>
-    /// Returns true if the last change truncated a file that includes other files, such as a list of Flux Kustomizations.
+    /// Returns true if the file's most recent commit truncated it. This check is for files that include other files, such as a list of Flux
+    /// Kustomizations.
     /// </summary>
     /// <exception cref="IOException">The mirror is damaged.</exception>
     public bool EndsAbruptly(string path)

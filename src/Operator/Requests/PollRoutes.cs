@@ -17,8 +17,9 @@ internal sealed class PollRoutes(FreshPolls polls, OperatorState state, ViewerFi
     public const string Poll = "/api/poll";
 
     /// <summary>
-    /// The query parameter in which a retrying client sends the milliseconds since its first request. Any poll that started in that period
-    /// counts, so a client can wait for a Git server that is slower than <see cref="Patience"/>.
+    /// The query parameter that a client uses when it retries. The value is the time in milliseconds from the client's first request until
+    /// now. Any poll that started within that time satisfies the request, so a client can wait longer than <see cref="Patience"/> for a
+    /// slow Git server.
     /// </summary>
     public const string Waited = "waited";
 
@@ -55,7 +56,7 @@ internal sealed class PollRoutes(FreshPolls polls, OperatorState state, ViewerFi
         }
     }
 
-    /// <summary>Parses the <c>waited</c> parameter. A missing or invalid value counts as a first request.</summary>
+    /// <summary>Parses the <c>waited</c> parameter. If the value is missing or invalid, the request is not treated as a retry.</summary>
     private static TimeSpan ReadWaited(HttpRequest request) =>
         int.TryParse(request.Query[Waited], NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
             ? TimeSpan.FromMilliseconds(milliseconds)

@@ -8,10 +8,10 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Requests;
 
 /// <summary>
-/// Processes reconcile requests one at a time. A request polls the repositories and reconciles the target cluster, even if the cluster is
-/// in backoff after failures. Rules, maintenance windows and limits still apply.
+/// Processes reconcile requests one at a time. For each request, the operator polls the repositories and reconciles the target cluster,
+/// even if the cluster is in backoff after failures. Safety rules, maintenance windows and limits still apply.
 /// </summary>
-/// <param name="map">The ConfigMap that holds the annotation.</param>
+/// <param name="map">The ConfigMap that holds the request annotation.</param>
 internal sealed partial class ReconcileRequests(
     WatchedConfigMap map,
     FreshPolls polls,
@@ -21,7 +21,9 @@ internal sealed partial class ReconcileRequests(
     ILogger<ReconcileRequests> logger
 )
 {
-    /// <summary>How long to wait for a request before processing the next request. A slower request continues in the background.</summary>
+    /// <summary>
+    /// How long to wait for a reconcile request to finish before starting the next request. A slower request continues in the background.
+    /// </summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     private string? Requested => map.Current?.GetAnnotation(ReconcileRequest.Annotation);

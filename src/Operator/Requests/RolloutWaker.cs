@@ -6,8 +6,8 @@ using GitOpsOperator.Operator.Webhooks;
 namespace GitOpsOperator.Operator.Requests;
 
 /// <summary>
-/// Triggers a sync pass when a cluster's outcome changes or a soak time ends, so that a rollout can advance without waiting for the next
-/// poll.
+/// Triggers a repository sync so that a rollout can advance without waiting for the next poll. The sync runs when a cluster's rollout
+/// outcome changes, for example to healthy or failed, or when a wave's soak time ends.
 /// </summary>
 /// <param name="rollouts">The rollout of each repository, keyed by repository name.</param>
 internal sealed class RolloutWaker(
@@ -46,7 +46,10 @@ internal sealed class RolloutWaker(
         }
     }
 
-    /// <summary>Waits for a change or for the next due time. The minimum delay gives a pass that was just triggered time to run.</summary>
+    /// <summary>
+    /// Waits until a cluster changes or the next rollout timer expires. A minimum delay applies, so that a sync that was just triggered has
+    /// time to run.
+    /// </summary>
     private async Task WaitAsync(long seen, CancellationToken cancellationToken)
     {
         var due = rollouts.Values.Select(rollout => rollout.Due).Min() - time.GetUtcNow();

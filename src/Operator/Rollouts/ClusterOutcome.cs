@@ -20,7 +20,7 @@ internal enum ClusterOutcome
     SwitchedOff,
 }
 
-/// <summary>Derives a cluster's outcome from its report, independently of the cluster's domain.</summary>
+/// <summary>Derives a cluster's rollout outcome from its report. The same logic applies to etcd, Prometheus and Alertmanager.</summary>
 internal static class ClusterOutcomes
 {
     /// <summary>The blockers that delay a cluster but do not count as a rollout failure.</summary>

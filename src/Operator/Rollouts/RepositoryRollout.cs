@@ -13,9 +13,9 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// <summary>Returns a repository's manifests at a revision, keyed by cluster.</summary>
 internal delegate IReadOnlyDictionary<ClusterKey, SourcedDocument> DocumentsAt(string revision);
 
-/// <summary>A cluster that is held at an older revision.</summary>
+/// <summary>A cluster that keeps running an older revision while it waits for the rollout.</summary>
 /// <param name="Why">The reason why the cluster is waiting.</param>
-/// <param name="Document">The manifest that is in effect, or null if no known revision contains it.</param>
+/// <param name="Document">The manifest that the cluster still uses, or null if no known revision contains that manifest.</param>
 internal sealed record HeldCluster(Blocker Why, SourcedDocument? Document);
 
 /// <summary>Rolls out a repository's revisions to its clusters in waves.</summary>
@@ -38,7 +38,7 @@ internal sealed class RepositoryRollout(
     private volatile RolloutPlan? _plan;
     private bool _isForgotten;
 
-    /// <summary>The outcome of each started cluster at the time of the last decision.</summary>
+    /// <summary>The outcome of each cluster that has started the change, as of the last call to <c>DecideAsync</c>.</summary>
     private ImmutableDictionary<ClusterKey, ClusterOutcome> _judged = ImmutableDictionary<ClusterKey, ClusterOutcome>.Empty;
 
     public Waves Waves => waves;
@@ -46,10 +46,14 @@ internal sealed class RepositoryRollout(
     /// <summary>The progress of the rollout, or null if no rollout is in progress.</summary>
     public RolloutReport? Report => _plan?.Report;
 
-    /// <summary>The next time at which a timer may let more clusters start, or null if no timer is running.</summary>
+    /// <summary>
+    /// The next time at which a wave's soak time ends, which may let more clusters start. Null if no soak time is running.
+    /// </summary>
     public DateTimeOffset? Due => Report is null ? null : _plan?.Due;
 
-    /// <summary>Whether a cluster's outcome has changed since the last decision, which may advance or stop the rollout.</summary>
+    /// <summary>
+    /// True if a cluster's outcome has changed since the last call to <c>DecideAsync</c>. The new outcome may advance or stop the rollout.
+    /// </summary>
     public bool IsNews => _judged.Any(judged => judged.Value != OutcomeOf(judged.Key).Outcome);
 
     /// <summary>Returns whether the cluster's outcome can affect the rollout.</summary>
@@ -99,7 +103,7 @@ internal sealed class RepositoryRollout(
         _judged = clusters
             .Where(cluster => plan.Rollout.Begun.ContainsKey(cluster.Key))
             .ToImmutableDictionary(cluster => cluster.Key, cluster => cluster.Outcome)
-            // Reset the outcome of clusters that start now, because their previous outcome refers to the old spec.
+            // Reset the outcome of clusters that start the change now, because their previous outcome refers to the old spec.
             .SetItems(plan.Begins.Select(cluster => KeyValuePair.Create(cluster, ClusterOutcome.UnderWay)));
         _rollout = plan.Rollout;
         _plan = plan;
@@ -133,8 +137,8 @@ internal sealed class RepositoryRollout(
             return isLive(document) ? "unknown" : null;
         }
 
-        // A typo in a canary's name creates a new cluster, which starts immediately. Later waves wait for the new cluster as they would
-        // have waited for the original. Once the new cluster is running, it waits for its wave like any other cluster.
+        // A typo in the name of a canary cluster creates a new cluster, which starts immediately. Later waves wait for the new cluster
+        // instead of the original canary. Once the new cluster is running, further changes to it wait for its wave as usual.
         RolloutCluster JudgeRenamed(ClusterDocument document, ClusterDocument former)
         {
             var (outcome, since) = document.IsSwitchedOff ? (ClusterOutcome.SwitchedOff, null) : OutcomeOf(document.Key);
@@ -180,8 +184,8 @@ internal sealed class RepositoryRollout(
     }
 
     /// <summary>
-    /// Clears the rollout record after waves are removed from the configuration. If waves were enabled again later, a stale record would
-    /// hold clusters at an old revision.
+    /// Clears the stored rollout state after waves are removed from the configuration. If waves were enabled again later, the stale state
+    /// would hold clusters at an old revision.
     /// </summary>
     private async Task ForgetAsync(CancellationToken cancellationToken)
     {
@@ -192,7 +196,7 @@ internal sealed class RepositoryRollout(
         }
     }
 
-    /// <summary>Returns whether the cluster has excluded a monitor, rule or AlertmanagerConfig that the change modifies.</summary>
+    /// <summary>Returns true if the change modifies a monitor, rule or AlertmanagerConfig that the cluster could not load.</summary>
     private bool LeavesOutChange(ClusterDocument former, ClusterDocument followed) =>
         known.Find(repository, followed.Key) is { LeftOut.IsEmpty: false } report
         && !LeftOutParts.Changed(FieldChange.Between(former.Fields, followed.Fields), report.LeftOut).IsEmpty;

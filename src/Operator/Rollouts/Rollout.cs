@@ -19,11 +19,15 @@ internal sealed record Rollout
     public ImmutableSortedDictionary<ClusterKey, RolloutStart> Begun { get; init; } =
         ImmutableSortedDictionary<ClusterKey, RolloutStart>.Empty;
 
-    /// <summary>The spec of each cluster before the last completed rollout. A rollback to this spec does not wait for waves.</summary>
+    /// <summary>
+    /// The digest of each cluster's spec before the last completed rollout. A cluster that rolls back to that spec does not wait for its
+    /// wave.
+    /// </summary>
     public ImmutableSortedDictionary<ClusterKey, string> Former { get; init; } = ImmutableSortedDictionary<ClusterKey, string>.Empty;
 
     /// <summary>
-    /// Serializes the state. Each revision is written once, followed by its clusters, so that 10,000 clusters fit in one ConfigMap.
+    /// Serializes the rollout state. Clusters are grouped by revision so that each commit ID is written only once. This format lets 10,000
+    /// clusters fit in one ConfigMap.
     /// </summary>
     public string Write() =>
         string.Join(
@@ -98,6 +102,6 @@ internal sealed record RolloutStart(string Revision, string From, string To, Dat
     /// <summary>Whether the cluster has converged and remained healthy for its wave's soak time.</summary>
     public bool IsDone { get; init; }
 
-    /// <summary>Whether the cluster has failed and has not been healthy since. The flag remains set during a retry.</summary>
+    /// <summary>True if the cluster failed and has not become healthy again. The flag remains set during a retry.</summary>
     public bool HasFailed { get; init; }
 }

@@ -30,13 +30,14 @@ internal sealed record RolloutCluster(
     public bool IsUnusable { get; init; }
 
     /// <summary>
-    /// Whether the cluster replaces another cluster and is not running yet. It starts immediately, and later waves wait for it.
+    /// True if the cluster is not running yet and its manifest replaced another cluster's manifest in the same file. The new cluster starts
+    /// immediately, and later waves wait for it.
     /// </summary>
     public bool IsNew { get; init; }
 
     /// <summary>
-    /// Whether the cluster cannot apply a changed selected resource, such as an invalid rule. The cluster keeps the previous version of
-    /// that resource, and its wave cannot complete.
+    /// True if the commit changes a selected resource that the cluster cannot load, such as an invalid Prometheus rule. The cluster keeps
+    /// the previous version of that resource, and the cluster's wave cannot complete.
     /// </summary>
     public bool LacksPart { get; init; }
 }
@@ -44,9 +45,11 @@ internal sealed record RolloutCluster(
 /// <summary>The decision about which clusters receive a revision now.</summary>
 /// <param name="Rollout">The new rollout state, which must be persisted before any cluster starts the change.</param>
 /// <param name="Begins">The clusters that start the change now.</param>
-/// <param name="Held">The clusters that are held back, each with the reason.</param>
+/// <param name="Held">The clusters that must wait, each with the reason.</param>
 /// <param name="Report">The progress of the rollout, or null if no existing cluster is being changed.</param>
-/// <param name="Due">The next time at which a timer may let more clusters start, or null if no timer is running.</param>
+/// <param name="Due">
+/// The next time at which a wave's soak time ends, which may let more clusters start. Null if no soak time is running.
+/// </param>
 internal sealed record RolloutPlan(
     Rollout Rollout,
     ImmutableArray<ClusterKey> Begins,
@@ -163,7 +166,7 @@ internal static class RolloutPlanner
     private static Rollout Continued(Rollout rollout, string revision, List<Member> members, List<Member> begun, DateTimeOffset now) =>
         rollout with
         {
-            // Clusters that were removed from Git are dropped from the state.
+            // Clusters that were removed from Git are dropped from the rollout state.
             Begun = members
                 .Where(member => member.Start is not null)
                 .Select(member =>
@@ -196,7 +199,7 @@ internal static class RolloutPlanner
                 .ToImmutableSortedDictionary(group => group.Key, group => group.Last()),
         };
 
-    /// <summary>Returns the blocker that later waves report while this wave is incomplete.</summary>
+    /// <summary>Returns the reason for waiting that clusters in later waves report until this wave completes.</summary>
     private static Blocker WaitsFor(string place, Wave wave, IEnumerable<Member> members)
     {
         if (members.FirstOrDefault(member => member.ProvesNothing) is not { } member)
@@ -243,14 +246,17 @@ internal static class RolloutPlanner
         /// <summary>Whether the cluster blocks later waves because its manifest is invalid.</summary>
         public bool IsUnusable { get; } = cluster is { IsUnusable: true, Outcome: not ClusterOutcome.SwitchedOff };
 
-        /// <summary>Whether the cluster has yet to start applying the spec in Git.</summary>
+        /// <summary>True if the spec in Git has changed and the cluster has not started to apply the new spec.</summary>
         public bool IsPending { get; } =
             !cluster.IsUnusable
             && cluster.Outcome != ClusterOutcome.SwitchedOff
             && (start?.To ?? cluster.InForce) is { } inForce
             && inForce != cluster.Wanted;
 
-        /// <summary>Whether the cluster cannot apply the whole change. Later waves wait until the error is fixed.</summary>
+        /// <summary>
+        /// True if the cluster's manifest or a changed selected resource, such as a rule, is invalid. Later waves wait until the error is
+        /// fixed.
+        /// </summary>
         public bool ProvesNothing => IsUnusable || cluster is { LacksPart: true, Outcome: not ClusterOutcome.SwitchedOff };
 
         public bool HasFailed => !IsPending && HasFailedBefore;
@@ -265,7 +271,7 @@ internal static class RolloutPlanner
         /// <summary>The cluster's last known good spec, or null for a new cluster.</summary>
         public string? Proved => start is { IsDone: true } ? start.To : start?.From ?? cluster.InForce;
 
-        /// <summary>Whether the cluster is rolling back from a started change to its previous spec.</summary>
+        /// <summary>True if the cluster has started a change and Git now specifies the cluster's previous spec again.</summary>
         public bool GoesBack => start is not null && (cluster.Wanted == start.From || cluster.Wanted == cluster.InForce);
 
         public bool IsUnderWay => !IsPending && !IsDone && start is { IsDone: false } && cluster.Outcome == ClusterOutcome.UnderWay;
@@ -288,7 +294,8 @@ internal static class RolloutPlanner
             !IsPending && !ProvesNothing && (start!.IsDone || DoneAt <= now || cluster.Outcome == ClusterOutcome.SwitchedOff);
 
         /// <summary>
-        /// The time when later waves stop waiting for a failed cluster, provided that the failure limit has not been reached.
+        /// The time when later waves stop waiting for this failed cluster. If the number of failed clusters has reached
+        /// <c>stopAfterFailures</c>, the rollout stops instead.
         /// </summary>
         public DateTimeOffset? GivenUpAt => HasFailed && !IsUnusable ? Latest(cluster.Since ?? now, start!.At) + soak : null;
 

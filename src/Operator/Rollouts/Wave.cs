@@ -37,8 +37,8 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
     public int IndexOf(ClusterDocument document) => All.IndexOf(All.First(wave => wave.Has(document)));
 
     /// <summary>
-    /// Returns the index of the wave in which a cluster receives a change. If the change moves the cluster to another wave, the earlier
-    /// wave is used, so that a typo in a canary's label cannot skip the canary stage.
+    /// Returns the index of the wave in which a cluster receives a change. If the change moves the cluster to another wave, the earlier of
+    /// the two waves is used. A typo in the label of a canary cluster therefore cannot skip the canary stage.
     /// </summary>
     /// <param name="former">The manifest before the change, or null for a new cluster.</param>
     public int IndexOf(ClusterDocument document, ClusterDocument? former) =>

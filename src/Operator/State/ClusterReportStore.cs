@@ -6,8 +6,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>
-/// Stores the report of each cluster under the repository that defines it. An orphaned cluster is stored under the repository that created
-/// it. All outputs read their reports from this store, which adds the findings for each manifest. This class is thread-safe.
+/// Stores the report of each cluster, grouped by the repository that defines the cluster. An orphaned cluster is stored under the
+/// repository from which it was created. The status branch, web UI and other outputs read reports from this store. Each returned report
+/// includes the errors and warnings for the cluster's manifest. This class is thread-safe.
 /// </summary>
 internal sealed class ClusterReportStore
 {
@@ -15,16 +16,20 @@ internal sealed class ClusterReportStore
     private readonly Dictionary<ClusterKey, string> _managed = [];
     private readonly Dictionary<string, SortedDictionary<ClusterKey, ClusterReport>> _reports = [];
 
-    /// <summary>The findings of each repository, both as objects and as text per cluster.</summary>
+    /// <summary>
+    /// The validation errors and warnings of each repository. <c>Texts</c> contains the same findings as strings, grouped by cluster.
+    /// </summary>
     private readonly Dictionary<string, (ImmutableArray<Finding> All, ILookup<ClusterKey, string> Texts)> _findings = [];
 
     /// <summary>The clusters that have not been reconciled since their desired state was last set.</summary>
     private readonly HashSet<ClusterKey> _pending = [];
 
-    /// <summary>The repositories whose complete list of clusters is known.</summary>
+    /// <summary>The repositories for which the operator knows every cluster that the repository defines.</summary>
     private readonly HashSet<string> _certain = [];
 
-    /// <summary>Raised for each cluster whose report may have changed. The event is raised after the update and on any thread.</summary>
+    /// <summary>
+    /// Raised for each cluster whose report may have changed. Handlers run after the store is updated and may run on any thread.
+    /// </summary>
     public event Action<ClusterChangeNotice>? Changed;
 
     /// <summary>All cluster reports, sorted by cluster.</summary>
@@ -55,7 +60,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Returns the clusters that the repository defines but that have no report yet.</summary>
+    /// <summary>Returns the repository's managed clusters that do not have a report yet.</summary>
     public HashSet<ClusterKey> NotLookedAt(string repository)
     {
         lock (_lock)
@@ -108,7 +113,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Returns whether the repository's complete list of clusters is known.</summary>
+    /// <summary>Returns true if the operator knows every cluster that the repository defines.</summary>
     public bool IsCertain(string repository)
     {
         lock (_lock)
@@ -117,7 +122,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Marks a cluster as managed by a repository, and removes any previous report of the cluster as an orphan.</summary>
+    /// <summary>Marks a cluster as managed by a repository. If the cluster was orphaned, its old report is removed.</summary>
     public void Manage(string repository, ClusterKey cluster)
     {
         List<string> orphaned;
@@ -133,7 +138,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Marks a cluster's report as outdated because its desired state was set again.</summary>
+    /// <summary>Marks a cluster's report as outdated because the cluster has received a new desired state.</summary>
     public void MarkReportPending(ClusterKey cluster)
     {
         lock (_lock)
@@ -143,8 +148,8 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>
-    /// Returns whether the cluster has not been reconciled since its desired state was last set. If so, its report may describe an earlier
-    /// commit.
+    /// Returns true if the cluster has received a new desired state and has not been reconciled yet. The cluster's report may then describe
+    /// an older commit.
     /// </summary>
     public bool IsPending(ClusterKey cluster)
     {
@@ -199,11 +204,11 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>
-    /// Records that the repository's complete list of clusters is known. Released clusters that still exist become orphans in the same
-    /// atomic update, so readers never see a cluster that is neither managed nor orphaned.
+    /// Records that the operator knows every cluster that the repository defines. In the same atomic update, running clusters that are no
+    /// longer managed are marked as orphaned. Readers therefore never see a cluster that is neither managed nor orphaned.
     /// </summary>
     /// <param name="released">The clusters that are no longer managed.</param>
-    /// <param name="orphans">The clusters that the repository created but no longer defines.</param>
+    /// <param name="orphans">The running clusters that were created from the repository but no longer have a manifest.</param>
     public void Settle(string repository, IReadOnlyCollection<ClusterKey> released, IReadOnlyCollection<ClusterKey> orphans)
     {
         List<ClusterKey> changed = [];
@@ -240,8 +245,8 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>
-    /// The clusters that a repository created but that have no reconcile loop. Either the repository no longer defines the cluster, or the
-    /// cluster was excluded from reconciliation before the repository became unreadable.
+    /// The running clusters that have no reconcile loop. Usually, the cluster's manifest was removed from Git. The list also contains
+    /// clusters that were excluded from reconciliation before their repository became unreadable.
     /// </summary>
     public ImmutableArray<Orphan> Orphans
     {

@@ -8,6 +8,6 @@ namespace GitOpsOperator.Operator.State;
 /// <param name="Error">The reason why the request failed, or null if it succeeded.</param>
 internal sealed record HandledRequest(string Value, ImmutableArray<string> Repositories, string? Error)
 {
-    /// <summary>Whether the request exceeded the wait time and is still running.</summary>
+    /// <summary>True if the reconcile request did not finish within the time limit and is still running in the background.</summary>
     public bool GoesOn { get; init; }
 }

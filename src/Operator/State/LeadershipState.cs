@@ -3,7 +3,8 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>
-/// Tracks which replica is active, as seen by this replica. Leadership is measured on the monotonic clock and expires unless it is renewed.
+/// Tracks which replica is active, as seen by this replica. This replica's leadership expires if the Lease is not renewed in time, as
+/// measured on the monotonic clock.
 /// </summary>
 /// <param name="identity">This replica's identity in the leader election, or null if leader election is disabled.</param>
 /// <param name="renewDeadline">How long this replica remains active after it sends a successful renewal.</param>
@@ -19,12 +20,15 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     /// <summary>Returns the state of a replica that leads without an election.</summary>
     public static LeadershipState Unconditional(TimeProvider time) => new(null, TimeSpan.Zero, time);
 
-    /// <summary>A second leadership that this replica must also hold, or null if only one is required.</summary>
+    /// <summary>
+    /// The state of a second Lease that this replica must also hold, such as the Lease that all shards share. Null if only one Lease is
+    /// required.
+    /// </summary>
     public LeadershipState? Beside { get; init; }
 
     /// <summary>
-    /// Whether this replica is active. The deadline counts from before the last renewal was sent, so network latency cannot extend the
-    /// leadership.
+    /// True if this replica is active. The renew deadline is measured from when the last successful renewal was sent, so network latency
+    /// cannot extend the leadership.
     /// </summary>
     public bool IsLeader => LeadsAlone && Beside is not { IsLeader: false };
 

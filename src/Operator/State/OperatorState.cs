@@ -17,7 +17,7 @@ internal sealed class OperatorState
         Leadership = leadership;
         Repositories = repositories;
 
-        // This handler must run before other subscribers, because the cluster reports that they read include the findings.
+        // Subscribe first. Other subscribers read the cluster reports, which must already include the new findings.
         repositories.Polled += repository => Clusters.SetFindings(repository, repositories[repository].Report.Findings);
     }
 
@@ -25,7 +25,9 @@ internal sealed class OperatorState
 
     public RepositorySnapshots Repositories { get; }
 
-    /// <summary>The current status branch write error, keyed by repository name. Repositories without an error have no entry.</summary>
+    /// <summary>
+    /// The error from the last write to each status branch, keyed by repository name. Repositories without an error have no entry.
+    /// </summary>
     public ConcurrentDictionary<string, string> NotWritten { get; } = [];
 
     public OpenPullRequests PullRequests { get; } = new();

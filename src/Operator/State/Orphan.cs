@@ -2,5 +2,5 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>A cluster that a repository created but no longer defines.</summary>
+/// <summary>A running cluster whose manifest was removed from its repository.</summary>
 internal sealed record Orphan(string Repository, ClusterKey Cluster);

@@ -14,6 +14,6 @@ internal sealed record RecordedClusterStatuses(ImmutableDictionary<string, Recor
     /// <summary>Parses a cluster's full report. Returns null if the branch has no readable report for the cluster.</summary>
     public Func<ClusterKey, ClusterReport?> ReportOf { get; init; } = _ => null;
 
-    /// <summary>Returns a cluster's recorded status, or null if the branch records no incarnation of the cluster.</summary>
+    /// <summary>Returns a cluster's status from the status branch, or null if the branch has no UID for the cluster.</summary>
     public RecordedClusterStatus? Find(ClusterKey cluster) => ByCluster.GetValueOrDefault(cluster.ToString());
 }

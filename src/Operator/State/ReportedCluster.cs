@@ -56,8 +56,8 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     }
 
     /// <summary>
-    /// Returns whether the key identifies a selected resource, such as a monitor or rule. Its errors are reported on the clusters that
-    /// select it.
+    /// Returns true if the key identifies a resource that clusters select, such as a monitor or rule. Errors in such a resource are
+    /// reported on the clusters that select it.
     /// </summary>
     private static bool IsPart(ClusterKey key) => Modules.AllKinds.Any(kind => !kind.DefinesCluster && kind.Domain == key.Domain);
 

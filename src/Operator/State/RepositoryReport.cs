@@ -8,7 +8,10 @@ namespace GitOpsOperator.Operator.State;
 /// <param name="Findings">All errors and warnings for the manifests at <paramref name="Revision"/>.</param>
 public sealed record RepositoryReport(string Repository, string? Revision, string? Error, ImmutableArray<Finding> Findings)
 {
-    /// <summary>The ID of the bulk change rule, which produces an identical finding for each held cluster.</summary>
+    /// <summary>
+    /// The ID of the rule that limits how many clusters one commit may change. This rule produces an identical error for each blocked
+    /// cluster.
+    /// </summary>
     private const string RepeatedRule = "too-many-clusters-changed";
 
     /// <summary>The findings to list for the whole repository, without duplicates.</summary>
@@ -18,7 +21,7 @@ public sealed record RepositoryReport(string Repository, string? Revision, strin
             .DistinctBy(entry => entry.Item.Rule == RepeatedRule ? (-1, entry.Item.Message) : (entry.Index, ""))
             .Select(entry => entry.Item);
 
-    /// <summary>The rollout of <see cref="Revision"/> in waves, or null if no rollout is in progress.</summary>
+    /// <summary>The progress of rolling out <see cref="Revision"/> in waves, or null if no rollout is in progress.</summary>
     public RolloutReport? Rollout { get; init; }
 
     /// <summary>True if the YAML files are read as plain manifests, without Kustomize.</summary>

@@ -26,7 +26,7 @@ internal sealed record RepositorySnapshot(string Name, string Url)
     public long MirrorBytes { get; init; }
 
     /// <summary>
-    /// Whether the status branch has yet to be read. Until then, cluster reports lack the data that is stored only on the branch.
+    /// True if the status branch has not been read yet. Until it is read, cluster reports lack the data that is stored only on that branch.
     /// </summary>
     public bool AwaitsStatuses { get; init; }
 

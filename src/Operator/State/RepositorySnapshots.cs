@@ -15,8 +15,8 @@ internal sealed class RepositorySnapshots
     }
 
     /// <summary>
-    /// Raised with the repository's name after every poll, even if the repository is unchanged. The event is raised after the update and on
-    /// any thread.
+    /// Raised with the repository's name after every poll, even if the repository has no new commit. Handlers run after the snapshot is
+    /// updated and may run on any thread.
     /// </summary>
     public event Action<string>? Polled;
 

@@ -5,8 +5,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>
-/// Stores the plans that were published on a repository's open and recently merged pull requests, for comparison after the merge. Plans are
-/// matched by manifest content rather than commit ID, because a squash or rebase merge changes the ID.
+/// Stores the plans that the operator posted on a repository's open and recently merged pull requests. After a merge, the operator compares
+/// the actual plan with the posted plan. Plans are matched by manifest content rather than commit ID, because a squash or rebase merge
+/// changes the ID.
 /// </summary>
 internal sealed class ReviewedPlans
 {

@@ -5,7 +5,10 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Webhooks;
 
-/// <summary>Schedules an early poll of a repository and its pull requests. A hint has no other effect.</summary>
+/// <summary>
+/// Schedules an early poll of a repository and its pull requests. A request for an early poll, such as a webhook call, is called a hint and
+/// has no other effect.
+/// </summary>
 /// <param name="time">The scheduler's clock.</param>
 internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
 {
@@ -33,8 +36,8 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
                 continue;
             }
 
-            // Use a separate one-shot trigger, which waits for a running pass to finish. The repeating trigger would misfire in that case
-            // and be skipped until its next interval.
+            // Use a separate one-shot trigger, which waits if the job is already running. The repeating trigger would misfire in that case,
+            // and the poll would be delayed until the next interval.
             var key = new TriggerKey($"{job} {Interlocked.Increment(ref _hints)}", "hints");
             _latest[job] = key;
             var trigger = TriggerBuilder.Create().ForJob(job).WithIdentity(key).StartAt(at).Build();
@@ -43,12 +46,13 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
     }
 
     /// <summary>
-    /// Returns whether the last hint's trigger has yet to fire. A trigger whose pass is already running has no next fire time.
+    /// Returns true if an early poll of the job is scheduled but has not started. Once the job has started, its one-shot trigger has no
+    /// next fire time.
     /// </summary>
     private async Task<bool> IsWaitingAsync(IScheduler scheduler, JobKey job, CancellationToken cancellationToken) =>
         _latest.TryGetValue(job, out var key) && await scheduler.GetTrigger(key, cancellationToken) is { NextFireTimeUtc: not null };
 
-    /// <returns>The time for the poll, or null if an upcoming poll already covers this hint.</returns>
+    /// <returns>The time for the early poll, or null if an early poll is already scheduled.</returns>
     private DateTimeOffset? Plan(string repository)
     {
         lock (_lock)

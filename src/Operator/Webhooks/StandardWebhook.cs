@@ -34,7 +34,10 @@ internal static class StandardWebhook
         return Convert.TryFromBase64String(secret[TokenBeginning.Length..], key, out var length) && length > 0 ? key[..length] : null;
     }
 
-    /// <summary>Returns whether the signature matches any of the keys. Both sides can have several keys during a rotation.</summary>
+    /// <summary>
+    /// Returns true if the request's signature matches any of the keys. The sender and the receiver can each have several keys during a key
+    /// rotation.
+    /// </summary>
     public static async Task<bool> FitsAsync(
         HttpRequest request,
         ImmutableArray<byte[]> keys,

@@ -5,7 +5,8 @@ namespace GitOpsOperator.Operator.Webhooks;
 /// <summary>The webhook through which a Git provider reports changes to one repository.</summary>
 /// <param name="Repository">The repository's name in the configuration.</param>
 /// <param name="SecretFile">
-/// The file of valid secrets, one per line. Multiple secrets allow rotation on one side at a time. The file is read on every request.
+/// The file of valid secrets, one per line. During a rotation, the file can list both the old and the new secret. The file is read on every
+/// request.
 /// </param>
 internal sealed record Webhook(string Repository, WebhookSignature Signature, string SecretFile)
 {

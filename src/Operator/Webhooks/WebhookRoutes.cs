@@ -54,7 +54,8 @@ internal sealed partial class WebhookRoutes(
 
     private async Task<IResult> AnswerAsync(string repository, HttpContext context)
     {
-        // Raise the limit even if the handler does not read the body. The server drains an unread body to keep the connection open.
+        // Raise the body size limit even if the handler does not read the body. The server drains an unread body to keep the connection
+        // open.
         context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxBodyBytes;
         if (!_webhooks.TryGetValue(repository, out var webhook))
         {

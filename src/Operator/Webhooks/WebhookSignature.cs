@@ -52,8 +52,8 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
     }
 
     /// <summary>
-    /// Verifies a GitLab request. GitLab sends a secret token as plain text. Since version 19.0, it also signs requests if it has a signing
-    /// token. If both sides have a signing token, only the signature is checked.
+    /// Verifies a GitLab request. GitLab sends a secret token as plain text. GitLab 19.0 and later also sign requests if a signing token is
+    /// configured. If both GitLab and the operator have a signing token, only the signature is checked.
     /// </summary>
     private async Task<bool> FitsTokenAsync(
         HttpRequest request,

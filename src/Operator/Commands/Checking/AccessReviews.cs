@@ -17,7 +17,7 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
 
     public string Who => account is null ? "this account" : $"the service account {account}";
 
-    /// <summary>Returns whether the API server rejected the access review itself.</summary>
+    /// <summary>Returns true if the request for an access review failed, so the API server did not evaluate the permission.</summary>
     public static bool IsUnanswered(HttpOperationException error) =>
         error.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound;
 

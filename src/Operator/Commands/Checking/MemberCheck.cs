@@ -10,8 +10,8 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Checking;
 
 /// <summary>
-/// Checks that one member of each cluster accepts connections from this machine. The check connects directly if it runs in the pod network,
-/// and otherwise through the API server.
+/// Checks that one member of each cluster accepts connections from this machine. Inside the pod network, the check connects directly. From
+/// outside, the check connects through the API server.
 /// </summary>
 internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration configuration)
 {

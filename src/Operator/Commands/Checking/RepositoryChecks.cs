@@ -103,7 +103,7 @@ internal static class RepositoryChecks
         };
     }
 
-    /// <summary>Finds waves and maintenance windows that match no cluster in the repository.</summary>
+    /// <summary>Finds rollout waves and maintenance windows that match no cluster in the repository.</summary>
     private static IEnumerable<Finding> FindUnusedPatterns(
         OperatorConfiguration configuration,
         RepositoryConfiguration repository,
@@ -142,8 +142,8 @@ internal static class RepositoryChecks
     }
 
     /// <summary>
-    /// Checks that the token can list pull requests. Permission to comment is not checked, because Git providers reveal it only when a
-    /// comment is posted.
+    /// Checks that the API token can list pull requests. Permission to comment is not checked, because the only way to test that permission
+    /// is to post a comment.
     /// </summary>
     private static async Task<CheckResult> AskForgeAsync(
         RepositoryConfiguration repository,

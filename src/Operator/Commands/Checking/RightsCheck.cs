@@ -57,7 +57,8 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
     private static bool IsOptional(Right right) => right is { IsOfCluster: true } or { Group: "gitops-operator.dev" };
 
     /// <summary>
-    /// Returns the fix for a missing permission. A namespace-scoped operator must be granted the file's rules in each of its namespaces.
+    /// Returns the fix for a missing permission. A namespace-scoped operator needs the rules of the RBAC file in each namespace that it
+    /// watches.
     /// </summary>
     private string RemedyFor(string file, string? @namespace)
     {
@@ -93,7 +94,7 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
         {
             Namespace = home.Namespace,
 
-            // Use the actual name of the Lease, because it depends on the operator ID.
+            // The name of the Lease depends on the operator ID, so replace the name from the RBAC file with the actual name.
             Name = right is { Group: "coordination.k8s.io", Name: not null } ? home.Name : right.Name,
         };
 }

@@ -19,12 +19,12 @@ internal sealed record Right(string Group, string Resource, string Verb, string?
     public string FullResource => Group.Length > 0 ? $"{Resource}.{Group}" : Resource;
 }
 
-/// <summary>Reads the RBAC files from <c>deploy/</c> that are embedded in the program.</summary>
+/// <summary>Reads the program's embedded copies of the RBAC files in <c>deploy/</c>.</summary>
 internal static class RoleFiles
 {
     public const string Common = "deploy/rbac.yaml";
 
-    /// <summary>Lists the RBAC files that the given domains need.</summary>
+    /// <summary>Lists the RBAC files that the given workload types (etcd, Prometheus or Alertmanager) need.</summary>
     public static List<string> List(IEnumerable<IDomainModule> modules) =>
         [
             .. modules

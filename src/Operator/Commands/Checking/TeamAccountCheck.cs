@@ -6,8 +6,8 @@ using k8s.Autorest;
 namespace GitOpsOperator.Operator.Commands.Checking;
 
 /// <summary>
-/// Checks the service account in a repository's <c>impersonate</c> option. The operator must be allowed to impersonate the account. The
-/// account must have the permissions for the allowed kinds in the allowed namespaces.
+/// Checks a team's service account, which is set in a repository's <c>impersonate</c> option. The operator must be allowed to impersonate
+/// the account. The account must be able to manage every kind of cluster that the repository may define, in every allowed namespace.
 /// </summary>
 /// <param name="operatorAccount">The operator's service account as <c>NAMESPACE/NAME</c>, or null for the current user.</param>
 internal sealed class TeamAccountCheck(
@@ -24,7 +24,7 @@ internal sealed class TeamAccountCheck(
     private readonly string _operatorSubject = operatorAccount?.Replace('/', ':') ?? $"{operatorNamespace}:gitops-operator";
     private readonly AccessReviews _operator = new(client, operatorAccount);
 
-    // The operator's own account may not review the permissions of other accounts, but it may impersonate the team's account.
+    // The operator may not query the permissions of other accounts, so it impersonates the team's account for the access review.
     private readonly AccessReviews _team = new(client, repository.Impersonate, isImpersonated: operatorAccount is null);
 
     public async Task<IReadOnlyList<CheckResult>> RunAsync(CancellationToken cancellationToken)
@@ -75,8 +75,8 @@ internal sealed class TeamAccountCheck(
         );
 
     /// <summary>
-    /// Reports success and names the checked account. Without <c>--service-account</c>, that account is the operator's only if the command
-    /// runs in the operator's pod.
+    /// Reports success and names the account that may impersonate the team. Without <c>--service-account</c>, the command checks the
+    /// current user. The current user is the operator only if the command runs in the operator's pod.
     /// </summary>
     private CheckResult AllIsGiven(List<string> namespaces) =>
         CheckResult.Ok(
@@ -85,7 +85,8 @@ internal sealed class TeamAccountCheck(
         );
 
     /// <summary>
-    /// Returns warnings for the team's missing namespaces and service account, in the order in which they must be created.
+    /// Returns a warning for each of the team's namespaces that does not exist, followed by a warning if the service account does not
+    /// exist. The objects must be created in that order.
     /// </summary>
     private async Task<List<CheckResult>> FindMissingAsync(List<string> namespaces, CancellationToken cancellationToken)
     {
@@ -113,8 +114,8 @@ internal sealed class TeamAccountCheck(
     }
 
     /// <summary>
-    /// Returns true only if the API server reports that the object does not exist. A forbidden request returns false, because the operator
-    /// has no permission to read service accounts.
+    /// Returns true only if the API server reports that the object does not exist. Returns false if the request is forbidden, which is
+    /// expected because the operator may not read service accounts.
     /// </summary>
     private static async Task<bool> IsMissingAsync(Task reading)
     {
@@ -165,8 +166,8 @@ internal sealed class TeamAccountCheck(
     }
 
     /// <summary>
-    /// Reports missing permissions. A missing domain-specific permission is only a warning, because a team does not have to use every
-    /// allowed kind.
+    /// Reports missing permissions. A permission that only one workload type needs, such as Prometheus, produces only a warning, because
+    /// the team might not use that workload type.
     /// </summary>
     private CheckResult Report(string space, string file, IEnumerable<Right> denied)
     {
@@ -194,7 +195,8 @@ internal sealed class TeamAccountCheck(
         };
 
     /// <summary>
-    /// Lists the allowed namespaces. If all namespaces are allowed, the service account's own namespace is checked as a sample.
+    /// Lists the namespaces that the repository may use. If all namespaces are allowed, the service account's own namespace is checked as a
+    /// sample.
     /// </summary>
     private async Task<List<string>> ListNamespacesAsync(CancellationToken cancellationToken)
     {
@@ -202,7 +204,8 @@ internal sealed class TeamAccountCheck(
         var named = allowed.Where(name => name.AsSpan().IndexOfAny('*', '?') < 0).ToList();
         if (named.Count < allowed.Count)
         {
-            // Exclude the operator's namespace, so that a wildcard never results in advice to grant the team permissions there.
+            // Exclude the operator's namespace from wildcard matches. The check must never advise granting a team permissions in that
+            // namespace.
             var found = allowed.Contains("*") ? [_home] : await ListExistingAsync(cancellationToken);
             named.AddRange(found.Where(name => name != operatorNamespace));
         }
@@ -218,7 +221,7 @@ internal sealed class TeamAccountCheck(
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            // Fall back to the known namespaces. The check's result lists the namespaces that were checked.
+            // The user may not list namespaces, so use the namespaces from the configuration. The result names each checked namespace.
             return configuration.Namespaces.Append(_home);
         }
     }

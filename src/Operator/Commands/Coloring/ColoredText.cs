@@ -24,7 +24,7 @@ internal static class ColoredText
         return colors.Write(text[..end], differs ? TextColor.Yellow : TextColor.Green) + text[end..];
     }
 
-    /// <summary>Colors the severity of a finding, which follows the file location.</summary>
+    /// <summary>Colors the word "error" or "warning" that follows the file location in a validation message.</summary>
     public static string Format(Finding finding, TerminalColors colors)
     {
         var line = finding.ToString();

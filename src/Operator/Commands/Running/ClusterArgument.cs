@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// </summary>
 internal sealed class ClusterArgument
 {
-    /// <summary>The argument name that enables shell completion of cluster names.</summary>
+    /// <summary>The name of the argument. Shell completion suggests cluster names for any argument with this name.</summary>
     public const string Name = "cluster";
 
     private readonly Argument<string?> _cluster;

@@ -8,8 +8,9 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>
-/// Finds the operator that manages a live cluster, using the owner label on the cluster's StatefulSets or DaemonSets. The label contains a
-/// hash of the operator ID. The candidate IDs are taken from the names of the operators' revisions ConfigMaps.
+/// Finds the operator that manages a live cluster. The owner label on the cluster's StatefulSets or DaemonSets contains only a hash of the
+/// operator ID. To find the matching ID, this class lists the ConfigMaps in which operators record their revisions, because those names
+/// contain the IDs.
 /// </summary>
 internal static partial class ObjectOwners
 {
@@ -43,7 +44,7 @@ internal static partial class ObjectOwners
             var others = space.Where(cluster => !found.ContainsKey(cluster)).ToList();
             if (others.Count > 0)
             {
-                // A PrometheusAgent that runs on every node has a DaemonSet instead.
+                // A PrometheusAgent that runs on every node has a DaemonSet instead of a StatefulSet.
                 sets = await ListAsync(
                     () => client.AppsV1.ListNamespacedDaemonSetAsync(space.Key, labelSelector: Owned, cancellationToken: cancellationToken),
                     list => list.Items
@@ -70,8 +71,8 @@ internal static partial class ObjectOwners
     }
 
     /// <summary>
-    /// Returns whether an object belongs to a domain. Hyphens in the application label are ignored because a PrometheusAgent is labeled
-    /// <c>prometheus-agent</c>.
+    /// Returns true if an object belongs to the given workload type. Hyphens in the application label are ignored because a PrometheusAgent
+    /// is labeled <c>prometheus-agent</c>.
     /// </summary>
     public static bool IsOf(IMetadata<V1ObjectMeta> item, string domain) =>
         item.GetLabel(ObjectLabels.Application)?.Replace("-", "", StringComparison.Ordinal) == domain;

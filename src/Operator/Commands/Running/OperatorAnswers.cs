@@ -20,8 +20,8 @@ internal static partial class OperatorAnswers
     private static readonly TimeSpan TimeToLook = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Triggers a poll and then queries the operator, so that the results include a commit that was just pushed. If the poll takes too
-    /// long, the results show the age of the last poll.
+    /// Makes the operator poll Git and then queries the operator, so that the results include a commit that was just pushed. If the poll
+    /// takes too long, the results show when Git was last read.
     /// </summary>
     /// <param name="question"><see cref="AnswerRoutes.Plan"/> or <see cref="AnswerRoutes.Drift"/>.</param>
     /// <exception cref="CommandException">
@@ -108,8 +108,8 @@ internal static partial class OperatorAnswers
     }
 
     /// <summary>
-    /// Returns the status after the operator has observed every cluster since the last change in Git. On a timeout, returns the latest
-    /// status.
+    /// Waits until the operator has reconciled every cluster against the newest commit, and then returns the operator's status. On a
+    /// timeout, returns the latest status.
     /// </summary>
     private static async Task<OperatorStatusDto> ReadAsync(RunningOperator one, CancellationToken cancellationToken)
     {
@@ -151,7 +151,9 @@ internal static partial class OperatorAnswers
     private static string? WhyUnknown(RepositoryStatusDto repository) =>
         repository.Error ?? (repository.Polled is null ? "the operator has not read it yet" : null);
 
-    /// <summary>Describes the progress of an incomplete rollout. Returns null if all clusters have started on the newest commit.</summary>
+    /// <summary>
+    /// Describes the progress of an incomplete rollout. Returns null if every cluster has started to apply the newest commit.
+    /// </summary>
     private static string? WhyWaiting(RolloutReportDto? rollout)
     {
         var left = (rollout?.Waves ?? []).Sum(wave => wave.Clusters - wave.Begun);
@@ -196,7 +198,10 @@ internal static partial class OperatorAnswers
         return isPending ? "the operator has not looked at it since git has changed" : null;
     }
 
-    /// <summary>Parses the output of <see cref="Finding.ToString"/>. The field name remains a prefix of the message.</summary>
+    /// <summary>
+    /// Parses the output of <see cref="Finding.ToString"/>. The name of the manifest field is not extracted and remains at the start of the
+    /// message.
+    /// </summary>
     private static Finding Parse(string line)
     {
         if (Written().Match(line) is not { Success: true, Groups: var parts })

@@ -63,7 +63,10 @@ internal sealed class OperatorConnection(
         }
     }
 
-    /// <summary>Returns the pod name from a Lease's holder identity by removing the suffix that is unique to each process.</summary>
+    /// <summary>
+    /// Returns the pod name from a Lease's holder identity. The identity is the pod name followed by a suffix that is unique to the
+    /// process.
+    /// </summary>
     public static string PodOf(string holder) => holder[..Math.Max(0, holder.LastIndexOf('_'))];
 
     public void Dispose() => Forget();

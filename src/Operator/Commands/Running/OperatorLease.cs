@@ -102,8 +102,8 @@ internal sealed class OperatorLease(
     }
 
     /// <summary>
-    /// Returns a message suffix that lists other operators in the namespace. The suffix is empty if no operators are found or the request
-    /// is rejected.
+    /// Returns text that lists the other operators in the namespace, to append to an error message. The text is empty if no operators are
+    /// found or the API server rejects the request.
     /// </summary>
     private async Task<string> ListOthersAsync(CancellationToken cancellationToken)
     {
@@ -118,7 +118,7 @@ internal sealed class OperatorLease(
         }
         catch (HttpOperationException)
         {
-            // Ignore the error, because the list is only a hint in the message about the missing Lease.
+            // Ignore the error. The list of other operators is only a hint in the message about the missing Lease.
             return "";
         }
     }

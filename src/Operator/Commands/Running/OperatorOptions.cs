@@ -65,7 +65,7 @@ internal sealed class OperatorOptions
     public OperatorShards FindAll(ParseResult parsed, TimeSpan? timeout = null) => new(Find(parsed, timeout: timeout));
 
     /// <param name="id">
-    /// An operator ID in the default namespace, for when the user did not specify an operator. Null uses the value of <c>--operator</c>.
+    /// The ID of an operator in <c>gitops-operator-system</c>. If the ID is null, the value of <c>--operator</c> is used.
     /// </param>
     /// <param name="kubeconfig">
     /// The kubeconfig from a configuration file. It applies only if no flag or environment variable sets a kubeconfig.

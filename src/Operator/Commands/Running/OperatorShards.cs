@@ -13,12 +13,13 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
     /// <summary>The operator's name as the user specified it, in the form <c>NAMESPACE/ID</c>.</summary>
     public string Name => named.Name;
 
-    /// <summary>The operator ID that labels the managed objects.</summary>
+    /// <summary>The operator ID, which is used to label the Kubernetes objects that the operator manages.</summary>
     /// <exception cref="CommandException">The operator's name is not in the form <c>NAMESPACE/ID</c>.</exception>
     public string Id => named.Id;
 
     /// <summary>
-    /// Returns the planning settings as YAML. They are identical for all shards. Returns null if the operator is too old to serve them.
+    /// Returns the operator settings that affect plans, as YAML. All shards have the same settings. Returns null if the operator's version
+    /// does not support this query.
     /// </summary>
     /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
     public async Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) =>

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>Prints container logs line by line. If there are several pods, each line starts with the pod's name.</summary>
 internal sealed class PodLogs(IKubernetes client, TextWriter output)
 {
-    /// <summary>The annotation that names a pod's main container, as for <c>kubectl logs</c>.</summary>
+    /// <summary>The annotation that names a pod's main container. <c>kubectl logs</c> uses the same annotation.</summary>
     private const string DefaultContainer = "kubectl.kubernetes.io/default-container";
 
     public bool Follow { get; init; }

@@ -13,13 +13,13 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>Implements <c>reconcile</c>, which makes the running operator poll its repositories and reconcile immediately.</summary>
 internal static class ReconcileCommand
 {
-    /// <summary>The argument name that enables shell completion of repository and cluster names.</summary>
+    /// <summary>The name of the argument. Shell completion suggests repository and cluster names for any argument with this name.</summary>
     public const string Target = "target";
 
     /// <summary>How long to wait for the result. This exceeds the operator's own 30-second limit for a request.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(45);
 
-    /// <summary>How long to wait for the operator to observe the clusters after the poll.</summary>
+    /// <summary>How long to wait for the operator to observe the clusters after it has polled Git.</summary>
     private static readonly TimeSpan TimeToLook = TimeSpan.FromSeconds(10);
 
     public static Command Create()

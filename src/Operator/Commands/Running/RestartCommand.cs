@@ -60,8 +60,8 @@ internal static class RestartCommand
         Console.WriteLine($"{cluster}: pods that were made before {RestartTime.Write(now)} are restarted, one after the other");
         var code = await ReconcileCommand.RunAsync(running, $"{cluster}", cancellationToken);
 
-        // Manifest errors are printed but do not prevent the restart. Report success, because a CI job that retried would restart the pods
-        // twice.
+        // Manifest errors are printed but do not prevent the restart. Report success, because a CI job might retry after a failure and
+        // restart the pods twice.
         return code == ExitCode.Blocked ? ExitCode.Success : code;
     }
 }

@@ -17,8 +17,8 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>
-/// A client for the running operator, which is the authoritative source for its observations and decisions. The client finds the active
-/// replica through the Lease and connects to it directly or through the API server.
+/// A client that queries the running operator for its observations and decisions. The client reads the leader election Lease to find the
+/// active replica. It then connects to that replica directly or through the API server.
 /// </summary>
 /// <param name="named">The operator's name, in the form <c>NAMESPACE/ID</c>.</param>
 /// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
@@ -29,7 +29,8 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// The namespace and name of the Lease, if they are known from a configuration file or from the shards' common Lease.
+    /// The namespace and name of the operator's Lease, or null if they must be derived from the operator's name. They are set from a
+    /// configuration file or from the Lease that all shards share.
     /// </summary>
     private (string Namespace, string Name)? _leaseAt;
 
@@ -40,15 +41,18 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     public string Name => named;
 
     /// <summary>
-    /// True if the operator is discovered through its Lease. If its URL was specified instead, the kubeconfig may point to a different
-    /// Kubernetes cluster.
+    /// True if the operator is discovered through its Lease. False if the user specified the operator's URL. In that case, the kubeconfig
+    /// may point to a Kubernetes cluster in which the operator does not run.
     /// </summary>
     public bool IsFoundByLease => server is null;
 
     /// <summary>The timeout for each request to the operator or the API server.</summary>
     public TimeSpan AnswerTimeout { get; init; } = KubernetesAccess.Timeout;
 
-    /// <summary>The operator ID that labels the managed objects. All shards of an operator have the same ID.</summary>
+    /// <summary>
+    /// The operator ID, which is used to label the Kubernetes objects that the operator manages. All shards of an operator have the same
+    /// ID.
+    /// </summary>
     /// <exception cref="CommandException">The operator's name is not in the form <c>NAMESPACE/ID</c>.</exception>
     public string Id => ShardEnding().Replace(Parts.Id, "");
 
@@ -101,8 +105,8 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         );
 
     /// <summary>
-    /// Returns the ConfigMap through which the operator receives requests. Uses the name from the status if available, and otherwise the
-    /// name of the Lease.
+    /// Returns the ConfigMap through which the operator receives requests. The ConfigMap's name is taken from the operator's status. If the
+    /// status is unavailable, the name of the Lease is used.
     /// </summary>
     public OperatorConfigMap ConfigMapOf(OperatorStatusDto? status) =>
         status?.Operator?.ConfigMap?.Split('/') is [var @namespace, var name]
@@ -112,7 +116,9 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     /// <summary>
     /// Polls the operator's status until a condition is met. Polling continues while the operator starts or another replica takes over.
     /// </summary>
-    /// <param name="revision">An optional commit. The status then reports whether each repository's tracked revision contains it.</param>
+    /// <param name="revision">
+    /// An optional commit ID. If it is set, the status shows for each repository whether the applied history contains that commit.
+    /// </param>
     /// <param name="whenUnanswered">A callback that runs each time the operator does not respond.</param>
     /// <returns>False if the condition was not met before the timeout.</returns>
     /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
@@ -162,7 +168,9 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         }
     }
 
-    /// <param name="revision">An optional commit. The status then reports whether each repository's tracked revision contains it.</param>
+    /// <param name="revision">
+    /// An optional commit ID. If it is set, the status shows for each repository whether the applied history contains that commit.
+    /// </param>
     /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
     public async Task<OperatorStatusDto> ReadAsync(CancellationToken cancellationToken, string? revision = null)
     {
@@ -193,7 +201,9 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     public Task<string?> ExplainAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
         AskAsync(AnswerRoutes.PathOf(cluster, AnswerRoutes.Explanation), cancellationToken);
 
-    /// <summary>Returns the operator's planning settings as YAML, or null if the operator is too old to serve them.</summary>
+    /// <summary>
+    /// Returns the operator settings that affect plans, as YAML. Returns null if the operator's version does not support this query.
+    /// </summary>
     /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
     public Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) => AskAsync(AnswerRoutes.Settings, cancellationToken);
 
@@ -222,7 +232,9 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         return [.. Shard.HoldingLease(lease.Spec?.HolderIdentity).Select(shard => (shard, shard.IsWhole ? this : FindShard(shard)))];
     }
 
-    /// <summary>Creates a client for one shard. The name of the shard's Lease is derived from the name of the common Lease.</summary>
+    /// <summary>
+    /// Creates a client for one shard. The name of the shard's Lease is derived from the name of the Lease that all shards share.
+    /// </summary>
     private RunningOperator FindShard(Shard shard) =>
         new(shard.InstanceOf(named), null, kubeconfig, context, time)
         {
@@ -260,7 +272,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         }
     }
 
-    /// <param name="waited">The time since the first request for this poll.</param>
+    /// <param name="waited">The time that has elapsed since the command first requested the poll.</param>
     private Task<HttpStatusCode> AskForPollAsync(TimeSpan waited, CancellationToken cancellationToken) =>
         Connection.SendAsync(
             HttpMethod.Post,

@@ -98,7 +98,7 @@ internal static class StatusCommand
     }
 
     /// <summary>
-    /// Prints a warning for each repository that the operator has not read since startup, because its clusters may be missing from the
+    /// Prints a warning for each repository that the operator has not read yet. The clusters of such a repository may be missing from the
     /// output.
     /// </summary>
     internal static async Task<ExitCode> CheckReadAsync(OperatorStatusDto status)
@@ -133,7 +133,7 @@ internal static class StatusCommand
             }
             catch (UnansweredException silent)
             {
-                // This is expected while another replica takes over, so keep watching.
+                // The operator does not respond while another replica takes over, so keep watching.
                 await Console.Error.WriteAsync(isAnswered ? $"{silent.Message}\n" : "");
                 isAnswered = false;
                 continue;

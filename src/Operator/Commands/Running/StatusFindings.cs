@@ -15,7 +15,10 @@ internal static class StatusFindings
     public static IEnumerable<string> ListFindings(OperatorStatusDto status, RepositoryStatusDto repository) =>
         (repository.Findings ?? []).Select(finding => Prefix(status, repository) + finding);
 
-    /// <summary>Returns the distinct errors of selected resources that were excluded from a repository's clusters.</summary>
+    /// <summary>
+    /// Returns the errors of the monitors, rules and other selected resources that the repository's clusters could not load. Duplicates are
+    /// removed.
+    /// </summary>
     public static List<string> ListLeftOut(
         OperatorStatusDto status,
         RepositoryStatusDto repository,
@@ -24,8 +27,8 @@ internal static class StatusFindings
         [
             .. clusters
                 .Where(cluster => (cluster.Repository ?? repository.Name) == repository.Name)
-                // If the repository is unreadable, all selected resources keep their previous versions and only the repository's error is
-                // relevant.
+                // Skip clusters whose repository is unreadable. Their selected resources keep their previous versions, so only the
+                // repository's error is relevant.
                 .Where(cluster => cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id)
                 .SelectMany(cluster => cluster.LeftOut ?? [])
                 .Distinct()

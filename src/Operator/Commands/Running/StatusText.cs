@@ -14,7 +14,7 @@ internal static class StatusText
 
     private static readonly TextCell Warning = new("Warning", TextColor.Yellow);
 
-    /// <summary>Maps the conditions that describe a cluster's retained data to their row labels.</summary>
+    /// <summary>The row label for each status condition that describes the data that a cluster retains.</summary>
     private static readonly Dictionary<string, string> KeptData = new()
     {
         ["SnapshotKept"] = "snapshots",
@@ -23,8 +23,8 @@ internal static class StatusText
     };
 
     /// <summary>
-    /// Formats a table with one row per cluster, starting with the clusters that need attention. Repository errors and a manual stop are
-    /// shown too.
+    /// Formats a table with one row per cluster, starting with the clusters that need attention. The output also shows repository errors
+    /// and whether a user has stopped the operator.
     /// </summary>
     public static string Format(OperatorStatusDto status, TerminalColors colors)
     {
@@ -194,7 +194,8 @@ internal static class StatusText
     }
 
     /// <summary>
-    /// Returns the text for the DOING column. It only refers to a repository's error, which is printed once below the table.
+    /// Returns the text for the DOING column. A repository error is not repeated in this column, because the full error is printed once
+    /// below the table.
     /// </summary>
     private static string DescribeDoing(ClusterReport report) =>
         report.Blocker?.Rule == ReconcileBlockers.DocumentUnread.Id

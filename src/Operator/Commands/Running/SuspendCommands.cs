@@ -7,11 +7,14 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Implements <c>suspend</c> and <c>resume</c>, which set and clear the stop switch for all clusters of an operator.</summary>
+/// <summary>
+/// Implements <c>suspend</c> and <c>resume</c>, which set and remove the annotation that stops the operator from changing any cluster.
+/// </summary>
 internal static class SuspendCommands
 {
     /// <summary>
-    /// How long to wait for the operator to acknowledge the request. Its watch normally delivers the change in less than a second.
+    /// How long to wait for the operator to acknowledge the request. The operator watches the ConfigMap and normally sees the annotation in
+    /// less than a second.
     /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -73,7 +76,7 @@ internal static class SuspendCommands
         await ApiServerProbe.PrintApiAddressAsync(all[0].Client);
         var asking = all.Select(one => AskAsync(one, cancellationToken)).ToList();
 
-        // Only resume needs to report the previous state. A suspend request must not wait for an unresponsive shard.
+        // Only the resume command must know the previous state first. The suspend command must not wait for an unresponsive shard.
         if (reason is null)
         {
             await Task.WhenAll(asking);
@@ -94,8 +97,8 @@ internal static class SuspendCommands
     }
 
     /// <summary>
-    /// Updates the common ConfigMap, which also applies to shards that are added later. Returns the error on failure, and otherwise an
-    /// empty array.
+    /// Updates the stop annotation on the ConfigMap that all shards watch, including shards that are added later. Returns an empty array on
+    /// success, or the error on failure.
     /// </summary>
     private static async Task<(ExitCode Code, string Text)[]> SetCommonAsync(
         OperatorShards running,

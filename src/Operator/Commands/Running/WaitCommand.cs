@@ -80,8 +80,8 @@ internal static class WaitCommand
         (string Text, long At)? lastAnswer = null;
         try
         {
-            // A newly pushed commit may define a new cluster, and a newly deployed operator may not respond yet. Other errors in the
-            // request are reported as soon as they are certain.
+            // Do not fail immediately if the cluster is unknown or the operator does not respond. The cluster may be in a commit that was
+            // just pushed, and the operator may still be starting.
             var first = await ReadCertainAsync();
             var began = TimeProvider.System.GetTimestamp();
             var needsPoll = revision is null || WaitProgress.IsPast(first, revision);

@@ -9,7 +9,7 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Describes a cluster's progress toward a commit.</summary>
+/// <summary>Describes how far a cluster has progressed in applying a commit.</summary>
 /// <param name="IsFinal">True if waiting longer cannot change the result.</param>
 /// <param name="Code">The exit code if the command stops waiting now.</param>
 /// <param name="Remediation">The action that the user can take, or null if no action is needed.</param>
@@ -18,19 +18,19 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     /// <summary>Blockers that only a new commit can resolve. Blockers that need an approval are checked separately.</summary>
     private static readonly BlockerRule[] EndedByCommit = [ReconcileBlockers.DocumentUnusable, AdmissionBlockers.TooManyChanged];
 
-    /// <summary>The selected resources that were excluded from the cluster, each with its error.</summary>
+    /// <summary>The monitors, rules and other selected resources that the cluster could not load, each with its error.</summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
-    /// <summary>The progress before the operator's first response.</summary>
+    /// <summary>The progress to show until the operator responds for the first time.</summary>
     public static WaitProgress Unanswered { get; } = new(false, ExitCode.Progressing, "the operator does not answer yet");
 
-    /// <summary>Returns the progress while the operator is polling its repositories.</summary>
+    /// <summary>Returns the progress to show while the operator is polling its repositories.</summary>
     public static WaitProgress Polling(ClusterKey cluster) =>
         new(false, ExitCode.Progressing, $"{cluster}: the operator is still polling its repositories");
 
     /// <summary>
-    /// Returns whether the status is sufficient to decide if the cluster exists. This is true if the cluster is listed or every repository
-    /// was read successfully.
+    /// Returns true if the status shows for certain whether the cluster exists. That is the case if the status lists the cluster or if the
+    /// operator has read every repository successfully.
     /// </summary>
     public static bool IsCertain(OperatorStatusDto status, ClusterKey cluster) =>
         IsKnown(status, cluster)
@@ -41,8 +41,8 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         (status.Clusters ?? []).Exists(one => one.Cluster == cluster.ToString());
 
     /// <summary>
-    /// Returns whether the operator tracks a commit that is later than the given commit. The branch may have been reset to the given commit
-    /// since the last poll.
+    /// Returns true if the operator has already applied a descendant of the given commit. The caller should then poll again, because the
+    /// branch may have been reset to the given commit.
     /// </summary>
     public static bool IsPast(OperatorStatusDto status, string revision) =>
         (status.Repositories ?? []).Exists(repository =>
@@ -59,8 +59,8 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
             return new(false, ExitCode.Progressing, $"{cluster}: {revision} is not followed yet{(error is null ? "" : $": {error}")}");
         }
 
-        // If the branch was reset to the commit, the operator rejects the rewrite. The active revision still contains the commit, so the
-        // check above does not detect this case.
+        // If a force push reset the branch to the requested commit, the operator rejects the rewritten history. The applied history still
+        // contains that commit, so the check above misses this case.
         if (FindUnread(status.Repositories ?? [], written) is { } unread && (revision is null || IsRewritten(unread)))
         {
             return new(false, ExitCode.Progressing, $"{cluster}: the repository {unread.Name} cannot be followed now: {unread.Error}");
@@ -80,8 +80,9 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     }
 
     /// <summary>
-    /// Returns the relevant repositories that have not reached the commit yet. Normally, only the repository that defines the cluster is
-    /// relevant. If that repository is not known yet, all configured entries for the Git repository that contains the commit are relevant.
+    /// Returns the repositories that have not applied the requested commit yet. Normally, only the cluster's own repository is checked. If
+    /// the cluster's repository is unknown, the method checks every configured repository that shares a URL with one that contains the
+    /// commit.
     /// </summary>
     private static List<RepositoryStatusDto> FindBehind(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster)
     {
@@ -96,7 +97,9 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         );
     }
 
-    /// <summary>Returns the cluster's repository if the operator failed to read its newest commit. Otherwise, returns null.</summary>
+    /// <summary>
+    /// Returns the cluster's repository if the operator failed to read the repository's newest commit. Otherwise, returns null.
+    /// </summary>
     private static RepositoryStatusDto? FindUnread(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster) =>
         repositories.Find(repository => repository.Name == cluster?.Repository && repository.Error is not null);
 

@@ -15,12 +15,12 @@ using Microsoft.AspNetCore.Routing;
 namespace GitOpsOperator.Operator.Outputs.Answers;
 
 /// <summary>
-/// Serves the <c>plan</c>, <c>diff</c> and <c>explain</c> commands from the running operator's state. Also serves the operator's settings,
-/// which a command needs to plan manifests that the operator has not read.
+/// Serves the results of the <c>plan</c>, <c>diff</c> and <c>explain</c> commands from the running operator's state. Also serves the
+/// operator's settings, so that a command can plan local manifests with the same settings.
 /// </summary>
 /// <param name="settings">
-/// Renders the settings as YAML. The arguments are a filter for the names of visible repositories, and the namespaces of their clusters
-/// (null for all namespaces).
+/// Renders the settings as YAML. The first argument selects the repositories that the viewer may see. The second argument lists the
+/// namespaces of their clusters, or is null for all namespaces.
 /// </param>
 internal sealed class AnswerRoutes(
     OperatorState state,

@@ -81,7 +81,7 @@ internal sealed partial class CustomResourceMirror
             }
         };
 
-        // Each poll retries failed writes and rechecks manual edits that were reverted earlier.
+        // After each Git poll, retry failed writes and recheck the resources in which a manual edit was reverted.
         state.Repositories.Polled += _ => _debouncer.NotifyAny();
     }
 
@@ -91,11 +91,11 @@ internal sealed partial class CustomResourceMirror
     /// <summary>Returns the manual edits to the cluster's custom resource.</summary>
     public ImmutableArray<DriftEntry> DriftsOf(ClusterKey cluster) => _shown.TryGetValue(cluster, out var shown) ? shown.HandEdits : [];
 
-    /// <summary>The domain whose clusters are mirrored.</summary>
+    /// <summary>The workload type, such as etcd, whose clusters are shown as custom resources.</summary>
     public string Domain => _kind.Domain;
 
     /// <summary>
-    /// Returns a reference to a cluster's custom resource. Waits briefly, because a new cluster may not have its resource yet.
+    /// Returns a reference to a cluster's custom resource. Waits briefly, because the resource of a new cluster may not exist yet.
     /// </summary>
     /// <returns>The reference, or null if the resource does not exist.</returns>
     public async Task<V1ObjectReference?> FindAsync(ClusterKey cluster, CancellationToken cancellationToken)
@@ -137,7 +137,7 @@ internal sealed partial class CustomResourceMirror
     }
 
     /// <summary>
-    /// Returns the part of a custom resource to cache. If another operator owns the resource, only its metadata is needed.
+    /// Returns the fields of a custom resource that must be cached. If another operator owns the resource, only the metadata is cached.
     /// </summary>
     private CustomObject KeepOf(CustomObject item) =>
         item.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label ? new() { Metadata = item.Metadata } : item;
@@ -187,7 +187,7 @@ internal sealed partial class CustomResourceMirror
             }
         }
 
-        // Log only the first of consecutive failures. The next change triggers a retry.
+        // If several writes fail in a row, log only the first failure. The next change triggers a retry.
         if (error is not null && _error is null)
         {
             LogNotWritten(_kind.Name, error);
@@ -225,8 +225,9 @@ internal sealed partial class CustomResourceMirror
     }
 
     /// <summary>
-    /// Reports in the status of a manually created resource that the operator ignores it. The status is written once per generation, so
-    /// that two operators with different repositories do not keep overwriting each other's message.
+    /// Sets the status of a custom resource that a user created, to explain that the operator ignores the resource. The status is written
+    /// only once per <c>metadata.generation</c>. Otherwise, two operators with different repositories would keep overwriting each other's
+    /// message.
     /// </summary>
     private async Task RejectAsync(ClusterKey cluster, CustomObject live, CancellationToken cancellationToken)
     {
@@ -242,7 +243,7 @@ internal sealed partial class CustomResourceMirror
     }
 
     /// <summary>
-    /// Returns whether the complete list of clusters is known for each repository. Returns false if there are no repositories.
+    /// Returns true if the operator knows all clusters that the given repositories define. Returns false if no repositories are given.
     /// </summary>
     private bool AreCertain(IReadOnlyCollection<RepositorySnapshot> repositories) =>
         repositories.Count > 0 && repositories.All(repository => _state.Clusters.IsCertain(repository.Name));
@@ -250,7 +251,7 @@ internal sealed partial class CustomResourceMirror
     private ClusterKey ClusterOf(CustomObject item) => new(_kind.Domain, item.Metadata.NamespaceProperty, item.Metadata.Name);
 
     /// <summary>
-    /// Returns whether this operator's custom resource belongs to a cluster that no longer exists in Git or in Kubernetes.
+    /// Returns true if this operator owns the custom resource and the resource's cluster no longer exists in Git or in Kubernetes.
     /// </summary>
     private bool IsForgotten(CustomObject live) =>
         Ownership.IsOurs(live.Metadata, _owner)

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Operator.Outputs.CustomResources;
 /// <summary>Recognizes objects that Flux or Argo CD applies, usually from the same manifest that the operator reads from Git.</summary>
 internal static class DeliveryTools
 {
-    /// <summary>The field managers of these tools. A change by any other manager counts as a manual edit.</summary>
+    /// <summary>The field managers of Flux and Argo CD. A change by any other field manager counts as a manual edit.</summary>
     private static readonly string[] FieldManagers = ["kustomize-controller", "argocd-controller", "argocd-application-controller"];
 
     public static bool Manage(CustomObject live) =>

@@ -7,9 +7,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
-/// <summary>Detects custom resources that a user created, and builds the message that explains why they have no effect.</summary>
-/// <param name="kind">The kind of manifest that defines these clusters.</param>
-/// <param name="repositories">The location of the manifests and the policy for each configured repository.</param>
+/// <summary>Detects custom resources that a user created, and builds a message that explains why the operator ignores them.</summary>
+/// <param name="kind">The manifest kind that corresponds to the custom resources.</param>
+/// <param name="repositories">The manifest location and the restrictions of each configured repository.</param>
 internal sealed class HandMadeObjects(DocumentKind kind, ImmutableArray<(string Place, DocumentPolicy Policy)> repositories)
 {
     private static readonly FieldPath Spec = FieldPath.Root.Below("spec");

@@ -28,7 +28,9 @@ internal sealed class MirroredObject(
     private Asked? _spec;
     private Asked? _status;
 
-    /// <summary>The report that was last mirrored, and the live resource as it was before that update.</summary>
+    /// <summary>
+    /// The cluster report that was last written to the custom resource, and a copy of the resource from before that write.
+    /// </summary>
     private (ClusterReport Report, CustomObject? Live)? _shown;
 
     /// <summary>The manual edits to the resource. Any thread may read this property.</summary>
@@ -62,8 +64,9 @@ internal sealed class MirroredObject(
     }
 
     /// <summary>
-    /// Hands the spec over to Flux or Argo CD, and applies only the operator's own label and annotations. Those tools apply a commit at a
-    /// different time and format values differently, so two writers would keep reverting each other.
+    /// Leaves the spec to Flux or Argo CD and applies only the operator's own label and annotations. Those tools apply commits at different
+    /// times than the operator and format values differently. If the operator also wrote the spec, the two writers would keep reverting
+    /// each other's changes.
     /// </summary>
     private async Task<CustomObject> ReleaseSpecAsync(CustomObject desired, CustomObject live, CancellationToken cancellationToken)
     {
@@ -74,8 +77,8 @@ internal sealed class MirroredObject(
             return live;
         }
 
-        // The API server removes the fields that only the operator has applied. Setting the UID prevents this request from recreating a
-        // pruned resource.
+        // Applying without a spec removes the spec fields that only the operator owns. The UID prevents this request from recreating a
+        // resource that was pruned.
         desired.Spec = null;
         desired.Metadata.Uid = live.Metadata.Uid;
         try
@@ -84,8 +87,8 @@ internal sealed class MirroredObject(
         }
         catch (HttpOperationException error) when (error.Response.StatusCode == HttpStatusCode.UnprocessableEntity)
         {
-            // The operator is the only owner of a required field. The other tool takes over the field on its next apply, which triggers a
-            // retry.
+            // The API server rejected the removal of a required field that only the operator owns. Flux or Argo CD takes over the field on
+            // its next apply, and the operator then retries.
             return live;
         }
     }
@@ -99,7 +102,8 @@ internal sealed class MirroredObject(
     {
         var text = desired.Spec!.ToJsonString();
 
-        // The operator adopts a resource that a user created before the manifest existed. Its differences from Git are not manual edits.
+        // If a user created the resource before the manifest existed in Git, the operator adopts the resource. Its differences from Git are
+        // not reported as manual edits.
         var isHandMade = live is not null && HandMadeObjects.IsHandMade(live, owner);
         var ours = isHandMade ? null : live;
         var facts = ours is null ? [] : _ledger.Take(CustomResourceRenderer.HandEdits(desired, ours, _spec?.AsKept));
@@ -110,7 +114,7 @@ internal sealed class MirroredObject(
 
         var asked = _spec is not null && _spec.Desired == text && ours is not null && SameMetadata(desired, ours);
 
-        // This spec was already applied. Either the resource matches it, or another writer keeps overriding it.
+        // The operator has already applied this spec. Either the resource still matches the spec, or another writer keeps overriding it.
         if (asked && !facts.Any(fact => fact.Reverts))
         {
             return live;
@@ -166,6 +170,9 @@ internal sealed class MirroredObject(
         desired.Metadata.Labels.All(label => live.GetLabel(label.Key) == label.Value)
         && desired.Metadata.Annotations.All(annotation => live.GetAnnotation(annotation.Key) == annotation.Value);
 
-    /// <summary>The applied value and the value that the API server stored. They differ if an older CRD lacks some of the fields.</summary>
+    /// <summary>
+    /// The value that the operator applied and the value that the API server stored. The values differ if an outdated CRD causes the API
+    /// server to drop fields.
+    /// </summary>
     private sealed record Asked(string Desired, JsonObject? AsKept);
 }

@@ -11,9 +11,10 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Outputs.Events;
 
 /// <summary>
-/// Publishes Kubernetes Events when a cluster runs a step, is refused a change, needs manual action or finishes a change. An Event refers
-/// to the cluster's custom resource, so that <c>kubectl describe</c> shows it. If that resource does not exist, the Event refers to the
-/// manifest's kind and name. Delivery is best effort: an Event that cannot be written is dropped and never blocks reconciliation.
+/// Publishes a Kubernetes Event when the operator runs a step, refuses a change, finishes a change or needs manual action for a cluster. An
+/// Event refers to the cluster's custom resource, so that <c>kubectl describe</c> shows the Event. If that resource does not exist, the
+/// Event refers to the manifest's kind and name. Delivery is best effort: an Event that cannot be written is dropped and never blocks
+/// reconciliation.
 /// </summary>
 /// <param name="show">Finds a cluster's custom resource. Returns null if the resource does not exist.</param>
 internal sealed partial class EventWriter(
@@ -72,7 +73,7 @@ internal sealed partial class EventWriter(
                 || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested)
             )
         {
-            // Log only the first of consecutive failures. An API server that rejects one Event usually rejects all of them.
+            // If several writes fail in a row, log only the first failure. An API server that rejects one Event usually rejects all Events.
             if (!_failing)
             {
                 _failing = true;

@@ -9,8 +9,8 @@ using Microsoft.AspNetCore.Builder;
 namespace GitOpsOperator.Operator.Outputs.Http;
 
 /// <summary>
-/// Hosts the health probes, the metrics and the web UI. This service starts first and stops last, so that a replica that is starting, on
-/// standby or stopping does not appear dead. Unknown paths return 404.
+/// Hosts the health probes, the metrics and the web UI. This service starts first and stops last, so that the liveness probe succeeds
+/// during startup, standby and shutdown. Unknown paths return 404.
 /// </summary>
 /// <remarks>
 /// Probes have their own listener, so that the kubelet gets a response even if the web UI's port has no free connections. The web UI's
@@ -26,7 +26,10 @@ internal sealed class HttpEndpoint(
     TimeProvider time
 ) : IHostedService, IAsyncDisposable
 {
-    /// <summary>The connection limit. It is far more than Prometheus, users and other replicas need, but keeps memory use low.</summary>
+    /// <summary>
+    /// The maximum number of concurrent connections. The limit keeps memory use low and is far above the needs of Prometheus, users and
+    /// other replicas.
+    /// </summary>
     private const int MaxConnections = 100;
 
     private readonly OperatorMetrics _metrics = new(state, options.CommonId, options.Shard, [.. domains], cache, time);
@@ -44,7 +47,7 @@ internal sealed class HttpEndpoint(
     public Uri? HealthAddress => _health?.Address;
 
     /// <summary>
-    /// The address at which other replicas reach the web UI and webhooks. Null if they cannot reach this replica or the listener has not
+    /// The address at which other replicas reach the web UI and webhooks. Null if this replica is not reachable or its listener has not
     /// started.
     /// </summary>
     public Uri? PageAddress => Address is { } address ? options.PageAt(address) : null;

@@ -31,7 +31,10 @@ internal sealed record HttpOptions(
     ImmutableArray<string> Meters
 )
 {
-    /// <summary>The ID that all shards of the operator share. <see cref="OperatorId"/> also identifies the shard.</summary>
+    /// <summary>
+    /// The operator ID without a shard suffix, which is the same for all shards. In contrast, <see cref="OperatorId"/> includes the shard
+    /// suffix.
+    /// </summary>
     public string CommonId { get; init; } = "default";
 
     /// <summary>The zero-based index of this shard and the total number of shards.</summary>

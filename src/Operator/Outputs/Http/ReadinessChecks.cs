@@ -37,8 +37,8 @@ internal sealed class LeadershipCheck(OperatorState state) : IHealthCheck
 }
 
 /// <summary>
-/// Checks that the active replica has polled the repository. An unreachable repository passes the check and is reported elsewhere, so that
-/// the operator remains ready for the other repositories.
+/// Checks that the active replica has tried to poll the repository. The check passes even if the repository is unreachable, so that the
+/// operator remains ready for the other repositories. The error appears in the repository's status instead.
 /// </summary>
 internal sealed class RepositoryCheck(OperatorState state, string repository) : IHealthCheck
 {

@@ -74,7 +74,7 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int>
         }
     }
 
-    /// <summary>Disposes of a replaced exporter once it has finished serving its scrapes.</summary>
+    /// <summary>Disposes of an old exporter after its last scrape in progress has finished.</summary>
     private void DisposeUnused(Exporter exporter)
     {
         if (exporter != _current && exporter.Scrapes == 0)

@@ -21,7 +21,8 @@ internal sealed class OperatorMetrics : IDisposable
     public const string PhaseName = ClusterPrefix + "phase";
 
     /// <summary>
-    /// How long an event's series is exported. The period is long enough for infrequent scrapes, and idle clusters have no event series.
+    /// How long a cluster's event metric is exported after the event. The period is long enough for infrequent scrapes. The series is then
+    /// dropped, so that idle clusters have no event series.
     /// </summary>
     private static readonly TimeSpan EventShown = TimeSpan.FromMinutes(15);
 

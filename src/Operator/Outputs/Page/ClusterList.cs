@@ -40,7 +40,7 @@ public sealed record ClusterList(
                 ? [.. shown.Select(cluster => new ClusterRow([cluster]))]
                 :
                 [
-                    // A group is sorted by its first cluster.
+                    // The position of a group in the table is determined by the group's first cluster.
                     .. shown
                         .GroupBy(Likeness)
                         .SelectMany(group =>
@@ -69,9 +69,7 @@ public sealed record ClusterRow(ImmutableArray<ReportedCluster> Clusters)
 {
     public ClusterReport First => Clusters[0].Report;
 
-    /// <summary>
-    /// The key that identifies the row when the page refreshes. It is the key of the row's first cluster, which is unique.
-    /// </summary>
+    /// <summary>The unique key that identifies the row when the page refreshes. The row uses the key of its first cluster.</summary>
     public string Key => $"{First.Cluster}";
 }
 

@@ -25,7 +25,7 @@ public sealed record RepositoryView(
     ImmutableArray<Finding> Findings
 )
 {
-    /// <summary>The current rollout in waves, or null if no rollout is in progress.</summary>
+    /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public State.RolloutReport? Rollout { get; init; }
 }
 

@@ -93,7 +93,9 @@ internal sealed class BlockerDto
 
     public string? WayOut { get; set; }
 
-    /// <summary>The digest that the manifest must approve, or null if an approval cannot unblock the cluster.</summary>
+    /// <summary>
+    /// The digest to put in the manifest's approval annotation to unblock the cluster. Null if an approval cannot unblock the cluster.
+    /// </summary>
     public string? Approval { get; set; }
 
     public string? Since { get; set; }

@@ -10,8 +10,8 @@ namespace GitOpsOperator.Operator.Outputs.Reports;
 /// format, and so does the operator after a restart.
 /// </summary>
 /// <remarks>
-/// <c>headline</c> and <c>refusal</c> (with <c>wayOut</c>) are deprecated names from version 0.1 for <c>summary</c> and <c>blocked</c>.
-/// Both sets of names are written for one minor version.
+/// Some field names from version 0.1 are deprecated. <c>summary</c> replaces <c>headline</c>, and <c>blocked</c> replaces <c>refusal</c>
+/// and its <c>wayOut</c> field. Both sets of names are written for one minor version.
 /// </remarks>
 internal sealed class ClusterReportDto
 {
@@ -72,7 +72,7 @@ internal sealed class ClusterReportDto
     public List<DriftEntryDto>? Drifts { get; set; }
 
     /// <summary>
-    /// Whether this report is outdated because the cluster has not been reconciled since the operator read a newer commit.
+    /// True if this report is outdated. The operator has read a newer commit but has not reconciled the cluster against that commit yet.
     /// </summary>
     public bool? Pending { get; set; }
 
@@ -167,7 +167,8 @@ internal sealed class ClusterReportDto
         };
 
     /// <summary>
-    /// Returns the full report for the API. It adds volatile values and the values that the status branch stores in separate files.
+    /// Returns the full report for the API. Unlike the cluster's status file, the full report includes frequently changing values and the
+    /// data that the status branch stores in separate files.
     /// </summary>
     public static ClusterReportDto Complete(ClusterReport report)
     {

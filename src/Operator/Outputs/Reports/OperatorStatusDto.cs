@@ -91,7 +91,7 @@ internal sealed class RepositoryStatusDto
     public string? Revision { get; set; }
 
     /// <summary>
-    /// Whether the requested commit is among the latest 1,000 commits of the applied revision. Null if the request did not specify a
+    /// True if the commit from the request is among the latest 1,000 commits in the applied history. Null if the request did not specify a
     /// commit.
     /// </summary>
     public bool? HasRevision { get; set; }
@@ -102,7 +102,7 @@ internal sealed class RepositoryStatusDto
     /// <summary>The current sync error, or null if the repository is in sync.</summary>
     public string? Error { get; set; }
 
-    /// <summary>True if the YAML files are read as plain manifests. Null if the folder is rendered.</summary>
+    /// <summary>True if the YAML files are read as plain manifests. Null if the folder is rendered with Kustomize.</summary>
     public bool? ReadPlain { get; set; }
 
     /// <summary>The error that prevents writing the status branch, or null if writes succeed.</summary>
@@ -110,7 +110,7 @@ internal sealed class RepositoryStatusDto
 
     public List<string>? Findings { get; set; }
 
-    /// <summary>The current rollout in waves, or null if no rollout is in progress.</summary>
+    /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public RolloutReportDto? Rollout { get; set; }
 }
 

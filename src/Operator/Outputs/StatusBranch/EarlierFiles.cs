@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// The status files that a previous operator process wrote. A cluster's files are kept on the branch until this process has observed the
-/// cluster, because they may be the only remaining record of a lost cluster.
+/// The status files that the operator wrote before its last restart. A cluster's files remain on the status branch until this process has
+/// observed the cluster. If the cluster's Kubernetes objects were deleted, these files may be the only evidence that the cluster existed.
 /// </summary>
 /// <param name="files">The file contents of the branch's <c>status</c> and <c>drift</c> folders, keyed by path.</param>
 internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
@@ -21,7 +21,7 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
     /// <summary>The content of <c>status/README.md</c>, or null if the file does not exist.</summary>
     public string? Summary => files.GetValueOrDefault(StatusFiles.SummaryPath);
 
-    /// <summary>Returns the clusters whose previous files must be kept, in sorted order.</summary>
+    /// <summary>Returns a sorted list of the clusters whose files from before the restart must be kept.</summary>
     /// <param name="isUnseen">Returns true for a cluster that this process has not observed yet.</param>
     public ImmutableArray<ClusterKey> Where(Func<ClusterKey, bool> isUnseen) => [.. _places.Keys.Where(isUnseen)];
 

@@ -8,8 +8,8 @@ using YamlDotNet.Serialization.NamingConventions;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// Preserves the time when each drift was first seen across operator restarts. The times are read from the previous process's drift
-/// reports, and unreadable reports are ignored. The times are only displayed and never affect a decision.
+/// Records when each drift was first seen, and preserves these times across operator restarts. After a restart, the times are read from the
+/// drift reports on the status branch. Unreadable reports are ignored. The times are only displayed and never affect a decision.
 /// </summary>
 internal sealed class FirstSeen
 {
@@ -89,7 +89,7 @@ internal sealed class FirstSeen
         }
         catch (YamlException)
         {
-            // A user edited the file, or another release wrote it. The first-seen times restart with this process.
+            // The file is unreadable because a user edited it or another operator version wrote it. Its drift is treated as newly seen.
         }
     }
 

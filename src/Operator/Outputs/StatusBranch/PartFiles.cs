@@ -5,10 +5,15 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
-/// <summary>Renders the status files that show whether each selected resource, such as a ServiceMonitor, is loaded.</summary>
+/// <summary>
+/// Renders the status files that show whether a cluster has loaded each resource that it selects, such as a ServiceMonitor.
+/// </summary>
 internal static class PartFiles
 {
-    /// <summary>The row limit. A cluster can select thousands of resources, and Git providers do not render longer tables.</summary>
+    /// <summary>
+    /// The maximum number of table rows. A cluster can select thousands of resources, and Git providers do not render tables above this
+    /// size.
+    /// </summary>
     private const int MaxRows = 1000;
 
     public static string PathOf(string file) => $"status/{file}-parts.md";

@@ -6,10 +6,10 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// Reads the fields that the operator needs back from the status files, and ignores values that cannot be parsed. <c>uid</c> identifies the
-/// cluster's incarnation. If all of a cluster's Kubernetes objects are deleted, only this field shows that the cluster is lost rather than
-/// new. <c>nextMember</c> shows which member names have been used. <c>revision</c> identifies the accepted manifest, and <c>phase</c> shows
-/// whether that manifest suspended the cluster.
+/// Reads the status files to recover the fields that the operator needs after a restart. Values that cannot be parsed are ignored.
+/// <c>uid</c> distinguishes the cluster from other clusters that had the same name. If all of a cluster's Kubernetes objects are deleted,
+/// only <c>uid</c> shows that the cluster is lost rather than new. <c>nextMember</c> shows which member names have been used.
+/// <c>revision</c> identifies the accepted manifest, and <c>phase</c> shows whether that manifest suspended the cluster.
 /// </summary>
 internal static class RecordedStatusReader
 {
@@ -53,7 +53,8 @@ internal static class RecordedStatusReader
             : null;
 
     /// <summary>
-    /// Returns the value of a top-level key. A YAML parser is not needed, because all of these values are simple single-line names.
+    /// Returns the value of a top-level YAML key. A YAML parser is not needed, because the keys that this class reads have simple
+    /// single-line values.
     /// </summary>
     private static string? Value(string content, string key)
     {

@@ -54,7 +54,7 @@ internal sealed partial class StatusBranchWriter
         state.Clusters.Changed += Notify;
         state.Repositories.Polled += polled =>
         {
-            // Check the branch after every poll, because a user may have modified it.
+            // Check the status branch after every poll, because a user may have modified the branch.
             if (polled == repository)
             {
                 _debouncer.Notify();
@@ -63,8 +63,8 @@ internal sealed partial class StatusBranchWriter
     }
 
     /// <summary>
-    /// Runs the read of the previous process's files within the repository's memory budget. The read receives a callback to report the
-    /// bytes that it loads.
+    /// Wraps the function that loads the existing status files, so that the files count against the repository's memory budget. That
+    /// function receives a callback to report the number of bytes that it loads.
     /// </summary>
     public Func<Func<Action<long>, Task>, Task> WithinBudget { get; init; } = read => read(_ => { });
 
@@ -125,7 +125,8 @@ internal sealed partial class StatusBranchWriter
             return;
         }
 
-        // Writing before the recorded statuses are read would erase a lost cluster's UID, and the cluster would then be treated as new.
+        // Do not write until the existing statuses have been read. The write would erase the UID of a cluster whose Kubernetes objects were
+        // deleted, and the operator would then treat that cluster as new.
         if (repository.AwaitsStatuses)
         {
             return;
@@ -164,15 +165,15 @@ internal sealed partial class StatusBranchWriter
     }
 
     /// <summary>
-    /// Adds a banner to the summary that explains why no revision has been read since startup. The other files are not modified, because
-    /// they contain data that this process has not loaded.
+    /// Adds a banner to <c>status/README.md</c> that explains why the operator has not been able to read the repository since it started.
+    /// The other status files are not modified, because they contain data that this process has not loaded.
     /// </summary>
     private async Task WriteBannerAsync(string error, CancellationToken cancellationToken)
     {
         if (_tree.EarlierSummary is not { } summary)
         {
-            // Without a summary, there is no outdated status to correct. Also, a Git provider makes the first branch pushed to an empty
-            // repository the default branch.
+            // Skip the write, because without a summary there is no outdated status to correct. A push to an empty repository would also
+            // make the status branch the default branch.
             ClearError();
             return;
         }
@@ -219,8 +220,10 @@ internal sealed partial class StatusBranchWriter
         return true;
     }
 
-    /// <summary>Loads the previous process's files on the first call.</summary>
-    /// <returns>The first-seen times, or null if the branch cannot be read. In that case, the caller must not write the branch.</returns>
+    /// <summary>Loads the existing files from the status branch. Only the first call reads the branch.</summary>
+    /// <returns>
+    /// The time when each drift was first seen. Null if the branch cannot be read, in which case the caller must not write the branch.
+    /// </returns>
     private async Task<FirstSeen?> FirstSeenAsync(CancellationToken cancellationToken)
     {
         if (_firstSeen is not null)
@@ -241,7 +244,7 @@ internal sealed partial class StatusBranchWriter
         }
         catch (UnreadableTipException)
         {
-            // The next write replaces the unreadable tip and logs a warning.
+            // The newest commit of the status branch is unreadable. The next write replaces that commit and logs a warning.
             return _firstSeen = FirstSeen.In([]);
         }
         catch (IOException error)

@@ -21,8 +21,8 @@ public static class StatusFiles
     private const string Banner = "**The repository cannot be followed:** ";
 
     /// <summary>
-    /// The maximum number of excluded resources in the summary. Git providers do not render longer lists. Each cluster's own file has its
-    /// full list.
+    /// The maximum number of rejected monitors, rules and other selected resources that the summary lists. Git providers do not render
+    /// longer lists. Each cluster's own status file has the full list for that cluster.
     /// </summary>
     private const int MaxLeftOut = 1000;
 
@@ -47,7 +47,8 @@ public static class StatusFiles
             .Add($"status/{file}.yaml", Yaml.Serialize(ClusterReportDto.FromReport(report)));
 
     /// <summary>
-    /// Parses a file that <see cref="Render"/> wrote. Returns null if a user or another release has changed it to an unreadable format.
+    /// Parses a file that <see cref="Render"/> wrote. Returns null if the file is unreadable, for example because a user edited it or
+    /// another operator version wrote it.
     /// </summary>
     public static ClusterReport? Read(string content)
     {
@@ -67,9 +68,9 @@ public static class StatusFiles
         + $"| {Escape(report.Summary)} | {Escape(report.Desired)} | {Escape(report.DoingInTable)} |\n";
 
     /// <summary>
-    /// Returns the base path of a cluster's files, without the top-level folder and extension. Users and scripts depend on these paths, so
-    /// the path of an etcd cluster omits the domain unless it collides with a <see cref="Namesake"/>. The alternative path contains a dot,
-    /// which is not valid in a cluster name.
+    /// Returns the base path of a cluster's status files, without the top-level folder and extension. The path of an etcd cluster normally
+    /// has no <c>etcd</c> prefix, because users and scripts depend on that format. If the path collides with another cluster's path (see
+    /// <see cref="Namesake"/>), an alternative path is used. The alternative path contains a dot, which is not valid in a cluster name.
     /// </summary>
     internal static string FileOf(ClusterKey cluster, bool hasNamesake = false) =>
         (cluster.Domain, hasNamesake) switch
@@ -80,8 +81,8 @@ public static class StatusFiles
         };
 
     /// <summary>
-    /// Returns the cluster of another domain whose file names would collide with this cluster's, or null if no collision is possible. For
-    /// example, the Prometheus <c>main</c> collides with the etcd cluster <c>prometheus-main</c>.
+    /// Returns the cluster of another workload type that would have the same status file names as this cluster. Returns null if no
+    /// collision is possible. For example, the Prometheus <c>main</c> collides with the etcd cluster <c>prometheus-main</c>.
     /// </summary>
     internal static ClusterKey? Namesake(ClusterKey cluster)
     {
@@ -94,8 +95,8 @@ public static class StatusFiles
     }
 
     /// <summary>
-    /// Returns the commit subject. If one cluster changed, the subject contains its name, its summary and the change. Otherwise, the
-    /// subject contains the number of changed clusters.
+    /// Returns the subject for a commit on the status branch. If one cluster changed, the subject contains the cluster's name and summary
+    /// and describes the change. Otherwise, the subject contains the number of changed clusters.
     /// </summary>
     /// <param name="before">Returns the last written report of a cluster, or null if no report was written.</param>
     public static string Subject(IReadOnlyCollection<ClusterReport> changed, Func<ClusterKey, ClusterReport?> before) =>

@@ -10,7 +10,9 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 /// class is not thread-safe.
 /// </summary>
 /// <param name="repository">The repository's name in the configuration.</param>
-/// <param name="furtherDrifts">Returns drift that the cluster's domain does not detect, such as edits to the custom resource.</param>
+/// <param name="furtherDrifts">
+/// Returns drift that the cluster's reconcile loop does not detect, such as edits to the custom resource.
+/// </param>
 internal sealed class StatusTree(string repository, ClusterReportStore known, Func<ClusterKey, ImmutableArray<DriftEntry>> furtherDrifts)
 {
     private readonly SortedDictionary<ClusterKey, RenderedCluster> _rendered = [];
@@ -20,10 +22,12 @@ internal sealed class StatusTree(string repository, ClusterReportStore known, Fu
     /// <summary>The most recently rendered content of each cluster, in sorted order.</summary>
     public IReadOnlyCollection<RenderedCluster> Clusters => _rendered.Values;
 
-    /// <summary>The summary that a previous process wrote, or null if the branch has no summary.</summary>
+    /// <summary>
+    /// The content of <c>status/README.md</c> from before the operator restarted, or null if the branch has no such file.
+    /// </summary>
     public string? EarlierSummary => _earlier.Summary;
 
-    /// <summary>Keeps the previous process's files for each cluster until this process has a report for that cluster.</summary>
+    /// <summary>Keeps each cluster's status files from before the restart until this process has a report for that cluster.</summary>
     public void Continue(EarlierFiles earlier) => _earlier = earlier;
 
     /// <summary>Renders the changed clusters.</summary>
@@ -59,8 +63,8 @@ internal sealed class StatusTree(string repository, ClusterReportStore known, Fu
     }
 
     /// <summary>
-    /// Returns whether the repository may define the cluster but the cluster has no report yet. A repository that could not be read
-    /// completely may define any cluster.
+    /// Returns true if the cluster has no report yet but may still be defined in the repository. If the repository could not be read
+    /// completely, any cluster may be defined in the unread part.
     /// </summary>
     private bool IsUnseen(ClusterKey cluster) =>
         !_rendered.ContainsKey(cluster) && (known.RepositoryOf(cluster) == repository || !known.IsCertain(repository));
@@ -84,8 +88,8 @@ internal sealed class StatusTree(string repository, ClusterReportStore known, Fu
     }
 
     /// <summary>
-    /// Adds the clusters whose file names collide with the given clusters. A cluster's files are renamed when a colliding cluster is added
-    /// or removed.
+    /// Returns the given clusters and any other clusters that would have the same status file names. A cluster's files are renamed when a
+    /// cluster with colliding file names is added or removed.
     /// </summary>
     private List<ClusterKey> WithNamesakes(IEnumerable<ClusterKey> clusters) =>
         [

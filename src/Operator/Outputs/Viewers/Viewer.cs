@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Outputs.Viewers;
 /// </param>
 internal sealed record Viewer(string TokenFile, ImmutableArray<string>? Repositories)
 {
-    /// <summary>The viewer who sees everything, used when no viewers are configured.</summary>
+    /// <summary>A viewer with access to all repositories. Every request uses this viewer if no viewers are configured.</summary>
     public static Viewer Everybody { get; } = new("", null);
 
     public bool SeesAll => Repositories is null;

@@ -57,8 +57,8 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
     }
 
     /// <summary>
-    /// Finds the viewer for a token. The method compares the digests of all tokens in constant time, so that timing reveals neither a
-    /// partial match nor a token's length.
+    /// Finds the viewer for a token. The method compares the digests of all tokens in constant time, so that the response time does not
+    /// reveal any part of a token or its length.
     /// </summary>
     private async Task<Viewer?> FindAsync(string? token, CancellationToken cancellationToken)
     {

@@ -5,8 +5,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Outputs.Page.Charts;
 
 /// <summary>
-/// Stores the last few hours of cluster measurements that this replica observed. The history is held in memory and is lost on restart.
-/// Limits on the number of samples, clusters and series per cluster keep it to several megabytes.
+/// Stores the last few hours of cluster measurements that this replica observed. The history is held in memory and is lost on restart. The
+/// numbers of samples, clusters and series are limited, so the history uses only several megabytes.
 /// </summary>
 internal sealed class FigureHistory
 {
@@ -82,8 +82,8 @@ internal sealed class FigureHistory
     }
 
     /// <summary>
-    /// Returns a cluster's measurements, using the highest value among its members. The member with that value is the first to reach a
-    /// limit or the last to catch up.
+    /// Returns a cluster's measurements. Each measurement is the highest value among the cluster's members, because that member is the
+    /// first to reach a limit or the last to catch up.
     /// </summary>
     private static IEnumerable<Figure> Figures(ClusterReport report) =>
         report
