@@ -5,7 +5,7 @@ namespace GitOpsOperator.Specs;
 /// </summary>
 public readonly record struct Backoff(TimeSpan First, TimeSpan Max)
 {
-    /// <summary>With more doublings, the delay would exceed any maximum and could overflow.</summary>
+    /// <summary>The delay is doubled at most this many times. Further doubling would exceed any maximum delay and could overflow.</summary>
     private const int MaxDoublings = 30;
 
     /// <summary>Returns the delay after the given number of consecutive failures, or zero if there were no failures.</summary>

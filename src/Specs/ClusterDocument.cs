@@ -3,7 +3,10 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>A valid manifest that defines one cluster. Each domain derives a record that adds its own spec.</summary>
+/// <summary>
+/// A valid manifest that defines one cluster. Each type of workload (etcd, Prometheus or Alertmanager) has a derived record that adds its
+/// spec.
+/// </summary>
 /// <param name="Location">The location where the manifest starts.</param>
 /// <param name="BlobId">The Git blob ID of the file that contains the manifest.</param>
 public abstract record ClusterDocument(
@@ -18,8 +21,8 @@ public abstract record ClusterDocument(
     public const string ApprovalAnnotation = "gitops-operator.dev/approve";
 
     /// <summary>
-    /// The annotation that sets the rollout policy (<c>OnChange</c> or <c>Always</c>). It is for kinds that another project defines,
-    /// because their specs have no <c>rolloutPolicy</c> field.
+    /// The annotation that sets the rollout policy (<c>OnChange</c> or <c>Always</c>). The annotation is for kinds from other projects,
+    /// such as prometheus-operator, whose specs have no <c>rolloutPolicy</c> field.
     /// </summary>
     public const string RolloutPolicyAnnotation = "gitops-operator.dev/rollout-policy";
 
@@ -27,8 +30,8 @@ public abstract record ClusterDocument(
     public const string RestartAnnotation = "gitops-operator.dev/restart";
 
     /// <summary>
-    /// The annotation that requests deletion of the cluster. Its value identifies the cluster's incarnation, so a copied or forgotten
-    /// tombstone cannot delete another cluster.
+    /// The annotation that requests deletion of the cluster. The value identifies one specific instance of the cluster, so a copied or
+    /// forgotten annotation cannot delete another cluster or a recreated one.
     /// </summary>
     public const string TombstoneAnnotation = "gitops-operator.dev/tombstone";
 
@@ -39,18 +42,22 @@ public abstract record ClusterDocument(
 
     private static readonly char[] Separators = [',', ' ', '\n', '\t'];
 
-    /// <summary>The Kustomize, Flux or Argo CD origin of the manifest, or null if it was read directly from the followed folder.</summary>
+    /// <summary>
+    /// Describes how Kustomize, Flux or Argo CD produced the manifest. Null if the manifest was read directly from the repository's
+    /// configured folder.
+    /// </summary>
     public ManifestOrigin? Origin { get; init; }
 
     /// <summary>
-    /// The location in the followed folder that defines or includes the manifest. It determines which repository entry owns the cluster,
-    /// because several overlays can share the base at <see cref="Location"/>.
+    /// The location in the repository's configured folder that defines or includes the manifest. This location determines which configured
+    /// repository owns the cluster. <see cref="Location"/> is unsuitable for that purpose, because several Kustomize overlays can share one
+    /// base.
     /// </summary>
     public SourceLocation Entry => Origin?.Entry ?? Location;
 
     public ManifestFiles Files => new(Location.Path, Origin?.Inputs);
 
-    /// <summary>The digests of the data-affecting changes that the manifest approves.</summary>
+    /// <summary>The digests in the manifest's approval annotation. Each digest approves one change that affects data.</summary>
     public ImmutableArray<string> Approvals =>
         Annotations.TryGetValue(ApprovalAnnotation, out var digests)
             ? [.. digests.Split(Separators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)]
@@ -60,26 +67,26 @@ public abstract record ClusterDocument(
     public DateTimeOffset? RestartBefore => RestartTime.Parse(Annotations.GetValueOrDefault(RestartAnnotation));
 
     /// <summary>
-    /// The policy of the manifest's repository. The policy also applies to selected resources, such as monitors that are stored in
-    /// Kubernetes.
+    /// The policy of the repository that contains the manifest. The policy also applies to the resources that the cluster selects, such as
+    /// ServiceMonitors that are stored in Kubernetes.
     /// </summary>
     public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
 
     /// <summary>
     /// The manifest's values as written, keyed by path (<c>spec.storage.size</c>). Each value is a single printable line. The values are
-    /// used to show how two versions differ. Planners use the typed spec instead.
+    /// used to show how two versions of a manifest differ. Planners use the typed spec instead.
     /// </summary>
     public virtual ImmutableSortedDictionary<string, string> Fields { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>
-    /// The fields that describe the desired state of the cluster, including the fields of its selected resources. Reviews, waves and the
-    /// bulk change limit compare these fields to detect a change.
+    /// The fields that describe the desired state of the cluster, including the fields of the resources that the cluster selects. These
+    /// fields determine whether a cluster counts as changed in pull request reviews, rollout waves and the bulk change limit.
     /// </summary>
     public IEnumerable<KeyValuePair<string, string>> DesiredFields => Fields.Where(entry => IsDesired(entry.Key));
 
     /// <summary>
-    /// Returns whether a field is part of the desired state. In <c>metadata</c>, only the operator's own annotations can be desired state,
-    /// such as the annotation that sets the rule source of a Prometheus.
+    /// Returns true if a field is part of the desired state. Within <c>metadata</c>, only this operator's annotations can be part of the
+    /// desired state. An example is the annotation that sets the rule source of a Prometheus.
     /// </summary>
     public static bool IsDesired(string path) =>
         !path.StartsWith("metadata", StringComparison.Ordinal)
@@ -91,24 +98,26 @@ public abstract record ClusterDocument(
     /// <summary>The fields that suspend or resume a cluster.</summary>
     private static readonly string[] Switches = ["spec.suspend", "spec.paused"];
 
-    /// <summary>Returns whether a field only suspends or resumes the cluster.</summary>
+    /// <summary>Returns true if the only effect of a field is to suspend or resume the cluster.</summary>
     public static bool IsSwitch(string path) => Switches.Contains(path);
 
     /// <summary>True if the manifest suspends all changes to the cluster.</summary>
     public bool IsSwitchedOff => Switches.Any(path => Fields.GetValueOrDefault(path) == "true");
 
     /// <summary>
-    /// Returns the manifest to apply as the successor of an earlier version. Selected resources that are now invalid, such as a rule with a
-    /// typo, keep their earlier content.
+    /// Returns the manifest to apply when this version replaces the version <c>before</c>. If a selected resource has become invalid, such
+    /// as a rule with a typo, the result keeps that resource's content from <c>before</c>.
     /// </summary>
     public virtual ClusterDocument After(ClusterDocument before) => this;
 
-    /// <summary>Returns an equal manifest that shares unchanged <see cref="Fields"/> with an earlier version, to save memory.</summary>
+    /// <summary>
+    /// Returns an equal manifest that reuses the matching <see cref="Fields"/> entries of the version <c>before</c>, to save memory.
+    /// </summary>
     public virtual ClusterDocument ShareFieldsWith(ClusterDocument before) => this;
 
     /// <summary>
-    /// Returns this manifest with the approvals, the tombstone and other annotations that are not desired state taken from a newer version.
-    /// The desired state is unchanged.
+    /// Returns a copy of this manifest with some annotations taken from a newer version. Only annotations that are not part of the desired
+    /// state are taken, such as approvals and the tombstone.
     /// </summary>
     public ClusterDocument WithAnswersOf(ClusterDocument newer) =>
         this with
@@ -119,7 +128,7 @@ public abstract record ClusterDocument(
                 .ToImmutableSortedDictionary(),
         };
 
-    /// <summary>Returns whether the desired state differs from an earlier version of the manifest.</summary>
+    /// <summary>Returns true if this manifest has a different desired state than the version <c>before</c>.</summary>
     public bool DiffersFrom(ClusterDocument before) => !After(before).DesiredFields.SequenceEqual(before.DesiredFields);
 
     private static string PathOf(KeyValuePair<string, string> annotation) => $"metadata.annotations.{annotation.Key}";
@@ -137,15 +146,17 @@ public abstract record ClusterDocument(
     public virtual (string Field, string Url)? ImportedServer => null;
 
     /// <summary>
-    /// The type of the Service that exposes the cluster outside Kubernetes, and the field that sets it. Null if the cluster is not exposed.
+    /// The type of the Service that exposes the cluster outside Kubernetes, and the field that sets the type. Null if the cluster is not
+    /// exposed.
     /// </summary>
     public virtual (string Field, string Type)? OpenService => null;
 
-    /// <summary>The namespaces from which the manifest selects resources, each with the field that names it.</summary>
+    /// <summary>The namespaces from which the manifest selects resources, each with the field that names the namespace.</summary>
     public virtual IEnumerable<(string Field, string Namespace)> SelectedNamespaces => [];
 
     /// <summary>
-    /// The namespaces in which the manifest discovers scrape targets, each with the field that names it. <c>*</c> means all namespaces.
+    /// The namespaces in which the manifest discovers scrape targets, each with the field that names the namespace. <c>*</c> means all
+    /// namespaces.
     /// </summary>
     public virtual IEnumerable<(string Field, string Namespace)> ScrapedNamespaces => [];
 
@@ -162,8 +173,8 @@ public abstract record ClusterDocument(
     public virtual string ObjectName => Key.Name;
 
     /// <summary>
-    /// Returns the object whose name consists of <see cref="ObjectName"/>, a hyphen and <paramref name="suffix"/>. Returns null if the
-    /// cluster never creates an object with that name.
+    /// Looks up the cluster's Kubernetes object whose name consists of <see cref="ObjectName"/>, a hyphen and <paramref name="suffix"/>.
+    /// Returns null if the operator never creates an object with that name for this cluster.
     /// </summary>
     public virtual OwnObject? FindObject(string suffix) => null;
 

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Specs;
 
 /// <summary>
 /// Evaluates a cron expression as a Kubernetes CronJob does. If the expression restricts both the day of the month and the day of the week,
-/// a day must match either field. Cronos would require both fields to match.
+/// a day needs to match only one of the two fields. The Cronos library would require both fields to match.
 /// </summary>
 public sealed class CronTimes
 {
@@ -47,7 +47,8 @@ public sealed class CronTimes
         _alternatives.Min(expression => expression.GetNextOccurrence(after, zone));
 
     /// <summary>
-    /// Only Cronos has this macro. It is treated as once a minute, which is the highest frequency of any other valid schedule.
+    /// Detects the <c>@every_second</c> macro, which only the Cronos library supports. The operator runs such a schedule once a minute,
+    /// because no other valid schedule runs more often.
     /// </summary>
     private static bool IsEverySecond(string cron) => cron.Equals("@every_second", StringComparison.OrdinalIgnoreCase);
 

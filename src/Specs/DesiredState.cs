@@ -3,10 +3,10 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// The manifests and findings of one revision of a repository. A cluster that is the <see cref="Finding.Subject"/> of an error has no
-/// manifest here and keeps its last accepted state.
+/// The manifests and findings of one revision of a repository. If an error names a cluster as its <see cref="Finding.Subject"/>, that
+/// cluster's manifest is omitted, and the cluster keeps its last accepted state.
 /// </summary>
-/// <param name="Documents">The cluster manifests, each assembled with its selected resources.</param>
+/// <param name="Documents">The cluster manifests, each combined with the resources that it selects.</param>
 public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, ImmutableArray<Finding> Findings)
 {
     /// <summary>The resources that clusters can select, such as monitors. Several clusters can select the same resource.</summary>
@@ -15,12 +15,13 @@ public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, Imm
     /// <summary>The estimated memory use of the manifests and findings.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>The digests that are approved in any of the manifests.</summary>
+    /// <summary>The digests in the approval annotations of all manifests.</summary>
     public ImmutableArray<string> Approvals { get; } = [.. Documents.SelectMany(document => document.Approvals).Distinct()];
 
     /// <summary>
-    /// Returns whether the cluster was certainly removed from Git. Returns false while any manifest is unidentifiable, because that
-    /// manifest might define the cluster. Examples are a syntax error before the name and a file that exceeds a limit.
+    /// Returns true if the cluster was definitely removed from Git. Returns false if any manifest cannot be identified, because that
+    /// manifest might define the cluster. This happens, for example, if a syntax error precedes the manifest's name or a file exceeds a
+    /// limit.
     /// </summary>
     public bool IsWithdrawn(ClusterKey cluster) =>
         !Documents.Any(document => document.Key == cluster)

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>A kind of manifest that belongs to one domain. A domain registers its kinds through its module.</summary>
+/// <summary>A kind of manifest that the operator reads. Each workload module, such as the etcd module, registers its own kinds.</summary>
 public abstract class DocumentKind
 {
     public const string Group = "gitops-operator.dev";
@@ -18,10 +18,14 @@ public abstract class DocumentKind
 
     public virtual string Version => "v1alpha1";
 
-    /// <summary>The API group in <c>apiVersion</c>. Kinds that another project defines override the operator's own group.</summary>
+    /// <summary>
+    /// The API group in <c>apiVersion</c>. The default is this operator's group. Kinds from other projects override the default.
+    /// </summary>
     public virtual string ApiGroup => Group;
 
-    /// <summary>The custom resource kind that shows the clusters in Kubernetes, or null if they are not shown there.</summary>
+    /// <summary>
+    /// The custom resource kind that displays these clusters in Kubernetes, or null if the clusters have no such custom resource.
+    /// </summary>
     public virtual ProjectedKind? Projected => null;
 
     public string ApiVersion => $"{ApiGroup}/{Version}";
@@ -39,11 +43,14 @@ public abstract class DocumentKind
     public abstract ImmutableArray<Rule> Rules { get; }
 
     /// <summary>
-    /// True if a manifest of this kind defines a cluster. False if it defines a resource that is managed through clusters of other kinds.
+    /// True if a manifest of this kind defines a cluster. False if the manifest defines a resource that clusters use, such as a
+    /// ServiceMonitor.
     /// </summary>
     public virtual bool DefinesCluster => true;
 
-    /// <summary>The singular noun under which summaries count manifests of this kind. Its plural must end in a plain "s".</summary>
+    /// <summary>
+    /// The singular noun that summaries use when they count manifests of this kind. The plural must be formed by adding "s".
+    /// </summary>
     public virtual string SummaryNoun => DefinesCluster ? ClusterNoun : "resource";
 
     /// <summary>
@@ -52,8 +59,8 @@ public abstract class DocumentKind
     public virtual bool IsRequest => false;
 
     /// <summary>
-    /// All kinds in the API group, if the group belongs to another project. Any other kind is either misspelled or newer than this
-    /// operator.
+    /// All known kinds in the API group, if the group belongs to another project. A kind that is not listed is either misspelled or newer
+    /// than this operator.
     /// </summary>
     public virtual ImmutableArray<string> KindsOfGroup => [];
 

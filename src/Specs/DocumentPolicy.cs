@@ -42,7 +42,7 @@ public sealed record DocumentPolicy
 
     /// <summary>
     /// The servers that the operator may contact for <c>importFrom</c>, as <c>HOST</c> or <c>HOST:PORT</c>. <c>*</c> is a wildcard. If
-    /// null, merged manifests may use any server, and the operator contacts no server for an unmerged manifest.
+    /// null, merged manifests may use any server, and manifests in pull requests may not use any server.
     /// </summary>
     public ImmutableArray<string>? ImportFrom { get; init; }
 
@@ -60,10 +60,13 @@ public sealed record DocumentPolicy
     /// <summary>Returns whether manifests may use the objects in a namespace.</summary>
     public bool Reaches(string @namespace) => Matches(Namespaces, @namespace) && Sees(@namespace);
 
-    /// <summary>Returns whether the operator may contact an import source, or a server that the import source lists.</summary>
+    /// <summary>
+    /// Returns true if the operator may contact a URL to import data. The URL is either the server in <c>importFrom</c> or a server that
+    /// the import source reports.
+    /// </summary>
     /// <param name="isMerged">
-    /// True if the manifest is on the followed branch. Unmerged manifests are less trusted, because any user who can push a branch can
-    /// propose one.
+    /// True if the manifest is on the repository's configured branch. Unmerged manifests are less trusted, because any user who can push a
+    /// branch can open a pull request.
     /// </param>
     public bool MayCall(string url, bool isMerged) =>
         ImportFrom is not { } allowed
@@ -217,7 +220,7 @@ public sealed record DocumentPolicy
     {
         var name = Shown.Quoted(document.Key.Namespace);
 
-        // A manifest that was restored from the state stored in Kubernetes has no fields.
+        // If the manifest was restored from the operator's state in Kubernetes, Fields is empty.
         var isMissing = document.Fields.ContainsKey("metadata.name") && !document.Fields.ContainsKey("metadata.namespace");
         return isMissing ? $"is missing, and the default {name}" : name;
     }
@@ -261,7 +264,9 @@ public sealed record DocumentPolicy
             );
     }
 
-    /// <summary>An allowed host without a port must not match the same host with a port.</summary>
+    /// <summary>
+    /// Detects a port that follows the allowed host in an image name. Allowing <c>HOST</c> must not allow <c>HOST:PORT</c>.
+    /// </summary>
     private static bool IsPort(string image, string allowed) =>
         !allowed.Contains('/', StringComparison.Ordinal) && image.AsSpan(allowed.Length) is [':', ..];
 

@@ -35,7 +35,7 @@ public sealed class DocumentReader
     public bool MayDefine(ClusterKey cluster) =>
         _kinds.FirstOrDefault(kind => kind.Domain == cluster.Domain) is { } own && _policy.Allows(own.Name, cluster.Namespace);
 
-    /// <summary>Returns the clusters that one file names, including clusters whose manifests have errors.</summary>
+    /// <summary>Returns the clusters that are defined in one file, including clusters whose manifests have errors.</summary>
     public IEnumerable<ClusterKey> ListClusters(SourceFile file) =>
         _files
             .Read(file)
@@ -50,9 +50,9 @@ public sealed class DocumentReader
     public static bool IsJsonFile(string path) => path.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
 
     /// <param name="files">
-    /// The files to read. Files other than YAML and JSON are skipped unless the user or a kustomization names them.
+    /// The files to read. A file without a YAML or JSON extension is skipped, unless the user or a kustomization refers to it explicitly.
     /// </param>
-    /// <param name="refused">The paths of unreadable files and folders, which are missing from <c>files</c>.</param>
+    /// <param name="refused">The paths of unreadable files and folders. These paths are not in <c>files</c>.</param>
     /// <param name="skipped">The paths in <c>refused</c> that do not count as errors, such as a symbolic link to a README.</param>
     public DesiredState Read(
         IReadOnlyCollection<SourceFile> files,
@@ -93,7 +93,7 @@ public sealed class DocumentReader
             .Select(file => KeyValuePair.Create(file.Key, known.GetValueOrDefault(file.Key) ?? Judge(_files.Read(file.File, spend))))
             .ToArray();
 
-        // A file that ends in an invalid manifest may be truncated. The resources that it contained before are kept.
+        // If the last manifest in a file is invalid, the file may be truncated. Keep the resources that the file previously defined.
         string[] cut = [.. contents.Where(content => EndsInInvalidManifest(content.Value)).Select(content => content.Key.Path)];
         var state = Combine(
             [.. contents.Select(content => content.Value)],
@@ -156,7 +156,7 @@ public sealed class DocumentReader
         var defining = documents.Where(document => document is { Key: not null, IsRequest: false });
         foreach (var same in defining.GroupBy(document => document.Key!.Value))
         {
-            // An invalid definition also counts as a duplicate, because the author may have intended to remove the valid one.
+            // An invalid manifest also counts as a duplicate, because the author may have intended it to replace the valid manifest.
             var places = same.Select(document => document.Location).ToArray();
             var described = same.Select(Describe).ToArray();
             for (var i = 0; places.Length > 1 && i < places.Length; i++)
@@ -232,7 +232,10 @@ public sealed class DocumentReader
         }
     }
 
-    /// <summary>Two overlays can include the same base, so the location alone does not identify a duplicate.</summary>
+    /// <summary>
+    /// Describes the location of a duplicate manifest, including the file that includes it. The location is not sufficient, because two
+    /// overlays can include the same base.
+    /// </summary>
     private static string Describe(ReadDocument document) =>
         document.Valid?.Origin is { } origin ? $"{document.Location} (included by {origin.Entry.Path})" : $"{document.Location}";
 

@@ -20,7 +20,10 @@ public sealed record Finding(
     ClusterKey? Subject = null
 )
 {
-    /// <summary>True if the manifest could not be identified. It might then define a resource that appears to be missing.</summary>
+    /// <summary>
+    /// True if the finding is about a manifest that could not be identified. Such a manifest might define a resource that appears to have
+    /// been removed from Git.
+    /// </summary>
     public bool IsOfUnknownDocument => Subject is null && (Severity == FindingSeverity.Error || Rule == DocumentRules.UnknownKind.Id);
 
     /// <summary>Formats the finding as a log line.</summary>

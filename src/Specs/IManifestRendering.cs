@@ -2,16 +2,19 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>Links a <see cref="SourceFile"/> that was selected or built through Kustomize, Flux or Argo CD to its source files.</summary>
+/// <summary>
+/// Describes how Kustomize, Flux or Argo CD produced a <see cref="SourceFile"/>, and which repository files it came from.
+/// </summary>
 public interface IManifestRendering
 {
     ManifestOrigin Origin { get; }
 
-    /// <summary>True if the content is one manifest of Kustomize's output. False if it is a file of the repository.</summary>
+    /// <summary>True if the content is one manifest from Kustomize's output. False if the content is a file from the repository.</summary>
     bool IsBuilt { get; }
 
     /// <summary>
-    /// True if variables were substituted. Any remaining <c>${NAME}</c> was then escaped on purpose or is already reported.
+    /// True if Flux variables were substituted. If a <c>${NAME}</c> expression remains, it was either escaped on purpose or has already
+    /// been reported.
     /// </summary>
     bool IsSubstituted { get; }
 

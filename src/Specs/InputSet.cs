@@ -4,7 +4,7 @@ using System.Text;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>A set of file paths. Hundreds of manifests can share one set, so it is compared by a digest.</summary>
+/// <summary>A set of file paths. Sets are compared by digest for speed, because hundreds of manifests can share one set.</summary>
 public sealed class InputSet : IEquatable<InputSet>
 {
     private readonly string _digest;

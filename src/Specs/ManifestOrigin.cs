@@ -1,8 +1,11 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>Describes how a manifest is reached through Kustomize, Flux or Argo CD.</summary>
-/// <param name="Entry">The kustomization, Flux Kustomization or Application in the followed folder that leads to the manifest.</param>
-/// <param name="Inputs">The files that can change the manifest in addition to its own file, such as kustomizations and patches.</param>
+/// <summary>Describes how Kustomize, Flux or Argo CD includes a manifest.</summary>
+/// <param name="Entry">
+/// The kustomization, Flux Kustomization or Argo CD Application in the repository's configured folder that includes the manifest, directly
+/// or indirectly.
+/// </param>
+/// <param name="Inputs">The other files that can change the manifest, such as kustomizations and patches.</param>
 public sealed record ManifestOrigin(SourceLocation Entry, InputSet Inputs);
 
 /// <summary>The files that determine a manifest's content.</summary>

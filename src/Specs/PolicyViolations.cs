@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// Groups the policy violations of a manifest that is stored in Kubernetes by the action that they block. A stored manifest can violate the
-/// policy if the policy has changed or a user has edited the stored copy.
+/// Checks a manifest that is stored in Kubernetes against the repository's policy. Each property returns the violation that blocks one
+/// action. A stored manifest can violate the policy if the policy has changed or a user has edited the stored copy.
 /// </summary>
 /// <param name="kind">The name of the manifest's kind.</param>
 public sealed class PolicyViolations(DocumentPolicy policy, string kind, ClusterDocument document)

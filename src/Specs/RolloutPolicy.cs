@@ -4,8 +4,8 @@ namespace GitOpsOperator.Specs;
 public enum RolloutPolicy
 {
     /// <summary>
-    /// Only changes in Git restart pods. If a new operator version renders the same manifest differently, the difference is applied with
-    /// the next change in Git.
+    /// Only changes in Git restart pods. If a new operator version renders the same manifest differently, the operator waits for the next
+    /// change in Git before it applies the new rendering.
     /// </summary>
     OnChange,
 

@@ -3,15 +3,15 @@ namespace GitOpsOperator.Specs;
 /// <summary>A Kubernetes object of one cluster whose name can collide with an object of another cluster.</summary>
 /// <param name="Severity">The severity of a collision. Use <c>Warning</c> if the object exists only in some cases.</param>
 /// <param name="AskedForBy">
-/// The field that causes the owner to create the object, and that the user must change. Null if the owner always creates the object. The
-/// other cluster must then be renamed.
+/// The manifest field that causes the object to be created. The user can change this field to resolve a collision. Null if the object is
+/// always created, in which case the other cluster must be renamed.
 /// </param>
 public sealed record OwnObject(FindingSeverity Severity, string? AskedForBy = null);
 
 /// <summary>
-/// Finds clusters whose object names collide, because one cluster would block the other. For example, member 0 of the etcd cluster
-/// <c>prometheus-main</c> has the same StatefulSet name as the Prometheus <c>main-0</c>. Similarly, a Secret of the Prometheus <c>main</c>
-/// has the same name as the configuration of the Prometheus <c>main-confirmed</c>.
+/// Finds clusters whose Kubernetes objects would have the same name, because one cluster would block the other. For example, the etcd
+/// cluster <c>prometheus-main</c> and the Prometheus <c>main-0</c> would both need a StatefulSet named <c>prometheus-main-0</c>. Similarly,
+/// the Prometheus servers <c>main</c> and <c>main-confirmed</c> would need Secrets with the same name.
 /// </summary>
 internal static class SharedNames
 {

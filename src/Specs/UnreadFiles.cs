@@ -3,13 +3,13 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// The files of a revision that may contain unidentified manifests. Causes include a wrong encoding, a Git LFS pointer and a misspelled
-/// kind. A resource that was previously defined in one of these files must not be treated as removed.
+/// The files of a revision that may contain manifests that the operator could not identify. Causes include a wrong encoding, a Git LFS
+/// pointer and a misspelled kind. A resource that was previously defined in one of these files must not be treated as removed.
 /// </summary>
 /// <param name="unread">The paths of these files and of unreadable folders. An empty path means the root folder.</param>
 /// <param name="present">The paths of all files in the revision.</param>
 /// <param name="skipped">
-/// The unread paths that protect only the resources previously defined at or below them. An example is a symbolic link to a README.
+/// The paths in <c>unread</c> that are assumed not to contain manifests moved from other files. An example is a symbolic link to a README.
 /// </param>
 public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHashSet<string> present, ImmutableHashSet<string> skipped)
     : IEquatable<UnreadFiles>
@@ -21,9 +21,10 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
 
     public bool IsEmpty => unread.IsEmpty;
 
-    /// <summary>Returns whether a missing manifest might be in one of the unread files.</summary>
+    /// <summary>Returns true if a missing manifest might be in one of the unread files.</summary>
     /// <param name="path">
-    /// The file that last contained the manifest. Null if the file is unknown, and empty if the manifest did not come from a file.
+    /// The file that last contained the manifest. Pass null if the file is unknown, or an empty string if the manifest did not come from a
+    /// file.
     /// </param>
     /// <param name="before">The files that previously contained manifests of this kind.</param>
     public bool MayContain(string? path, IReadOnlySet<string> before)

@@ -47,8 +47,8 @@ public static class ProxyChoice
     }
 
     /// <summary>
-    /// Returns a sentence to append to an error if the environment specifies an unsupported proxy. The sentence starts with a space.
-    /// Returns an empty string in all other cases.
+    /// If the environment specifies an unsupported proxy, returns a note to append to an error message. The note starts with a space.
+    /// Otherwise, returns an empty string.
     /// </summary>
     public static string NoteOnIgnored(Uri url, string configured, Func<string, string?> environment)
     {
@@ -58,7 +58,10 @@ public static class ProxyChoice
             : " The proxy in HTTPS_PROXY or ALL_PROXY was not used, since it is no http:// URL; name one that is, there or as proxy.";
     }
 
-    /// <summary>Returns the proxy for a .NET HTTP client, which would otherwise apply its own rules to the environment variables.</summary>
+    /// <summary>
+    /// Returns the proxy for a .NET HTTP client. Without an explicit proxy, .NET would interpret the environment variables by its own
+    /// rules.
+    /// </summary>
     public static IWebProxy? ClientFor(Uri url, string configured)
     {
         if (For(url, configured, Environment.GetEnvironmentVariable) is not { } proxy)

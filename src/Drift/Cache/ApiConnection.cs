@@ -21,7 +21,7 @@ public sealed class ApiConnection : IDisposable
     public ApiReader Reader { get; }
 
     /// <param name="maxAge">The time within which an unresponsive server must be detected.</param>
-    /// <param name="handlers">Handlers that see each request as the caller made it.</param>
+    /// <param name="handlers">The outer HTTP handlers, which receive each request directly from the caller.</param>
     public static ApiConnection Open(
         KubernetesClientConfiguration configuration,
         TimeSpan maxAge,
@@ -30,7 +30,8 @@ public sealed class ApiConnection : IDisposable
     ) => Open(configuration, maxAge, time, handlers, []);
 
     /// <param name="beneath">
-    /// Inner handlers that see each request as it is sent. They run after the handler that enforces time and size limits.
+    /// The inner HTTP handlers, which receive each request just before it is sent. They run after the handler that enforces time and size
+    /// limits.
     /// </param>
     internal static ApiConnection Open(
         KubernetesClientConfiguration configuration,

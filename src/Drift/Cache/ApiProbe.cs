@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Probes the API server if it has not responded to any request for half of the maximum cache age. A replica that takes part in leader
-/// election sends requests often enough that it does not need to probe.
+/// Probes the API server if no response has arrived for half of the maximum cache age. An operator replica that takes part in leader
+/// election needs no probes, because it already sends frequent requests.
 /// </summary>
 public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan maxAge, TimeProvider time, ILogger logger)
 {

@@ -12,8 +12,9 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed record ApiPage<T>(IReadOnlyList<T> Items, string? Version, string? Continue);
 
 /// <summary>
-/// Lists, watches and reads objects of any kind by path. The generated client is unsuitable because it has separate methods for each kind
-/// and scope. It also cannot request only metadata, report when a watch has opened, or fail on an unreadable watch event.
+/// Lists, watches and reads Kubernetes objects of any kind by URL path. The generated Kubernetes client is unsuitable, because it has
+/// separate methods for each kind and scope. That client also cannot request only metadata, report when a watch has opened, or fail on an
+/// unreadable watch event.
 /// </summary>
 public sealed class ApiReader(Kubernetes client, ApiLiveness liveness)
 {
@@ -128,7 +129,7 @@ public sealed class ApiReader(Kubernetes client, ApiLiveness liveness)
         }
         catch (JsonException)
         {
-            // The response may be from a proxy that does not send JSON, so use its raw text.
+            // The response may come from a proxy that does not send JSON, so use the raw response text.
         }
 
         return (text.Length > MaxLength ? text[..MaxLength] : text).Trim();

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed record ApiResource(string Kind, string Group, string Version, string Plural)
 {
     /// <summary>
-    /// Whether the operator can work without this kind. For a required kind, a 404 is an error, because the address may not be an API
-    /// server at all.
+    /// True if the operator can work without this kind. If false, a 404 response is an error, because the configured address may not be an
+    /// API server at all.
     /// </summary>
     public bool MayBeMissing { get; init; }
 

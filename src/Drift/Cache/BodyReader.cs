@@ -9,7 +9,7 @@ namespace GitOpsOperator.Drift.Cache;
 /// Fetches full objects one at a time when the watch provides only their metadata. This case is rare and mainly affects objects whose owner
 /// label was removed.
 /// </summary>
-/// <param name="arrived">Called with each fetched object.</param>
+/// <param name="arrived">A callback that receives each fetched object.</param>
 public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResource resource, Action<ObjectKey, T> arrived)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
@@ -24,7 +24,7 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     private readonly Dictionary<ObjectKey, string> _desired = [];
     private (long Since, string Reason)? _error;
 
-    /// <summary>How long reads have been failing, or null if they succeed.</summary>
+    /// <summary>How long fetching objects has been failing, or null if fetching succeeds.</summary>
     public ViewAge? Age
     {
         get

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Limits the duration and response size of every API server request except watches, which <see cref="Reflector{T}"/> supervises. The
-/// Kubernetes client reads a response body without a deadline and ignores cancellation. A server or proxy that stalls during a response
-/// would therefore block the caller and a thread forever. This handler prevents that by buffering the body first.
+/// Limits the duration and response size of API server requests. Watches are exempt, because <see cref="Reflector{T}"/> supervises them.
+/// The Kubernetes client reads a response body without a deadline and ignores cancellation. A server or proxy that stalls during a response
+/// would therefore block the caller and a thread forever. This handler prevents the hang by buffering the body first.
 /// </summary>
 public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : DelegatingHandler
 {

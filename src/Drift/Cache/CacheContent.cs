@@ -2,7 +2,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Specifies which objects of a kind are cached, and in how much detail. Requests for the same kind are merged.</summary>
+/// <summary>
+/// Specifies which objects of a kind are cached, and in how much detail. If several callers register the same kind, their settings are
+/// combined.
+/// </summary>
 public sealed record CacheContent
 {
     /// <summary>Caches the full objects that have this operator's owner label.</summary>
@@ -10,7 +13,7 @@ public sealed record CacheContent
 
     /// <summary>
     /// Caches the name and owner of every object, to detect name conflicts with objects that the operator does not own. If one of the
-    /// operator's objects has lost its owner label, it is fetched in full.
+    /// operator's objects has lost its owner label, that object is fetched in full.
     /// </summary>
     public static readonly CacheContent Names = new() { AllNames = true };
 

@@ -5,21 +5,24 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The cached objects of one kind, across all namespaces that the operator can access. The kind is watched while it is in use. Its objects
-/// are evicted after it has been unused for a while.
+/// The cached objects of one Kubernetes kind, across all namespaces that the operator can access. The kind is watched while at least one
+/// caller uses it. After a period without callers, the objects are evicted.
 /// </summary>
 public sealed class CachedKind<T> : ICachedKind
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
-    /// <summary>How long the watch continues after the last use, so that occasional plans do not have to list the kind each time.</summary>
+    /// <summary>
+    /// How long the watch continues after the last use. Without this delay, each occasional plan would have to list all objects of the kind
+    /// again.
+    /// </summary>
     private static readonly TimeSpan Linger = TimeSpan.FromMinutes(10);
 
     private readonly Lock _lock = new();
     private readonly ChangeSignal _usesChanged = new();
 
     /// <summary>
-    /// The change signals, partitioned by a hash of the object key. When a commit changes thousands of clusters, partitioning prevents each
-    /// change from waking every waiting cluster.
+    /// The change signals, partitioned by a hash of the object key. A commit can change thousands of clusters. With a single signal, every
+    /// changed object would wake all waiting tasks.
     /// </summary>
     private readonly ImmutableArray<ChangeSignal> _changed = [.. Enumerable.Range(0, 256).Select(_ => new ChangeSignal())];
 
@@ -33,7 +36,8 @@ public sealed class CachedKind<T> : ICachedKind
     private int _generation;
 
     /// <param name="open">
-    /// Starts the watches. Its callback receives the key, the current object (null if deleted) and the last known object.
+    /// A function that starts the watches. The function receives a callback, which it calls with the key, the current object (null if
+    /// deleted) and the last known object.
     /// </param>
     internal CachedKind(string kind, Func<Action<ObjectKey, T?, T>, IEnumerable<IObjectSource>> open, TimeProvider time) =>
         (Kind, _open, _time) = (kind, open, time);
@@ -114,7 +118,7 @@ public sealed class CachedKind<T> : ICachedKind
         }
     }
 
-    /// <summary>Waits until the kind has been unused for the linger period, and then evicts its objects.</summary>
+    /// <summary>Waits until the kind has been unused for the duration of <c>Linger</c>, and then evicts the cached objects.</summary>
     private async Task CloseWhenReleasedAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -141,7 +145,9 @@ public sealed class CachedKind<T> : ICachedKind
         return sources;
     }
 
-    /// <summary>Evicts the objects unless the kind is in use. The next consumer must wait for a new list.</summary>
+    /// <summary>
+    /// Evicts the objects unless the kind is in use. After an eviction, the next caller must wait until the objects have been listed again.
+    /// </summary>
     private bool TryClose()
     {
         ObjectsByName<T> forgotten;

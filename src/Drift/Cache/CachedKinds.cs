@@ -4,10 +4,10 @@ namespace GitOpsOperator.Drift.Cache;
 /// <param name="maxAge">The maximum age of each kind's cache.</param>
 public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAge, TimeProvider time)
 {
-    /// <summary>The age of the most outdated kind, or null if no kind is being watched.</summary>
+    /// <summary>The cache age of the kind that is most out of date, or null if no kind is being watched.</summary>
     public ViewAge? Oldest => kinds.Select(kind => kind.Age).OfType<ViewAge>().MaxBy(age => age.Age);
 
-    /// <summary>The kind that exceeds the maximum age, or null if all kinds are fresh.</summary>
+    /// <summary>The kind whose cache exceeds the maximum age, or null if all caches are fresh.</summary>
     public ViewAge? Stale => Oldest is { } oldest && oldest.Age >= maxAge ? oldest : null;
 
     /// <exception cref="StaleViewException">The cache of at least one kind is stale.</exception>

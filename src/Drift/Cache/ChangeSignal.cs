@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Counts changes and wakes the tasks that are waiting for the next change. A change that occurs between reading the count and waiting is
-/// not lost. Waiters resume directly in their own synchronization context rather than through the thread pool, so single-threaded code runs
-/// in a deterministic order.
+/// Counts changes and wakes the tasks that are waiting for the next change. If a change occurs after a task has read the count but before
+/// the task waits, the task still wakes. Tasks resume directly in their own synchronization context rather than on the thread pool, so
+/// single-threaded code runs in a deterministic order.
 /// </summary>
 public sealed class ChangeSignal
 {

@@ -3,7 +3,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Provides the objects of one watched collection.</summary>
 public sealed class CollectionSource<T> : IObjectSource
     where T : class, IKubernetesObject<V1ObjectMeta>
 {

@@ -24,7 +24,6 @@ public sealed class CustomObject : IKubernetesObject<V1ObjectMeta>
     public JsonObject? Status { get; set; }
 }
 
-/// <summary>A list of <see cref="CustomObject"/>.</summary>
 public sealed class CustomObjectList : IKubernetesObject<V1ListMeta>, IItems<CustomObject>
 {
     [JsonPropertyName("apiVersion")]

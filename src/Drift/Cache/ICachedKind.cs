@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>A kind in the cache, independent of the type of its objects.</summary>
+/// <summary>The non-generic members of <c>CachedKind</c>.</summary>
 public interface ICachedKind
 {
     string Kind { get; }
@@ -8,7 +8,10 @@ public interface ICachedKind
     /// <summary>Completes when all requested objects have been loaded.</summary>
     Task Synced { get; }
 
-    /// <summary>The age of the kind's most outdated watch, or null if the kind is not in use.</summary>
+    /// <summary>
+    /// The age of the cached data, or null if the kind is not in use. If the kind has several watches, the most outdated watch determines
+    /// the age.
+    /// </summary>
     ViewAge? Age { get; }
 
     /// <summary>Watches the kind whenever it is in use, until canceled.</summary>

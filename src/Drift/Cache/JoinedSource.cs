@@ -5,9 +5,10 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Combines two watches of one kind: a metadata-only watch of all objects, and a full watch of this operator's objects. Other objects are
-/// fetched in full when needed. The watches are not synchronized, so this class uses the newer state of an object, or keeps the previous
-/// state until the lagging watch catches up. An object that exists continuously never appears to be missing.
+/// Combines two watches of one kind. One watch provides the metadata of all objects, and the other provides this operator's objects in
+/// full. Other objects are fetched in full when needed. The two watches are not synchronized. If they disagree about an object, this class
+/// uses the newer state, or keeps the previous state until the slower watch catches up. An existing object therefore never appears to be
+/// missing.
 /// </summary>
 public sealed class JoinedSource<T> : IObjectSource
     where T : class, IKubernetesObject<V1ObjectMeta>, new()
@@ -94,8 +95,8 @@ public sealed class JoinedSource<T> : IObjectSource
         var whole = owned?.Objects.GetValueOrDefault(key);
         if (name is null)
         {
-            // The metadata watch is complete up to its resource version. A newer full object was just created, and an older one has been
-            // deleted.
+            // Only the full watch can still have the object. If the object is newer than the metadata watch's resource version, it was just
+            // created. Otherwise, it has been deleted.
             _bodies.Forget(key);
             return whole is not null && ObjectVersion.IsNewer(whole.Metadata.ResourceVersion, names.Version) ? whole : null;
         }

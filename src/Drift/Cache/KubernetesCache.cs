@@ -7,9 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The process's cache of Kubernetes objects. Watches keep it up to date, so that observing a cluster needs no API request. Kinds must be
-/// registered before the cache starts, and registrations for the same kind share their watches. The cache holds full objects only if this
-/// operator owns them or explicitly requested them. For other objects, it holds at most basic metadata.
+/// The operator's shared cache of Kubernetes objects. Watches keep the cache up to date, so observing a cluster needs no API request. Kinds
+/// must be registered before the cache starts, and registrations for the same kind share their watches. The cache holds full objects only
+/// if this operator owns them or explicitly requested them. For other objects, the cache holds at most basic metadata.
 /// </summary>
 public sealed class KubernetesCache
 {
@@ -57,8 +57,8 @@ public sealed class KubernetesCache
     }
 
     /// <summary>
-    /// Registers the objects that have a label, and watches them for as long as the cache runs. An object is cached in full if this
-    /// operator owns it or its owner label was removed.
+    /// Watches the objects that have the given label for as long as the cache runs. An object is cached in full if this operator owns the
+    /// object or if the object's owner label was removed.
     /// </summary>
     public CachedKind<T> RequestLabelled<T>(ApiResource resource, string label, Action<T> changed)
         where T : class, IKubernetesObject<V1ObjectMeta>, new() =>
@@ -135,7 +135,7 @@ public sealed class KubernetesCache
         return kind;
     }
 
-    /// <summary>Returns the namespaces to watch, or null for a cluster-wide watch.</summary>
+    /// <summary>Returns the namespaces to watch. A null entry means a cluster-wide watch.</summary>
     private ImmutableArray<string?> ScopesOf(ApiResource resource)
     {
         if (!IsNamespaced)

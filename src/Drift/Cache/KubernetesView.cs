@@ -6,8 +6,9 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The cached Kubernetes objects that make up a domain's clusters. Objects of other owners are included to detect name conflicts. Unrelated
-/// pods are not watched, because they are numerous and only StatefulSets and this operator create pods with member names.
+/// The cached Kubernetes objects of all clusters of one type of workload, such as etcd. Objects of other owners are included to detect name
+/// conflicts. Pods are an exception, because unrelated pods are numerous, and only StatefulSets and this operator create pods that are
+/// named like cluster members.
 /// </summary>
 public sealed class KubernetesView
 {
@@ -16,15 +17,15 @@ public sealed class KubernetesView
     private readonly CachedKinds _kinds;
     private readonly OwnerId _owner;
 
-    /// <param name="secrets">Whether to watch Secrets. This requires a permission that not every installation grants.</param>
+    /// <param name="secrets">True to watch Secrets. This requires a permission that not every installation grants.</param>
     /// <param name="networkPolicies">
-    /// Whether to watch NetworkPolicies. Like <paramref name="secrets"/>, this requires an extra permission.
+    /// True to watch NetworkPolicies. Like <paramref name="secrets"/>, this requires an extra permission.
     /// </param>
     /// <param name="claims">
-    /// Selects PVCs to fetch in full although they lack the owner label. A member's PVC can lack the label, because it gets its labels from
-    /// the StatefulSet's template.
+    /// Selects PVCs to fetch in full although they lack the owner label. A cluster member's PVC can lack that label, because the PVC's
+    /// labels come from the StatefulSet's template.
     /// </param>
-    /// <param name="daemonSets">Whether to watch DaemonSets. Like <paramref name="secrets"/>, this requires an extra permission.</param>
+    /// <param name="daemonSets">True to watch DaemonSets. Like <paramref name="secrets"/>, this requires an extra permission.</param>
     public KubernetesView(
         KubernetesCache cache,
         bool secrets = false,
@@ -95,7 +96,7 @@ public sealed class KubernetesView
     /// <summary>The cached DaemonSets, or null if they were not requested.</summary>
     public CachedKind<V1DaemonSet>? DaemonSets { get; }
 
-    /// <summary>The kind that exceeds the maximum age, or null if all kinds are fresh.</summary>
+    /// <summary>The kind whose cache exceeds the maximum age, or null if all caches are fresh.</summary>
     public ViewAge? Stale => _kinds.Stale;
 
     /// <exception cref="StaleViewException">The cache of at least one kind is stale.</exception>
@@ -130,7 +131,7 @@ public sealed class KubernetesView
             .Where(set => Ownership.IsOurs(set.Metadata, _owner));
 
     /// <summary>
-    /// The Services and ConfigMaps of this operator, which remain after a cluster's StatefulSets and DaemonSets are deleted.
+    /// The Services and ConfigMaps that this operator owns. These objects remain after a cluster's StatefulSets and DaemonSets are deleted.
     /// </summary>
     public IEnumerable<IKubernetesObject<V1ObjectMeta>> Lasting =>
         Services
@@ -138,7 +139,7 @@ public sealed class KubernetesView
             .Concat(ConfigMaps.Objects.Values)
             .Where(item => Ownership.IsOurs(item.Metadata, _owner));
 
-    /// <summary>Notifies all clusters of a change that may affect any of them.</summary>
+    /// <summary>Triggers the change signal of every cluster. Use this method for a change that may affect any cluster.</summary>
     public void NotifyAll()
     {
         foreach (var signal in _changes.Values)
@@ -151,7 +152,8 @@ public sealed class KubernetesView
     {
         NoteUnreadable(item);
 
-        // Do not create a signal here, because unrelated objects can have these labels too. Only clusters with a waiter have a signal.
+        // Do not create a signal here, because unrelated objects can have the same labels. A signal is created only when a task waits for
+        // the cluster.
         if (ClusterOf(item) is { } cluster && _changes.TryGetValue(new(item.Metadata.NamespaceProperty, cluster), out var signal))
         {
             signal.Notify();
@@ -159,8 +161,8 @@ public sealed class KubernetesView
     }
 
     /// <summary>
-    /// Returns an object's cluster. The instance label is a fallback, so that an object without the cluster label still wakes the reconcile
-    /// loop.
+    /// Returns the name of the cluster that an object belongs to. If the cluster label is missing, the instance label is used, so that
+    /// changes to the object still wake the reconcile loop.
     /// </summary>
     private static string? ClusterOf(IKubernetesObject<V1ObjectMeta> item) =>
         item.GetLabel(ObjectLabels.Cluster) ?? item.GetLabel(ObjectLabels.Instance);
@@ -178,7 +180,10 @@ public sealed class KubernetesView
         }
     }
 
-    /// <summary>Returns whether the object still exists. A deletion is announced with the object's last known state.</summary>
+    /// <summary>
+    /// Returns true if the object still exists. The object itself does not show this, because a deletion notification carries the object's
+    /// last known state.
+    /// </summary>
     private bool IsThere(IKubernetesObject<V1ObjectMeta> item)
     {
         var @namespace = item.Metadata.NamespaceProperty;

@@ -7,10 +7,10 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Reads individual nodes on demand, when a pod is unresponsive. Nodes update their status constantly, so watching them would cost more
-/// than all of the operator's other watches combined.
+/// Reads a node from the API server on demand, when a pod is unresponsive. Nodes update their status constantly, so watching them would
+/// cost more than all of the operator's other watches combined.
 /// </summary>
-/// <param name="mayAsk">Whether the operator may read nodes. A namespace-scoped operator may not.</param>
+/// <param name="mayAsk">True if the operator has permission to read nodes. A namespace-scoped operator does not.</param>
 public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
 {
     /// <summary>

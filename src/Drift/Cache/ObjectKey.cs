@@ -3,7 +3,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>The namespace and name of an object.</summary>
 public readonly record struct ObjectKey(string Namespace, string Name)
 {
     public static ObjectKey From(IKubernetesObject<V1ObjectMeta> item) => new(item.Metadata.NamespaceProperty ?? "", item.Metadata.Name);

@@ -6,8 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Deserializes objects individually, so that a malformed object affects only its own cluster. If an object cannot be deserialized, only
-/// its metadata and the error are kept.
+/// Deserializes Kubernetes objects one at a time, so that a malformed object affects only the cluster that it belongs to. If an object
+/// cannot be deserialized, only its metadata and the error are kept.
 /// </summary>
 public static class ObjectReading
 {

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Compares the resource versions of one kind. Every known API server uses increasing integers. If a version is not an integer, neither
-/// version counts as newer.
+/// Compares the resource versions of two objects of the same kind. Every known API server uses increasing integers. If either version is
+/// not an integer, neither version counts as newer.
 /// </summary>
 public static class ObjectVersion
 {

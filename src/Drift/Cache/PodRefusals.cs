@@ -18,15 +18,16 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
     private const int MaxKept = 10_000;
 
     /// <summary>
-    /// The backoff between reads for one StatefulSet while the result is unchanged. A quota can block the pods of many clusters for days.
+    /// The backoff between Event queries for one StatefulSet, for as long as the queries return the same error. A resource quota can block
+    /// the pods of many clusters for days.
     /// </summary>
     private static readonly Backoff Pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10));
 
     private readonly ConcurrentDictionary<string, (string? Text, long At, int Same)> _said = [];
 
     /// <returns>
-    /// The controller's last error as a sentence without a final period, or null if no error exists or Events cannot be read. A result that
-    /// has been stable for a long time can be up to ten minutes old.
+    /// The StatefulSet controller's last error as a sentence without a final period. Null if no error exists or Events cannot be read.
+    /// Because of the backoff, the result can be up to ten minutes old.
     /// </returns>
     public async Task<string?> ReadAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
     {

@@ -12,8 +12,8 @@ public static class Pruning
     private const string OwnPrefix = "gitops-operator.dev/";
 
     /// <summary>
-    /// Keeps the full object except for the <c>managedFields</c> entries of its status. The remaining entries show which manager set each
-    /// field.
+    /// Keeps the full object, but removes the <c>managedFields</c> entries for the status subresource. The remaining entries show which
+    /// manager set each field.
     /// </summary>
     public static T Whole<T>(T item)
         where T : class, IKubernetesObject<V1ObjectMeta>
@@ -48,7 +48,8 @@ public static class Pruning
                 Labels = OwnLabels(metadata.Labels),
                 OwnerReferences = metadata.OwnerReferences is { Count: > 0 } references ? references : null,
 
-                // This entry identifies one of the operator's objects after its owner label has been removed.
+                // Keep the operator's managedFields entry, which identifies the object as the operator's after the owner label has been
+                // removed.
                 ManagedFields = Ownership.IsStripped(metadata)
                     ? metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Take(1).ToList()
                     : null,

@@ -8,9 +8,10 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Maintains a local copy of one collection by listing it in pages and then watching it. A watch that ends is resumed. The collection is
-/// listed again if the resource version has expired (410) or the watch was interrupted for the maximum cache age. If an optional kind is
-/// missing, the collection counts as empty and is requested again periodically.
+/// Maintains a local copy of one collection of Kubernetes objects. This class lists the collection in pages, then watches it, and resumes
+/// the watch whenever the watch ends. The collection is listed again if the resource version has expired (410), or if the watch was down
+/// for as long as the maximum cache age. If the API server does not serve an optional kind, the collection counts as empty and is requested
+/// again periodically.
 /// </summary>
 /// <param name="keep">Returns the part of an object to keep. Called as soon as the object is received.</param>
 /// <param name="changed">Called for each added, changed or deleted object, after the copy has been updated.</param>
@@ -42,7 +43,9 @@ public sealed partial class Reflector<T>(
     private string? _resumeAt;
     private bool _heard;
 
-    /// <summary>Completes after the first list, or when the API server reports that it does not serve the kind.</summary>
+    /// <summary>
+    /// Completes after the collection has been listed for the first time, or when the API server reports that it does not serve the kind.
+    /// </summary>
     public Task Synced => _synced.Task;
 
     /// <summary>Whether the API server serves this kind.</summary>
@@ -129,7 +132,7 @@ public sealed partial class Reflector<T>(
     {
         missing.Report(collection.Resource, MissingPause);
 
-        // A starting API server briefly returns 404 until it has loaded its CRDs. Discard the cached objects only after a second 404.
+        // During startup, an API server returns 404 until it has loaded the CRDs. Discard the cached objects only after a second 404.
         var again = !_served;
         // Set this flag before the collection is marked as synced, because waiters read it immediately afterward.
         _served = false;
@@ -143,7 +146,7 @@ public sealed partial class Reflector<T>(
         failures <= 0 ? Task.CompletedTask : Task.Delay(Pause.After(failures), time, cancellationToken);
 
     /// <summary>
-    /// Lists the collection. If the list expires between two pages (410), it restarts from the first page, because pages from different
+    /// Lists the collection. If the continue token expires (410), listing restarts from the first page, because pages from different
     /// resource versions are inconsistent.
     /// </summary>
     private async Task ListAsync(CancellationToken cancellationToken)

@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Deduplicates <c>managedFields</c> across cached objects. Objects with the same structure have identical field sets, which are larger
-/// than the rest of the object.
+/// Deduplicates <c>managedFields</c> across cached objects. Objects with the same structure have identical field sets, and a field set is
+/// larger than the rest of its object.
 /// </summary>
 internal static class SharedFieldSets
 {

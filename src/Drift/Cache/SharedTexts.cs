@@ -9,7 +9,8 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed class SharedTexts : JsonConverter<string>
 {
     /// <summary>
-    /// The maximum length of a shared string. Longer strings, such as records, certificates and configuration files, are usually unique.
+    /// The maximum length of a string to deduplicate. Longer strings, such as cluster records, certificates and configuration files, are
+    /// usually unique.
     /// </summary>
     private const int Longest = 128;
 
@@ -19,8 +20,8 @@ public sealed class SharedTexts : JsonConverter<string>
     private readonly StringPool _known = new();
 
     /// <summary>
-    /// Enables deduplication for all objects that this process reads from Kubernetes. It must be called before the first read to have an
-    /// effect.
+    /// Enables deduplication for all objects that this process reads from Kubernetes. This method has no effect unless it is called before
+    /// the first read.
     /// </summary>
     public static void Share() =>
         KubernetesJson.AddJsonOptions(options =>

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Determines the maximum possible age of a watch's data, using the monotonic clock. With HTTP/2, pings verify the connection, so an open
-/// watch is as fresh as the server's last response to any request. With HTTP/1.1, an idle watch is indistinguishable from a dead watch, so
-/// only the watch's own events count. The age increases while the watch is closed.
+/// Determines how outdated the data from a watch may be, using the monotonic clock. With HTTP/2, pings verify the connection, so the age of
+/// an open watch is measured from the server's last response to any request. With HTTP/1.1, an idle watch is indistinguishable from a dead
+/// watch, so the age is measured from the watch's last event. The age increases while the watch is closed.
 /// </summary>
 public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
 {
@@ -61,7 +61,7 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     {
         lock (_lock)
         {
-            // Preserve the current age. From now on, responses to other requests no longer reset it.
+            // Preserve the current age. While the watch is closed, responses to other requests must not reset the age.
             _heardAt = time.GetTimestamp() - (long)(Age().TotalSeconds * time.TimestampFrequency);
             _open = false;
             _reason = reason ?? _reason;

@@ -9,9 +9,9 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed record WatchLine<T>(WatchEventType Type, T Item)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
-    /// <exception cref="JsonException">The line is malformed. The caller must not skip it.</exception>
+    /// <exception cref="JsonException">The line is malformed. The caller must not skip the line.</exception>
     /// <exception cref="ApiAnswerException">
-    /// The line is an error event. Status 410 means that the resource version is too old to resume from.
+    /// The line is an error event. Status 410 means that the resource version is too old to resume the watch.
     /// </exception>
     internal static WatchLine<T> Parse(string line)
     {

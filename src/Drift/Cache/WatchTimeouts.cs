@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The timeouts of a watch. With HTTP/2, pings verify the connection, so a watch can remain idle for a long time. The bookmark that the
-/// server sends every minute shows that the watch itself still works. HTTP/1.1 has no pings, so the operator requests a short watch that
+/// The timeouts of a watch. With HTTP/2, pings verify the connection, so a watch can remain idle for a long time. The server also sends a
+/// bookmark event every minute, which proves that the watch still works. HTTP/1.1 has no pings, so the operator requests a short watch that
 /// ends before the cache would become stale.
 /// </summary>
 public readonly record struct WatchTimeouts(TimeSpan MaxAge)

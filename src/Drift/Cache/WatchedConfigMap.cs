@@ -26,7 +26,7 @@ public sealed class WatchedConfigMap
         );
     }
 
-    /// <summary>Watches a ConfigMap without a cache.</summary>
+    /// <summary>Creates a standalone watch for a ConfigMap, without a <c>KubernetesCache</c>.</summary>
     public static WatchedConfigMap Create(
         ApiConnection connection,
         string @namespace,

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
 /// Builds patches for drift that server-side apply cannot correct. For example, if a user changes a port's number or protocol, server-side
-/// apply treats the port as a different list item. It would then add a second port with the same name, which the API server rejects. This
-/// class has no side effects.
+/// apply treats the port as a different list item. Applying the object would then add a second port with the same name, and the API server
+/// would reject the request. This class has no side effects.
 /// </summary>
 public static class ApplyPreparation
 {
@@ -61,8 +61,8 @@ public static class ApplyPreparation
     }
 
     /// <summary>
-    /// Removes labels that a user added to a Service's selector. An apply would keep them on older API servers, which merge the selector by
-    /// label.
+    /// Removes labels that a user added to a Service's selector. On older API servers, server-side apply would keep these labels, because
+    /// it merges the selector label by label.
     /// </summary>
     private static IEnumerable<JsonNode> AddedLabels(JsonNode? git, JsonNode? live) =>
         (live as JsonObject ?? [])

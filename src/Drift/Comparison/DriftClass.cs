@@ -16,7 +16,7 @@ public enum DriftClass
     Immutable,
 
     /// <summary>
-    /// The difference is in the managed system, such as its membership, versions or data, rather than in a Kubernetes object.
+    /// The difference is inside the workload, such as in the etcd member list, versions or data, rather than in a Kubernetes object.
     /// </summary>
     Domain,
 }

@@ -1,15 +1,17 @@
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// One difference between Git and the live state. It has no observation time, so that decisions based on it do not depend on the clock.
+/// One difference between Git and the live state. The record contains no observation time, so that decisions about drift do not depend on
+/// the clock.
 /// </summary>
 /// <param name="Target">The object or system that differs, such as <c>StatefulSet/orders-0</c> or <c>etcd/members</c>.</param>
 /// <param name="Path">The dotted path of the field, with list items identified by their keys. Empty for the whole object.</param>
 /// <param name="Git">The value in Git, or null if Git does not declare the field.</param>
 /// <param name="Live">The live value, or null if the field is absent.</param>
-/// <param name="Actor">The field manager that changed the field, or null if the API server did not record it.</param>
+/// <param name="Actor">The field manager that changed the field, or null if the API server did not record a manager.</param>
 /// <param name="Reverts">
-/// Whether a revert step restores the value. If false, the difference is either handled by other rules or left unchanged.
+/// True if a revert step restores the value from Git. If false, the operator either resolves the difference in another way or leaves the
+/// live value in place.
 /// </param>
 public sealed record DriftFact(
     string Target,
@@ -22,7 +24,7 @@ public sealed record DriftFact(
     string Action
 )
 {
-    /// <summary>The identity of the field, independent of its values.</summary>
+    /// <summary>Identifies the field that differs, regardless of the field's values.</summary>
     public (string Target, string Path) Where => (Target, Path);
 
     /// <summary>The maximum length of a displayed value. Lists and ConfigMap entries can be very long.</summary>
@@ -41,7 +43,7 @@ public sealed record DriftFact(
     public bool IsUnderWay => Class == DriftClass.Intent && !IsOlderRendering;
 
     /// <summary>
-    /// Whether the manifest is unchanged and the difference exists only because this operator version renders it differently.
+    /// True if the manifest has not changed, and the difference exists only because a different operator version rendered the live object.
     /// </summary>
     public bool IsOlderRendering => Class == DriftClass.Intent && Action == ObjectDrift.NextTimeAction;
 

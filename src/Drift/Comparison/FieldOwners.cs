@@ -31,14 +31,17 @@ public sealed class FieldOwners
                 ),
         ];
 
-    /// <summary>Whether another manager owns any field.</summary>
+    /// <summary>True if a field manager other than this operator owns any field.</summary>
     public bool HasOthers => _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager);
 
     /// <summary>Returns whether this operator's field manager owns a field.</summary>
     public bool IsOurs(FieldPath path) =>
         _entries.Any(entry => entry.Actor.Manager == ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0));
 
-    /// <summary>Returns the most recent other manager that owns a field, or null if no other manager owns it.</summary>
+    /// <summary>
+    /// Returns the field manager, other than this operator, that owns a field. If several managers own the field, returns the most recently
+    /// active one. Returns null if no other manager owns the field.
+    /// </summary>
     public FieldActor? Other(FieldPath path) =>
         _entries
             .Where(entry => entry.Actor.Manager != ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0))
@@ -46,8 +49,8 @@ public sealed class FieldOwners
             .MaxBy(actor => actor.Time ?? DateTimeOffset.MinValue);
 
     /// <summary>
-    /// Returns whether another manager owns a field atomically, which applies to all lists without keys and to some maps. Additions to an
-    /// atomic field are not recorded as separate fields.
+    /// Returns true if another manager owns a field atomically. All lists without merge keys and some maps are atomic. <c>managedFields</c>
+    /// does not list the items of an atomic field separately.
     /// </summary>
     public bool IsOthersAsWhole(FieldPath path) =>
         _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0, asWhole: true));
@@ -134,7 +137,8 @@ public sealed class FieldOwners
     }
 
     /// <summary>
-    /// Returns whether a list item contains all keys of a <c>k:</c> entry. The API server also records keys that have default values.
+    /// Returns true if a list item contains all keys of a <c>k:</c> entry. The API server also includes keys that have default values in
+    /// such an entry.
     /// </summary>
     internal static bool Names(string property, JsonNode? item)
     {

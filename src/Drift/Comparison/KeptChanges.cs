@@ -4,11 +4,14 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Comparison;
 
-/// <summary>Prepares an update to an object that preserves manual edits. This class has no side effects.</summary>
+/// <summary>
+/// Merges manual edits of a live object into a newly rendered object, so that an update preserves the edits. This class has no side
+/// effects.
+/// </summary>
 public static class KeptChanges
 {
-    /// <summary>Returns the rendered object with the manual edits to the live spec merged in.</summary>
-    /// <param name="made">The rendered object that was last applied.</param>
+    /// <summary>Returns a copy of the rendered object that includes the manual edits from the live object's spec.</summary>
+    /// <param name="made">The rendered object that the operator last applied.</param>
     public static T Keep<T>(T rendered, T made, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
@@ -53,8 +56,8 @@ public static class KeptChanges
     }
 
     /// <summary>
-    /// Returns whether a field is part of the spec. Pod template annotations are excluded, because they identify the rendering and must
-    /// change with it.
+    /// Returns true if a field is part of the spec. Pod template annotations are excluded, because they identify the rendered version and
+    /// must be updated with each new version.
     /// </summary>
     private static bool IsOfSpec(FieldPath path) =>
         path.Segments is [{ Name: "spec" }, ..]

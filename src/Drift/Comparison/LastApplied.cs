@@ -7,12 +7,14 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Reverts drift in an object that an earlier operator version rendered. Fields that the current version renders differently keep their
-/// applied values, because changing them would restart pods.
+/// Reverts drift in an object that a previous operator version rendered. If the current operator version renders a field differently, the
+/// field keeps its last applied value, because changing the field would restart pods.
 /// </summary>
 public static class LastApplied
 {
-    /// <summary>Returns the object as this operator last applied it, with each drifted field set to its currently rendered value.</summary>
+    /// <summary>
+    /// Returns the object as this operator last applied it, except that each drifted field has the value from <c>rendered</c>.
+    /// </summary>
     public static T Revert<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {

@@ -10,7 +10,8 @@ namespace GitOpsOperator.Drift.Comparison;
 public static class ListKeys
 {
     /// <summary>
-    /// The candidate keys of each list. An item is identified by the first key that it has. Commas separate the fields of a composite key.
+    /// The candidate keys of each list. An item is identified by the first candidate key that the item contains. Commas separate the fields
+    /// of a composite key.
     /// </summary>
     private static readonly FrozenDictionary<string, string[]> Keyed = new Dictionary<string, string[]>
     {

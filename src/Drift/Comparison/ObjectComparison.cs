@@ -5,8 +5,9 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Compares the declared fields of a rendered object with the live object. Fields that the API server or other managers added are ignored,
-/// unless they are inside an atomic field that an apply would replace. The comparison has no side effects.
+/// Compares the declared fields of a rendered object with the live object. Fields that the API server or other managers added are ignored.
+/// The exception is an addition inside an atomic field, because server-side apply would replace that field. The comparison has no side
+/// effects.
 /// </summary>
 public sealed class ObjectComparison
 {
@@ -26,8 +27,8 @@ public sealed class ObjectComparison
     public static bool IsSelector(string field) => SelectorNames.Contains(field);
 
     /// <summary>
-    /// Returns whether an empty value differs from an absent field. An empty <c>emptyDir</c> defines a volume, and an empty selector
-    /// matches all objects. <c>nodeSelector</c> is an exception, because it is a plain map.
+    /// Returns true if an empty value has a different meaning than an absent field. An empty <c>emptyDir</c> defines a volume, and an empty
+    /// selector matches all objects. <c>nodeSelector</c> is an exception, because it is a plain map.
     /// </summary>
     private static bool SaysMoreThanNothing(string field) =>
         field == "emptyDir" || (field.EndsWith("selector", StringComparison.OrdinalIgnoreCase) && field != "nodeSelector");
@@ -151,8 +152,8 @@ public sealed class ObjectComparison
     }
 
     /// <summary>
-    /// Returns whether a live value has extra items or non-default fields that Git does not declare. The API server does not add these, so
-    /// they indicate a manual edit.
+    /// Returns true if a live value has extra items or non-default fields that Git does not declare. The API server does not add such items
+    /// or fields, so they indicate a manual edit.
     /// </summary>
     private static bool HasMore(JsonNode? git, JsonNode? live) =>
         (git, live) switch

@@ -9,8 +9,8 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Finds the differences between a rendered object and the live object, and determines the cause and the action for each. It works for any
-/// kind and has no side effects.
+/// Finds the differences between a rendered object and the live object. For each difference, this class determines the cause and the
+/// operator's action. It supports any Kubernetes kind and has no side effects.
 /// </summary>
 public static class ObjectDrift
 {
@@ -41,7 +41,8 @@ public static class ObjectDrift
     private static readonly FieldPath TemplateHashPath = Annotation(ObjectLabels.SpecHashAnnotation, Template);
 
     /// <summary>
-    /// The annotations that are updated only with the object's next change. Until then, outdated values are not reported as differences.
+    /// The annotations that the operator updates only when it applies another change to the object. Until then, outdated values are not
+    /// reported as differences.
     /// </summary>
     private static readonly FrozenSet<string> Following = new[]
     {
@@ -53,7 +54,10 @@ public static class ObjectDrift
         .Select(path => path.ToString())
         .ToFrozenSet(StringComparer.Ordinal);
 
-    /// <summary>The hashes that change with every update of the object. Reporting them during an update would be redundant.</summary>
+    /// <summary>
+    /// The hash annotations that change with every update of the object. They are not reported during an update, because the changed fields
+    /// are already reported.
+    /// </summary>
     private static readonly FrozenSet<string> OwnHashes = new[]
     {
         Annotation(ObjectLabels.SpecHashAnnotation),
@@ -66,13 +70,15 @@ public static class ObjectDrift
         new(target, "", DriftClass.Drift, "present", null, null, Reverts: false, action);
 
     /// <summary>
-    /// Returns whether this operator's field manager owns the spec hash. The check is needed because any client can write the annotation.
+    /// Returns true if this operator's field manager owns the spec hash annotation. The check is needed because any client can write the
+    /// annotation.
     /// </summary>
     public static bool HashIsOurs(V1ObjectMeta live) => new FieldOwners(live).IsOurs(HashPath);
 
     /// <param name="sameDesired">
-    /// Whether the manifest is unchanged since the object was applied. If so, rendering changes in this operator version are deferred until
-    /// the next Git change, even when drift is reverted (<see cref="LastApplied"/>).
+    /// True if the manifest has not changed after the object was last applied. If this operator version renders the object differently, the
+    /// new rendering is then deferred until the next change in Git. Reverting drift does not apply the new rendering either (see
+    /// <see cref="LastApplied"/>).
     /// </param>
     public static ImmutableArray<DriftFact> Compare<T>(T rendered, T live, bool sameDesired = false)
         where T : IKubernetesObject<V1ObjectMeta>
@@ -92,7 +98,7 @@ public static class ObjectDrift
             )
             .ToList();
 
-        // The whole object cannot be applied if that would include a pending Git change or modify an immutable field.
+        // Do not apply the whole object to revert drift if that would also apply a pending Git change or modify an immutable field.
         var whole = differences.TrueForAll(pair => pair.Fact.Class == DriftClass.Drift || pair.Fact.IsOlderRendering);
         return
         [
@@ -151,7 +157,9 @@ public static class ObjectDrift
         node[path.Segments[^1].Name] = value?.DeepClone();
     }
 
-    /// <summary>Returns each difference in the declared fields, in both its raw and its reported form.</summary>
+    /// <summary>
+    /// Returns each difference in the fields that Git declares, together with the <c>DriftFact</c> that reports the difference.
+    /// </summary>
     internal static IEnumerable<(FieldDifference Difference, DriftFact Fact)> Differences<T>(
         T rendered,
         T live,
@@ -187,7 +195,8 @@ public static class ObjectDrift
             : [Missing($"{rendered.Kind}/{rendered.Metadata.Name}", whenMissing)];
 
     /// <summary>
-    /// Renders a StatefulSet's pod with labels only. The pod's spec is a copy of the template, which is compared separately.
+    /// Returns the expected pod of a StatefulSet, with labels but no spec. The spec is omitted, because it is a copy of the pod template,
+    /// which is compared separately.
     /// </summary>
     public static V1Pod PodOf(V1StatefulSet set, string name) =>
         new()
@@ -203,7 +212,8 @@ public static class ObjectDrift
         };
 
     /// <param name="behind">
-    /// Whether Git has changed since the object was applied. Null if this is unknown because another manager changed the hash annotation.
+    /// True if Git has changed after the object was last applied. Null if this is unknown because another manager changed the hash
+    /// annotation.
     /// </param>
     private static DriftFact Fact(string target, string kind, FieldDifference difference, FieldOwners owners, bool? behind)
     {
@@ -252,8 +262,8 @@ public static class ObjectDrift
     }
 
     /// <summary>
-    /// Returns whether a field can be patched individually. Pod template fields cannot, because the template takes effect as a whole. List
-    /// items cannot, because they may have been applied under a different key.
+    /// Returns true if a field can be patched individually. Fields in the pod template are excluded, because the template takes effect as a
+    /// whole. List items are excluded, because the operator may have applied them under a different merge key.
     /// </summary>
     private static bool CanRevertAlone(FieldPath path) =>
         path.Segments.All(segment => segment.Item is null) && path.Segments is not [{ Name: "spec" }, { Name: "template" }, ..];
@@ -261,7 +271,7 @@ public static class ObjectDrift
     private static bool FollowsLater(FieldDifference difference, FieldOwners owners) =>
         Following.Contains(difference.Path.ToString()) && owners.IsOurs(difference.Path);
 
-    /// <summary>Returns the pod template's hash. A change to pod annotations may be reflected only in this hash.</summary>
+    /// <summary>Returns the pod template's hash. If only pod annotations have changed, this may be the only hash that differs.</summary>
     private static string? TemplateHashOf(JsonObject item) =>
         item["spec"]?["template"]?["metadata"]?["annotations"]?[ObjectLabels.SpecHashAnnotation]?.ToString();
 

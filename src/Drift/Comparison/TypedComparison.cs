@@ -8,8 +8,8 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// A fast comparison of typed objects that avoids JSON conversion. It is sufficient for most objects. If it finds a difference,
-/// <see cref="ObjectComparison"/> makes the final decision.
+/// Compares typed objects quickly, without converting them to JSON. This check is sufficient for most objects. If the check finds a
+/// difference, <see cref="ObjectComparison"/> determines whether the difference is real.
 /// </summary>
 internal static class TypedComparison
 {
@@ -23,7 +23,9 @@ internal static class TypedComparison
 
     private static readonly ConcurrentDictionary<Type, PropertyInfo[]> Properties = new();
 
-    /// <returns>False if any declared value differs, even if the values are semantically equal.</returns>
+    /// <returns>
+    /// True if all declared values are identical in the live object. Values that are only semantically equal count as different.
+    /// </returns>
     public static bool IsSame<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta> =>
         IsSame("labels", rendered.Metadata.Labels, live.Metadata.Labels)

@@ -8,11 +8,12 @@ namespace GitOpsOperator.Drift.Ledger;
 /// <param name="When">A description of when the operator will act, or null if no action is planned.</param>
 public sealed record DriftEntry(DriftFact Fact, DateTimeOffset FirstSeen, DateTimeOffset? CuredAt, string Action, string? When)
 {
-    /// <summary>Whether the live state currently differs even though Git has not changed.</summary>
+    /// <summary>True if the difference still exists and was not caused by a change in Git.</summary>
     public bool IsOpen => CuredAt is null && Fact.Differs && Fact.Class != DriftClass.Intent;
 
     /// <summary>
-    /// A description of the field manager that made the change. If the manager is unknown, it includes the time of the first observation.
+    /// A description of the field manager that made the change. If the manager is unknown, the description includes the time when the
+    /// difference was first observed.
     /// </summary>
     public string ChangedBy => Fact.Actor is null ? $"{Fact.ChangedBy}, first seen {DriftTime.Shown(FirstSeen)}" : Fact.ChangedBy;
 }

@@ -23,8 +23,8 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     public ImmutableArray<DriftEntry> Entries => _entries.Value;
 
     /// <summary>
-    /// Records the differences from a new observation. Returns the same differences, with <c>Reverts</c> cleared if the revert is
-    /// postponed.
+    /// Records the differences from a new observation and returns them. If the revert of a difference is postponed, <c>Reverts</c> is false
+    /// in the returned copy.
     /// </summary>
     public ImmutableArray<DriftFact> Take(ImmutableArray<DriftFact> facts)
     {
@@ -60,7 +60,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
                 .Select(entry => entry.Fact.Where)
         );
 
-    /// <summary>Records a failed revert. The next attempt is delayed, so that other steps can run first.</summary>
+    /// <summary>Records a failed revert. The next attempt is delayed, so that the cluster's other reconcile steps can run first.</summary>
     /// <param name="reason">The cause of the failure, as a sentence without a final period.</param>
     public void NoteFailure(string target, string reason) => _attempts.NoteFailure(target, reason);
 
@@ -71,7 +71,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
             return Entry(fact, when: null);
         }
 
-        // An object is applied as a whole, so all of its differences are postponed together.
+        // An object is applied as a whole, so the reverts of all its fields are postponed together.
         return _attempts.Postponed(fact) is { } postponed
             ? Entry(fact with { Reverts = false, Action = postponed.Action }, postponed.When)
             : Entry(fact, "at the next pass");
@@ -80,8 +80,8 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     private DriftEntry Entry(DriftFact fact, string? when) => new(fact, _firstSeen[fact.Where], CuredAt: null, fact.Action, when);
 
     /// <summary>
-    /// Returns the entries for recently resolved drift. A change to the desired state is not drift, so it is removed from the report as
-    /// soon as it is applied.
+    /// Returns the entries for recently resolved drift. Differences that a change in Git caused are not included, so they leave the report
+    /// as soon as the change is applied.
     /// </summary>
     private IEnumerable<DriftEntry> Cured(HashSet<(string Target, string Path)> seen, DateTimeOffset now) =>
         Entries

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Drift.Ledger;
 public sealed record DriftOptions
 {
     /// <summary>
-    /// The maximum number of reverts of one field within <see cref="FightWindow"/>. If the field drifts again, the operator assumes a
-    /// conflict with another manager and backs off. The default is 5.
+    /// The maximum number of reverts of one field within <see cref="FightWindow"/>. If the field drifts again after that, the operator
+    /// assumes a conflict with another field manager and backs off. The default is 5.
     /// </summary>
     public int FightLimit { get; init; } = 5;
 
@@ -21,8 +21,8 @@ public sealed record DriftOptions
     public Backoff FightRetry { get; init; } = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1));
 
     /// <summary>
-    /// The backoff after a failed revert, during which other steps can run. By default, it starts at 10 seconds and doubles up to 10
-    /// minutes.
+    /// The backoff after a failed revert. Other reconcile steps can run during the backoff. By default, the backoff starts at 10 seconds
+    /// and doubles up to 10 minutes.
     /// </summary>
     public Backoff RevertRetry { get; init; } = new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(10));
 

@@ -3,8 +3,8 @@ using GitOpsOperator.Drift.Comparison;
 namespace GitOpsOperator.Drift.Ledger;
 
 /// <summary>
-/// Decides whether an object may be reverted now, based on earlier attempts. Reverts back off if they fail or if another manager keeps
-/// changing the object.
+/// Decides whether the drift in an object may be reverted now. The operator backs off if previous reverts failed, or if another field
+/// manager keeps changing the object.
 /// </summary>
 internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 {
@@ -13,7 +13,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     private readonly Dictionary<string, Failure> _failures = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Fight> _fights = new(StringComparer.Ordinal);
 
-    /// <summary>Updates the state of each object from a new observation.</summary>
+    /// <summary>Updates the backoff of each object from the differences in a new observation.</summary>
     public void Observe(IReadOnlyCollection<DriftFact> facts)
     {
         ForgetOldReverts();
@@ -23,8 +23,8 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
             _failures.Remove(target);
         }
 
-        // Drift can recur shortly after a revert. A conflict ends only if the drift disappears without a recent revert, which shows that
-        // the other manager has stopped.
+        // A conflicting field manager can change the object again shortly after a revert. Consider the conflict resolved only if the object
+        // has no drift and no recent revert, which shows that the other manager has stopped.
         var reverted = _reverts.Keys.Select(where => where.Target).ToHashSet(StringComparer.Ordinal);
         foreach (var target in _fights.Keys.Where(target => !drifted.Contains(target) && !reverted.Contains(target)).ToList())
         {
@@ -81,7 +81,8 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     }
 
     /// <summary>
-    /// Starts a backoff when another manager has changed an object too often, and increases the backoff after each further attempt.
+    /// Starts a backoff if another field manager has changed an object too often. The backoff grows each time that the drift returns after
+    /// another revert.
     /// </summary>
     /// <param name="mostReverts">The highest number of recent reverts among the fields that currently differ.</param>
     private void ObserveFight(string target, int mostReverts)

@@ -21,7 +21,8 @@ public static class ObjectLabels
     public const string Member = "gitops-operator.dev/member";
 
     /// <summary>
-    /// The label for a pod's role in its cluster, as defined by the domain. The label is absent if clients must not connect to the pod.
+    /// The label for a pod's role in its cluster. Each type of workload defines its own roles. The label is absent if clients must not
+    /// connect to the pod.
     /// </summary>
     public const string Role = "gitops-operator.dev/role";
 
@@ -29,14 +30,14 @@ public static class ObjectLabels
     public const string PathAnnotation = "gitops-operator.dev/path";
 
     /// <summary>
-    /// The hash of the last applied rendering. It is compared with the hash of a new rendering, so defaults that the API server adds do not
-    /// affect the result.
+    /// The annotation with the hash of the rendered object that the operator last applied. The operator compares this hash with the hash of
+    /// a newly rendered object, so defaults that the API server adds do not count as changes.
     /// </summary>
     public const string SpecHashAnnotation = "gitops-operator.dev/spec-hash";
 
     /// <summary>
-    /// The hash of the manifest's desired state, which is independent of the operator's version. It is set on the StatefulSet and its pods.
-    /// Pods are restarted only if this hash changes.
+    /// The annotation with the hash of the manifest's desired state. The hash does not depend on the operator's version. The annotation is
+    /// set on the StatefulSet and its pods. Pods are restarted only if this hash changes.
     /// </summary>
     public const string DesiredHashAnnotation = "gitops-operator.dev/desired-hash";
 

@@ -3,7 +3,9 @@ using System.Globalization;
 
 namespace GitOpsOperator.Specs.Configuration;
 
-/// <summary>A node in a program's YAML configuration. Mappings keep their keys in insertion order.</summary>
+/// <summary>
+/// A node in the YAML configuration of a program such as Prometheus or Alertmanager. Mappings keep their keys in insertion order.
+/// </summary>
 public abstract class ConfigNode
 {
     public static implicit operator ConfigNode(string text) => new ConfigScalar(text, isText: true);

@@ -9,17 +9,21 @@ namespace GitOpsOperator.Specs.Configuration;
 /// <summary>Parses configurations that users write in a program's native format, for example in a Secret.</summary>
 public static class ConfigParser
 {
-    /// <summary>A Secret holds at most 1 MiB, but YAML aliases can expand to a much larger tree.</summary>
+    /// <summary>
+    /// The maximum number of YAML nodes. A Secret holds at most 1 MiB, but YAML aliases can expand to a much larger tree.
+    /// </summary>
     private const int MaxNodes = 200_000;
     private const int MaxLevels = 64;
 
-    /// <summary>The extra nesting levels for the stream, its document and the innermost value.</summary>
+    /// <summary>
+    /// The nesting levels that the parser counts in addition to mappings and lists: the YAML stream, the document and the innermost value.
+    /// </summary>
     private const int LevelsAround = 3;
 
     /// <returns>The root node, or null if the text contains no YAML document.</returns>
     /// <exception cref="InvalidDataException">
-    /// The text is invalid. The message completes a sentence that starts with the name of the configuration. It reports the cause and
-    /// location, and never quotes the content.
+    /// The text is invalid. The message reports the cause and location, and never quotes the content. Put the name of the configuration
+    /// before the message to form a sentence.
     /// </exception>
     public static ConfigNode? Parse(string text)
     {
@@ -135,7 +139,7 @@ public static class ConfigParser
             return;
         }
 
-        // The mapping's own keys override merged keys. In a list of merged mappings, the earlier mapping takes precedence.
+        // The mapping's own keys override merged keys. If several mappings are merged, the first one in the list takes precedence.
         var merged = value is ConfigSequence list ? list.OfType<ConfigMapping>() : [.. new[] { value }.OfType<ConfigMapping>()];
         foreach (var (inherited, inheritedValue) in merged.SelectMany(one => one))
         {

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Specs.Configuration;
 /// <summary>Copies manifest fields into a program's configuration under different keys.</summary>
 public static class CopiedFields
 {
-    /// <summary>Copies a value. Mappings are sorted by key, because they represent maps and have no field order.</summary>
+    /// <summary>Copies a value. Mappings are sorted by key, because the order of map keys in a manifest is not significant.</summary>
     public static ConfigNode Copy(SpecNode value)
     {
         if (value.IsMapping)

@@ -4,8 +4,8 @@ using System.Globalization;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// The description, limits and error messages that a field table lists for one of the operator's own fields. The header of
-/// <c>src/Domains/Etcd/Spec/fields.txt</c> documents each detail.
+/// The description, limits and error messages of a manifest field that this operator defines. The values come from a <c>FieldTable</c>. The
+/// header of <c>src/Domains/Etcd/Spec/fields.txt</c> documents each detail.
 /// </summary>
 public sealed record FieldDetails
 {

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// A schema that lists the fields of each structure type. The header of <c>fields.txt</c> documents the format. Each domain extends the
-/// Kubernetes table with its own types.
+/// A schema that lists the fields of each structure type. The header of <c>fields.txt</c> documents the format. Each workload module
+/// extends the table of Kubernetes types with its own types.
 /// </summary>
 public sealed class FieldTable
 {
@@ -68,7 +68,7 @@ public sealed class FieldTable
         return new(types.ToImmutable());
     }
 
-    /// <summary>Splits a table into logical lines. A line that is indented further than a detail continues the previous line.</summary>
+    /// <summary>Splits a table into logical lines. A line that is indented by six or more spaces continues the previous line.</summary>
     private static string[] JoinContinued(string table) =>
         table.ReplaceLineEndings("\n").TrimEnd().Replace($"\n{DetailIndent}  ", " ", StringComparison.Ordinal).Split('\n');
 

@@ -62,7 +62,7 @@ public sealed record TextFormat(string Name, Func<string, bool> IsValid, string 
     public bool TakesNumbers { get; init; }
 
     /// <summary>
-    /// Builds the error message from the invalid value and the field's advice. If null, <see cref="FieldDetails.Fault"/> is used.
+    /// Builds the error message from the invalid value and the field's suggested fix. If null, <see cref="FieldDetails.Fault"/> is used.
     /// </summary>
     public Func<string, string, string>? Explain { get; init; }
 }
@@ -72,10 +72,10 @@ public sealed record FieldDefinition(string Name, FieldType Type, bool IsRequire
 {
     public FieldDetails Details { get; init; } = FieldDetails.None;
 
-    /// <summary>The fix for an invalid value in one of the operator's own fields, as an imperative.</summary>
+    /// <summary>The fix to suggest for an invalid value, as an imperative. It applies only to fields that this operator defines.</summary>
     public string Advice => Details.Advice ?? (Type as FieldType.Formatted)?.Format.Allowed ?? "";
 }
 
 /// <summary>The finding to report when a manifest sets a field that has no effect.</summary>
-/// <param name="Severity">Use <c>Error</c> if the manifest must not be applied while the field is ignored.</param>
+/// <param name="Severity">Use <c>Error</c> if applying the manifest without the field would be unacceptable.</param>
 public sealed record FieldAdvice(Rule Rule, string Message, FindingSeverity Severity = FindingSeverity.Warning);

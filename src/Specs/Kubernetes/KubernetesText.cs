@@ -12,7 +12,10 @@ internal static partial class KubernetesText
     private const string HostAllowed =
         "give at most 253 lower-case letters, digits, hyphens and dots, with a letter or digit around each dot";
 
-    /// <summary>Kubernetes allows 253 characters, but the operator adds five characters to the names of some files.</summary>
+    /// <summary>
+    /// The maximum length of a ConfigMap or Secret key. Kubernetes allows 253 characters, but the operator adds five characters to the
+    /// names of some files.
+    /// </summary>
     private const int LongestKey = 253 - 5;
 
     public static readonly ImmutableArray<TextFormat> Formats =

@@ -36,7 +36,7 @@ public readonly record struct LabelSelector(SpecNode Selector)
                 "NotIn" => (value is null || !values.Contains(value), $"{label} not in ({string.Join(", ", values)})"),
                 "Exists" => (value is not null, $"{label} is set"),
                 "DoesNotExist" => (value is null, $"{label} is not set"),
-                // Kubernetes rejects unknown selector operators, so they never match.
+                // Kubernetes rejects unknown selector operators, so treat such a condition as not satisfied.
                 _ => (false, $"{label} {operation}, which is no operator of Kubernetes"),
             };
             if (!matches)

@@ -10,7 +10,7 @@ public static class NamespaceLabels
 
     public static IReadOnlyDictionary<string, string> Known(string @namespace) => new Dictionary<string, string> { [Name] = @namespace };
 
-    /// <summary>Returns whether a namespace selector can be evaluated from the namespace's name only.</summary>
+    /// <summary>Returns true if the name of a namespace is sufficient to evaluate the selector.</summary>
     public static bool Suffice(LabelSelector selector) => selector.Labels.All(label => label == Name);
 
     /// <summary>Returns the namespaces that a namespace selector selects by name.</summary>

@@ -5,12 +5,14 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Validates a scalar in one of the operator's own fields against its definition in the field table.</summary>
+/// <summary>
+/// Validates a scalar value against its <c>FieldDefinition</c>. This class handles only fields that this operator defines.
+/// </summary>
 internal static class OwnScalar
 {
     /// <summary>
-    /// Writes the value, or null if it is absent or unusable. An invalid string is reported but still written, so that cross-field rules
-    /// can detect that the field is set.
+    /// Writes the field's value as JSON, or writes null if the value is absent or unusable. An invalid string is reported and also written,
+    /// so that rules that involve several fields can detect that the field is set.
     /// </summary>
     public static void Write(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
     {

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// Determines from Git which resources a cluster might select by label. Namespace labels are not available in Git. A resource therefore
-/// counts as selected if the result depends on those labels, so that its changes are not missed.
+/// Uses only the content of Git to determine which resources a cluster might select by label. Git does not contain the labels of
+/// namespaces. If the result depends on those labels, the resource counts as selected, so that changes to the resource are not missed.
 /// </summary>
 public static class PossibleSelection
 {
@@ -28,8 +28,8 @@ public static class PossibleSelection
     }
 
     /// <summary>
-    /// Combines the fields of a cluster's manifest with the fields of its selected resources. Each resource's fields are prefixed with its
-    /// name.
+    /// Combines the fields of a cluster's manifest with the fields of the resources that the cluster selects. The field paths of each
+    /// resource are prefixed with the resource's kind and name.
     /// </summary>
     /// <param name="parts">The selected resources, keyed by kind and name, such as <c>PrometheusRule monitoring/main</c>.</param>
     public static ImmutableSortedDictionary<string, string> Join(

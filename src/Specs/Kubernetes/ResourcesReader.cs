@@ -71,7 +71,10 @@ public static class ResourcesReader
         return read.ToImmutable();
     }
 
-    /// <summary>Also accepts device plugin resources (<c>vendor.example/device</c>) and huge pages (<c>hugepages-SIZE</c>).</summary>
+    /// <summary>
+    /// Returns true for a valid resource name, including device plugin resources (<c>vendor.example/device</c>) and huge pages
+    /// (<c>hugepages-SIZE</c>).
+    /// </summary>
     private static bool IsResource(string name) =>
         Known.Contains(name) || name.Contains('/', StringComparison.Ordinal) || name.StartsWith("hugepages-", StringComparison.Ordinal);
 }

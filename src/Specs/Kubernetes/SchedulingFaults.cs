@@ -26,7 +26,8 @@ internal static class SchedulingFaults
         };
 
     /// <summary>
-    /// Returns whether the API server validates the selector. Only the operator evaluates the selectors for monitors and rules.
+    /// Returns true if the API server validates the selector at this path. The selectors for monitors and rules never reach the API server,
+    /// because the operator evaluates them.
     /// </summary>
     private static bool IsOfKubernetes(string path) =>
         path.Contains("ffinity", StringComparison.Ordinal)
@@ -119,7 +120,7 @@ internal static class SchedulingFaults
             : [];
     }
 
-    /// <summary>Checks that the exceptions of an address range lie within it.</summary>
+    /// <summary>Checks that each <c>except</c> range of an IP block is inside the block's CIDR range.</summary>
     private static IEnumerable<StructureFault> OfExceptions(YamlMapping block)
     {
         if (block["cidr"].TextOf() is not { } cidr || !KubernetesText.TryReadRange(cidr, out var address, out var bits))

@@ -91,8 +91,8 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
     public IEnumerable<KeyValuePair<string, SpecNode>> SortedFields => Fields.OrderBy(entry => entry.Key, StringComparer.Ordinal);
 
     /// <summary>
-    /// True if the node is absent or is a mapping that contains only blank nodes. Go cannot distinguish these cases in a non-pointer struct
-    /// field, so prometheus-operator treats them the same.
+    /// True if the node is absent, or is a mapping whose values are all blank in the same sense. prometheus-operator treats such a mapping
+    /// as absent, because Go cannot distinguish the two in a non-pointer struct field.
     /// </summary>
     public bool IsBlank => !Exists || (IsMapping && Fields.All(entry => entry.Value.IsBlank));
 

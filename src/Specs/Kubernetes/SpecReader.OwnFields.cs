@@ -5,18 +5,21 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-// Reads the fields that this operator defines. Their findings use the advice and the rule from FieldDetails.
+// Reads the fields that this operator defines. FieldDetails provides the suggested fix and the rule ID for their findings.
 public sealed partial class SpecReader
 {
     /// <summary>The rules that the field table refers to by ID.</summary>
     public ImmutableArray<Rule> Rules { get; init; } = [];
 
-    /// <summary>Returns a hint for an unknown field from the type of its mapping and its name, or null if no hint is available.</summary>
+    /// <summary>
+    /// Returns a hint for an unknown field, or null if no hint is available. The arguments are the type of the enclosing mapping and the
+    /// field's name.
+    /// </summary>
     public Func<string, string, string?>? HintAtOwnField { get; init; }
 
     /// <summary>
-    /// Starts reading the spec of one of the operator's own kinds. Each field and its children are read on first access, so a rule can
-    /// depend on whether earlier fields have errors. <see cref="Close"/> reads the remaining fields.
+    /// Starts reading the spec of a kind that this operator defines. Each field and its children are validated on first access, so a rule
+    /// can depend on whether the fields accessed so far have errors. <see cref="Close"/> validates the remaining fields.
     /// </summary>
     public SpecSection Open(Fields spec, string type)
     {
@@ -70,7 +73,7 @@ public sealed partial class SpecReader
         ReportUnknown(fields, type);
     }
 
-    /// <summary>Writes exactly one value, which is null if the field is absent or unusable.</summary>
+    /// <summary>Writes exactly one JSON value for the field. Writes null if the field is absent or unusable.</summary>
     private void OwnField(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule ruleAbove)
     {
         var rule = field.Details.RuleId is { } id ? Rules.Single(known => known.Id == id) : ruleAbove;
@@ -176,7 +179,8 @@ public sealed partial class SpecReader
         && !(text.Plain && CoreSchema.IsAmbiguous(text.Text));
 
     /// <summary>
-    /// A null number already has its own error, so it is not also reported as missing. A null string or mapping counts as missing.
+    /// Returns true if a required field must be reported as missing. A string or mapping that is set to null counts as missing. A number
+    /// that is set to null does not, because it already has its own error.
     /// </summary>
     private static bool IsMissing(Fields fields, FieldDefinition field) =>
         field.Type is FieldType.Simple or FieldType.Formatted { Format.TakesNumbers: true }

@@ -23,7 +23,10 @@ public sealed partial class SpecReader(
 {
     private static readonly string[] BytesAt = [".memory", ".storage", ".ephemeral-storage", ".sizeLimit"];
 
-    /// <summary>Returns a hint for an unknown field that belongs to another kind, or null. The hint ends the error message.</summary>
+    /// <summary>
+    /// Returns a hint for an unknown field that belongs to another kind, or null if no hint is available. The hint is appended to the error
+    /// message.
+    /// </summary>
     public Func<string, string?>? WordsOfOthers { get; init; }
 
     public SpecNode Read(YamlMapping spec, string type) => Write(json => Structure(json, spec, type, "spec"));
@@ -103,8 +106,8 @@ public sealed partial class SpecReader(
     }
 
     /// <summary>
-    /// Writes exactly one value, even for invalid input, so that validation can continue with the remaining fields. The placeholder is
-    /// harmless, because a manifest with an error is rejected.
+    /// Writes exactly one JSON value. For invalid input, writes a placeholder so that validation can continue with the remaining fields.
+    /// The placeholder is never applied, because a manifest with an error is rejected.
     /// </summary>
     private void Value(Utf8JsonWriter json, YamlNode node, FieldType type, string path)
     {
@@ -313,7 +316,7 @@ public sealed partial class SpecReader(
 
     private static bool IsAbsent(YamlNode? node) => node is null or YamlScalar { Type: ScalarType.Null };
 
-    /// <summary>Accepts 64-bit integers, which are the widest integers in the upstream types.</summary>
+    /// <summary>Returns true for a 64-bit integer. The Kubernetes and prometheus-operator types have no wider integers.</summary>
     private static bool IsInteger(YamlScalar scalar) =>
         scalar.Type == ScalarType.Integer
         && !CoreSchema.IsAmbiguous(scalar.Text)

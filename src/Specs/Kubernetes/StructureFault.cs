@@ -2,13 +2,12 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>A validation error in a structure whose fields have the correct types, but that the API server would reject.</summary>
+/// <summary>An error for which the API server would reject a structure, even though all fields have the correct types.</summary>
 /// <param name="Field">The name of the invalid field.</param>
 /// <param name="At">The invalid value, or the enclosing structure if the field is missing.</param>
 /// <param name="Message">The problem and its fix.</param>
 internal readonly record struct StructureFault(string Field, YamlNode At, string Message, Rule Rule)
 {
-    /// <summary>Creates an error for an invalid value.</summary>
     public static StructureFault Value(YamlMapping structure, string field, string message) =>
         new(field, structure[field] ?? structure, message, DocumentRules.FieldValue);
 

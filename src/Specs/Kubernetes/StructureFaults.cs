@@ -22,10 +22,13 @@ internal static class StructureFaults
             _ => SchedulingFaults.Find(type, structure, path) ?? VolumeFaults.Find(type, structure, path),
         };
 
-    /// <summary>Returns the text of a scalar. Returns null for other nodes and for YAML's null, which the reader drops.</summary>
+    /// <summary>
+    /// Returns the text of a scalar. Returns null for any other node. A YAML null also returns null, because <c>SpecReader</c> drops null
+    /// values.
+    /// </summary>
     public static string? TextOf(this YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : null;
 
-    /// <summary>Returns the entries that reach Kubernetes, which are all entries whose value is not null.</summary>
+    /// <summary>Returns the entries whose value is not null. Only these entries are sent to Kubernetes.</summary>
     public static IEnumerable<YamlEntry> GetSetEntries(this YamlNode? node) =>
         ((node as YamlMapping)?.Entries ?? []).Where(entry => entry.Value is not YamlScalar { Type: ScalarType.Null });
 
@@ -58,7 +61,9 @@ internal static class StructureFaults
         && CoreSchema.IntegerOf(text) is var number
         && (number < least || number > most);
 
-    /// <summary>Reports empty strings in optional fields where Kubernetes distinguishes them from an absent value.</summary>
+    /// <summary>
+    /// Reports empty strings in the given optional fields. For these fields, Kubernetes does not treat an empty string as absent.
+    /// </summary>
     public static IEnumerable<StructureFault> OfEmptyOptions(YamlMapping source, params string[] fields) =>
         fields
             .Where(field => source[field].TextOf() is "")

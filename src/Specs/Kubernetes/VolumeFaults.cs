@@ -11,7 +11,10 @@ internal static class VolumeFaults
 
     private const int LongestIscsiInterface = 64;
 
-    /// <summary>An API server whose feature gate is off drops these sources without validating them.</summary>
+    /// <summary>
+    /// The volume sources that depend on a feature gate. If the gate is disabled, the API server drops these sources without validating
+    /// them.
+    /// </summary>
     private static readonly string[] GatedSources = ["image", "clusterTrustBundle", "podCertificate"];
 
     public static IEnumerable<StructureFault> Find(string type, YamlMapping structure, string path) =>
@@ -46,7 +49,7 @@ internal static class VolumeFaults
             yield return fault;
         }
 
-        // The other kinds check volume names together with their mounts.
+        // Check the volume name here only for a podTemplate. Other manifest kinds check volume names together with the volume mounts.
         var name = volume["name"].TextOf();
         if (name is not null && path.Contains("podTemplate", StringComparison.Ordinal) && !KubernetesText.IsDnsLabel(name))
         {
@@ -68,7 +71,9 @@ internal static class VolumeFaults
         }
     }
 
-    /// <summary>A volume without a source is valid, because it defaults to emptyDir.</summary>
+    /// <summary>
+    /// Reports a volume that has more than one source. A volume without a source is valid, because it defaults to emptyDir.
+    /// </summary>
     private static IEnumerable<StructureFault> OfSeveralSources(YamlMapping parent)
     {
         var known = FieldTable.Kubernetes.GetFields("Volume").Concat(FieldTable.Kubernetes.GetFields("Source")).Select(field => field.Name);
@@ -95,7 +100,9 @@ internal static class VolumeFaults
 
     private static YamlMapping? GetRequests(YamlMapping spec) => (spec["resources"] as YamlMapping)?["requests"] as YamlMapping;
 
-    /// <summary>The operator adds no default access mode to the PVC template of an ephemeral volume.</summary>
+    /// <summary>
+    /// Reports missing access modes in the PVC template of an ephemeral volume. The operator adds no default access mode to that template.
+    /// </summary>
     private static IEnumerable<StructureFault> OfAccessModes(YamlMapping template) =>
         template["spec"] is YamlMapping spec && !spec["accessModes"].HasItems()
             ? [StructureFault.Value(template, "spec", "accessModes is missing. Give [ReadWriteOnce]")]

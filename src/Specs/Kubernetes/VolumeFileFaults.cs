@@ -31,7 +31,9 @@ internal static partial class VolumeFileFaults
 
     private static IEnumerable<StructureFault> OfFile(YamlMapping file) => OfFilePath(file).Concat(OfNumbers(file, 0, HighestMode, "mode"));
 
-    /// <summary>The kubelet reserves names that start with two dots for its atomic updates.</summary>
+    /// <summary>
+    /// Validates the path of a file in a volume. The kubelet reserves names that start with two dots for its atomic updates.
+    /// </summary>
     private static IEnumerable<StructureFault> OfFilePath(YamlMapping file) =>
         OfText(
             file,
@@ -116,7 +118,7 @@ internal static partial class VolumeFileFaults
 
     private static bool IsDivisor(string text, bool isCpu)
     {
-        // The reader reports invalid quantities, and Kubernetes treats zero as absent.
+        // Skip invalid quantities, which SpecReader reports. Also skip zero, which Kubernetes treats as absent.
         if (!Quantity.TryParse(text, out var divisor) || divisor.Approximate == 0)
         {
             return true;

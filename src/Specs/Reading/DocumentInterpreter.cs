@@ -222,7 +222,7 @@ public sealed class DocumentInterpreter(
                 $"{Shown.Quoted(apiVersion)} has no {kindName}; write {string.Join(" or ", ofName.Select(known => known.ApiVersion))}",
                 DocumentRules.UnknownVersion
             );
-            // Only the version is wrong. Reading continues to identify the cluster and to report all errors in one pass.
+            // Only the API version is wrong. Continue reading, so that the cluster is identified and all errors are reported together.
             return ofName[0];
         }
 

@@ -19,8 +19,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     private readonly ImmutableArray<RelatedKind> _related = [.. kinds.SelectMany(kind => kind.Related)];
 
     /// <summary>
-    /// Returns whether the reader must also read <c>kind</c> after an unrelated <c>apiVersion</c>. This is necessary if the text might
-    /// contain a list or a kind that causes a warning.
+    /// Returns true if an unrelated <c>apiVersion</c> is not enough to skip the document, so the parser must also read <c>kind</c>. This is
+    /// the case if the text might contain a Kubernetes list, or a kind that the operator warns about.
     /// </summary>
     public bool NeedsKind(string text) =>
         text.Contains("List", StringComparison.Ordinal)
@@ -38,8 +38,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         && !kinds.Any(kind => text.Contains(kind.ApiGroup, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>
-    /// Returns whether the fields read so far show that the manifest belongs to another tool. In another project's API group, the operator
-    /// reads only the registered kinds.
+    /// Returns true if the fields that were parsed so far show that the manifest belongs to another tool. In another project's API group,
+    /// the operator reads only the kinds that it supports.
     /// </summary>
     /// <param name="needsKind">The result of <see cref="NeedsKind"/> for the manifest's text.</param>
     public bool IsForeign(YamlMapping root, bool needsKind)
@@ -59,7 +59,10 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
             && kinds.All(kind => kind.ApiGroup != GroupOf(version.Text) || !IsMeant(kind, name));
     }
 
-    /// <summary>Also matches a misspelled kind. Otherwise, the operator would silently treat the resource as removed from Git.</summary>
+    /// <summary>
+    /// Returns true if the name is the kind's name or a likely misspelling of it. If misspelled kinds were ignored, the operator would
+    /// silently treat the resource as removed from Git.
+    /// </summary>
     private bool IsMeant(DocumentKind kind, string name) =>
         kind.Name == name
         || (
@@ -68,7 +71,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         );
 
     /// <summary>
-    /// Returns a warning for another tool's manifest that users might expect this operator to read. Returns null otherwise.
+    /// Returns a warning if a manifest belongs to another tool, but users might expect this operator to read it. Otherwise, returns null.
     /// </summary>
     public (string Message, Rule Rule)? Notice(YamlMapping root)
     {
@@ -104,7 +107,10 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     /// <summary>Returns whether the document is a list of objects, such as the output of <c>kubectl get -o yaml</c>.</summary>
     public bool IsList(YamlMapping root) => IsList(TextOf(root, "apiVersion"), TextOf(root, "kind"));
 
-    /// <summary>Detects a misspelled API group. Otherwise, the operator would silently treat the cluster as removed from Git.</summary>
+    /// <summary>
+    /// Returns true if the API group is a likely misspelling of this operator's group. If such manifests were ignored, the operator would
+    /// silently treat the cluster as removed from Git.
+    /// </summary>
     public static bool LooksLikeOurs(string apiVersion) =>
         GroupOf(apiVersion) is { Length: < 60 } group
         && group != DocumentKind.Group
@@ -117,9 +123,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
 
     public static string GroupOf(string apiVersion) => apiVersion.IndexOf('/') is >= 0 and var slash ? apiVersion[..slash] : apiVersion;
 
-    /// <summary>
-    /// Returns whether one of the operator's kinds is used with a built-in Kubernetes API group, where it does not exist.
-    /// </summary>
+    /// <summary>Returns true if a manifest combines one of this operator's kinds with a built-in Kubernetes API group.</summary>
     public bool IsMisplaced(string apiVersion, string kind) =>
         _ownNames.Contains(kind)
         && (

@@ -92,7 +92,8 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
     }
 
     /// <summary>
-    /// Returns a nested mapping, or null if the field is absent or null. Any other type is reported as an error and returns null.
+    /// Returns a nested mapping, or null if the field is absent or null. If the field has any other type, reports an error and returns
+    /// null.
     /// </summary>
     public Fields? Nested(string name, string allowed)
     {
@@ -109,7 +110,9 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
         }
     }
 
-    /// <summary>Returns a list, or null if the field is absent or null. Any other type is reported as an error and returns null.</summary>
+    /// <summary>
+    /// Returns a list, or null if the field is absent or null. If the field has any other type, reports an error and returns null.
+    /// </summary>
     public YamlSequence? List(string name, string allowed)
     {
         _known.Add(name);
@@ -148,9 +151,9 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
     /// <summary>Marks fields as known without reading them.</summary>
     public void Ignore(IEnumerable<string> names) => _known.UnionWith(names);
 
-    /// <summary>Reports the fields that were neither read nor ignored as unknown.</summary>
+    /// <summary>Reports an unknown field for each field that was neither read nor ignored.</summary>
     /// <param name="wordsOfOthers">
-    /// Returns a hint for a field name that users may know from another project, or null. The hint ends the error message.
+    /// Returns a hint for a field name that users may know from another project, or null. The hint is appended to the error message.
     /// </param>
     public void Close(Func<string, string?>? wordsOfOthers = null)
     {

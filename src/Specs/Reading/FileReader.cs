@@ -14,7 +14,10 @@ public sealed record FileContent(ImmutableArray<ReadDocument> Documents, Immutab
 /// <param name="Valid">The parsed manifest, or null if it has an error.</param>
 public sealed record ReadDocument(ClusterKey? Key, SourceLocation Location, ClusterDocument? Valid)
 {
-    /// <summary>The value of <see cref="DocumentKind.IsRequest"/>. A request can have the same key as another manifest.</summary>
+    /// <summary>
+    /// True if the manifest only requests an action (see <see cref="DocumentKind.IsRequest"/>). Such a manifest can have the same key as
+    /// the manifest that defines the cluster.
+    /// </summary>
     public bool IsRequest { get; init; }
 }
 
@@ -26,13 +29,17 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
     /// <summary>The start of a file that git-crypt has encrypted.</summary>
     private static ReadOnlySpan<byte> Encrypted => "\0GITCRYPT\0"u8;
 
-    /// <summary>The size rules, which are not reported for the documents of other tools.</summary>
+    /// <summary>
+    /// The IDs of the rules that limit a document's size. Violations of these rules are not reported for the documents of other tools.
+    /// </summary>
     private static readonly string[] Limits = [DocumentRules.TooDeep.Id, DocumentRules.TooManyNodes.Id];
 
     private readonly DocumentRecognizer _recognizer = new(kinds);
     private readonly ManifestFilter _filter = new(kinds);
 
-    /// <param name="spend">Receives the retained bytes for each document. It can throw to abort the read.</param>
+    /// <param name="spend">
+    /// A callback that receives the number of bytes kept in memory for each document. The callback can throw to abort the read.
+    /// </param>
     public FileContent Read(SourceFile file, Action<long>? spend = null)
     {
         if (file.Path.EnumerateRunes().Any(rune => !Shown.IsVisible(rune)))
@@ -132,7 +139,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
                 }
             }
 
-            // Only the findings of an invalid manifest are retained in memory.
+            // An invalid manifest is discarded, so only its findings use memory.
             var isKept = documents.Skip(firstDocument).Any(document => document.Valid is not null);
             var kept = (isKept ? size : 0) + findings.Skip(firstFinding).Sum(MemoryEstimate.ForFinding);
             spend?.Invoke(kept);

@@ -5,8 +5,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
-/// Determines whether a text contains manifests for this operator. Most files in a GitOps repository belong to other tools, and their size
-/// or syntax must not cause an error.
+/// Determines whether a text contains manifests for this operator. Most files in a GitOps repository belong to other tools. Such files must
+/// not cause an error, even if they are large or malformed.
 /// </summary>
 public sealed partial class ManifestFilter
 {
@@ -55,7 +55,7 @@ public sealed partial class ManifestFilter
             return false;
         }
 
-        // The declaration may be nested, as in a CRD or a JSON schema, so only the top-level fields decide.
+        // Check only the top-level fields, because the matching text may be nested in a CRD or a JSON schema.
         var manifest = YamlDocument.Read("", part, Limits, IsIdentified);
         if (manifest.Root is not YamlMapping root)
         {

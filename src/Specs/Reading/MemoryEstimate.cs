@@ -10,7 +10,9 @@ public static class MemoryEstimate
 {
     private const int PerDocument = 1500;
 
-    /// <summary>The overhead of a value in the typed spec and of its entry in <see cref="ClusterDocument.Fields"/>.</summary>
+    /// <summary>
+    /// The memory overhead of one value in bytes. It covers both the typed spec and the entry in <see cref="ClusterDocument.Fields"/>.
+    /// </summary>
     private const int PerValue = 220;
 
     private const int PerEntry = 120;
@@ -23,7 +25,10 @@ public static class MemoryEstimate
 
     public static long ForFinding(Finding finding) => PerEntry + ForText(finding.Message.Length + finding.Field.Length);
 
-    /// <summary>Returns the estimated size of field entries, excluding their values, which are shared with other manifests.</summary>
+    /// <summary>
+    /// Returns the estimated memory use of the given field paths. The values of the fields are excluded, because they are shared with other
+    /// manifests.
+    /// </summary>
     public static long ForPaths(IEnumerable<string> paths) => paths.Sum(path => PerEntry + ForText(path.Length));
 
     private static long ForNode(YamlNode? node, int pathLength) =>

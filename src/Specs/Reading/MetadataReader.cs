@@ -31,7 +31,7 @@ public static partial class MetadataReader
             return null;
         }
 
-        // If metadata is incomplete, the unread part might contain a namespace.
+        // If a syntax error interrupted the metadata, the unparsed part might contain a namespace.
         var space = metadata["namespace"] switch
         {
             null or YamlScalar { Type: ScalarType.Null } => metadata.IsWhole ? DefaultNamespace : null,

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
-/// Warns about Flux variables in a manifest that no Flux Kustomization substitutes. It is not an error, because the same syntax is valid in
-/// shell commands and in text for people.
+/// Warns if a manifest contains Flux variables, but no Flux Kustomization substitutes them. The finding is only a warning, because the same
+/// syntax is valid in shell commands and in descriptive text.
 /// </summary>
 internal static partial class UnresolvedVariables
 {
@@ -38,8 +38,9 @@ internal static partial class UnresolvedVariables
     }
 
     /// <summary>
-    /// Returns true for a named capture group, for an environment variable of the server's own container, and for a lowercase name in an
-    /// annotation, which is usually a Grafana variable in a link.
+    /// Returns true if a variable is meant to be expanded by a program other than Flux. This applies to named capture groups and to
+    /// environment variables of the workload's container. It also applies to lowercase names in annotations, which are usually Grafana
+    /// variables in links.
     /// </summary>
     private static bool IsExpandedLater(YamlMapping manifest, string field, string name) =>
         name == "POD_NAME"

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Specs.Yaml;
 /// </remarks>
 internal sealed class ApostropheParser : IParser
 {
-    /// <summary>Unicode reserves these 32 characters for use inside programs.</summary>
+    /// <summary>The first of 32 placeholder candidates. Unicode reserves these characters for internal use by programs.</summary>
     private const char FirstPlaceholder = '\uFDD0';
     private const char LastPlaceholder = '\uFDEF';
 

@@ -30,8 +30,8 @@ public static partial class CoreSchema
         };
 
     /// <summary>
-    /// Returns whether kubectl, which uses YAML 1.1, would read the scalar differently. Examples are <c>on</c> and <c>010</c>. Both parsers
-    /// read times such as <c>08:00</c> as strings.
+    /// Returns true if the scalar has different meanings in YAML 1.2 and in YAML 1.1, which kubectl uses. Examples are <c>on</c> and
+    /// <c>010</c>. Times such as <c>08:00</c> are not ambiguous, because both kubectl and the operator read them as strings.
     /// </summary>
     public static bool IsAmbiguous(string text) => text.Length <= 100 && Ambiguous().IsMatch(text);
 

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
-/// Splits a file at its document markers, so that a syntax error in one document does not affect other documents. The split is exact,
-/// because YAML 1.2.2 (section 9.1.2) forbids a marker at the start of a content line, even in a block scalar.
+/// Splits a file at its YAML document markers, so that a syntax error in one document does not affect other documents. Splitting without
+/// parsing is safe, because YAML 1.2.2 (section 9.1.2) forbids a marker at the start of a content line, even in a block scalar.
 /// </summary>
 public static class DocumentSplitter
 {

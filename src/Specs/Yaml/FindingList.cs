@@ -1,7 +1,8 @@
 namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
-/// Collects the findings of one manifest. The cluster is identified last, so <c>Take</c> sets the subject of all findings.
+/// Collects the findings of one manifest. The manifest's cluster is known only after reading, so <c>Take</c> assigns the cluster to all
+/// findings at the end.
 /// </summary>
 public sealed class FindingList
 {
@@ -54,7 +55,7 @@ public sealed class FindingList
 
     public void Clear() => _findings.Clear();
 
-    /// <summary>Points all findings to one location.</summary>
+    /// <summary>Sets the location of all findings to the given location.</summary>
     public void MoveTo(SourceLocation location)
     {
         for (var index = 0; index < _findings.Count; index++)

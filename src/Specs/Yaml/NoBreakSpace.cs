@@ -10,7 +10,7 @@ internal static class NoBreakSpace
 
     private const char Character = '\u00A0';
 
-    /// <summary>The maximum number of lines between the character and the parser error that it causes.</summary>
+    /// <summary>The maximum number of lines between a no-break space and the parser error that it causes.</summary>
     private const int Near = 2;
 
     /// <summary>
@@ -19,8 +19,8 @@ internal static class NoBreakSpace
     public static bool IsMisread(ReadOnlySpan<char> plain) => FindMisread(plain) >= 0;
 
     /// <summary>
-    /// Finds the no-break space that probably caused a syntax error. Returns null unless one occurs on or shortly before the line of the
-    /// error.
+    /// Finds the no-break space that probably caused a syntax error. Only the line of the error and the lines shortly before it are
+    /// searched. Returns null if these lines have no such space.
     /// </summary>
     /// <param name="line">The line of the error. Lines and columns are counted from 1.</param>
     public static (int Line, int Column)? FindBefore(string text, int line)

@@ -4,7 +4,8 @@ namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
 /// Detects unrendered template expressions, such as <c>{{ .Values.size }}</c> (Helm), <c>{% if … %}</c> (Jinja) and <c>${SIZE}</c>
-/// (envsubst). It is used only to explain errors, because valid alerts and relabeling rules contain similar text.
+/// (envsubst). This class only explains errors that were already found. It never rejects a value, because valid alerts and relabeling rules
+/// contain similar text.
 /// </summary>
 public static partial class Template
 {
@@ -17,7 +18,10 @@ public static partial class Template
     public static string? Explain(string value) =>
         Expression().Match(value) is { Success: true } found ? $"{Shown.Shorten(found.Value)} is {Explanation}" : null;
 
-    /// <summary>Like <c>Explain</c>, but for an unquoted value at <paramref name="start"/>, which YAML parses as nested mappings.</summary>
+    /// <summary>
+    /// Like <c>Explain</c>, but checks the raw text at <paramref name="start"/>. This is needed because YAML parses an unquoted <c>{{ …
+    /// }}</c> expression as nested mappings.
+    /// </summary>
     public static string? ExplainAt(string text, int start)
     {
         // This method runs for every mapping on a line, so the length limit avoids quadratic time on long lines.

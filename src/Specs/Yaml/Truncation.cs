@@ -6,7 +6,10 @@ namespace GitOpsOperator.Specs.Yaml;
 /// <summary>Distinguishes a truncated YAML file from a file whose last manifests were removed.</summary>
 public static class Truncation
 {
-    /// <summary>Returns whether a file is a strict prefix of its earlier version that does not end cleanly after a manifest.</summary>
+    /// <summary>
+    /// Returns true if a file appears to be truncated. The file must be a strict prefix of its previous version, and must not end cleanly
+    /// after a manifest.
+    /// </summary>
     public static bool IsCutOff(ReadOnlySpan<byte> file, ReadOnlySpan<byte> earlier)
     {
         if (!IsStrictPrefix(file, earlier))
@@ -22,8 +25,8 @@ public static class Truncation
     }
 
     /// <summary>
-    /// Returns whether a file is a strict prefix of its earlier version that ends inside a line or with a separator. Use this test where
-    /// removing the last lines is an ordinary edit, as in a kustomization.
+    /// Returns true if a file is a strict prefix of its previous version and ends in the middle of a line or with <c>---</c>. Use this
+    /// method for files in which removing the last lines is an ordinary edit, such as kustomizations.
     /// </summary>
     public static bool EndsAbruptly(ReadOnlySpan<byte> file, ReadOnlySpan<byte> earlier)
     {

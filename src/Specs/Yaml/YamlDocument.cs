@@ -70,10 +70,13 @@ public sealed class YamlDocument
     /// <summary>Replaces the tree with an edited copy.</summary>
     public void ReplaceRoot(YamlNode root) => Root = root;
 
-    /// <summary>Reports a syntax error. Names a common cause if one is detected, and otherwise uses the parser's message.</summary>
+    /// <summary>
+    /// Reports a syntax error. If a common mistake is detected, the message describes that mistake. Otherwise, the parser's message is
+    /// used.
+    /// </summary>
     private void ExplainBreak(YamlException broken)
     {
-        // YamlDotNet reports a tab at the start of the enclosing mapping instead of at the tab's position.
+        // YamlDotNet reports a tab error at the start of the enclosing mapping, so search for the tab's real position.
         var tab = broken.Message.Contains("tab", StringComparison.Ordinal) ? YamlText.IndentingTab(_text) : null;
         var place = tab ?? broken.Start;
         if (MergeConflict.In(_text) is var (marked, conflict))
@@ -165,7 +168,7 @@ public sealed class YamlDocument
             return ReadContent(current, depth, location, attach);
         }
 
-        // The anchor is undefined until its node is complete. Otherwise, a node that refers to itself would expand without limit.
+        // Treat the anchor as undefined until its node is fully parsed. Otherwise, a node that refers to itself would expand without limit.
         var name = anchored.Anchor.Value;
         _anchors.Remove(name);
         var before = _nodes;
@@ -259,8 +262,8 @@ public sealed class YamlDocument
         _events.Advance();
         while (!_stopped && _events.Current is not SequenceEnd)
         {
-            // Each item of a Kubernetes list has its own node limit. If the list uses aliases, the items share one limit to bound the
-            // expansion.
+            // The node limit applies separately to each item of a Kubernetes list. If the list uses aliases, the limit applies to all items
+            // together, which restricts how far the aliases can expand.
             _nodes = depth == 1 && _field is ["items"] && !_hasAliases ? 0 : _nodes;
             _field.Add($"[{sequence.Items.Count}]");
             sequence.Items.Add(ReadNode(depth + 1, _ => { }));

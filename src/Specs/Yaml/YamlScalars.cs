@@ -18,7 +18,7 @@ public static class YamlScalars
         Visit(node);
         return found;
 
-        // Matches are rare, so the path is only formatted for a match.
+        // Format the field path only for a match, because matches are rare.
         void Visit(YamlNode? current)
         {
             switch (current)

@@ -1,15 +1,18 @@
 namespace GitOpsOperator.Sync.Budgets;
 
-/// <summary>One repository's access to a <see cref="SharedBudget"/>.</summary>
+/// <summary>Lets one repository claim bytes from a <see cref="SharedBudget"/>.</summary>
 public sealed class BudgetAccount(SharedBudget budget, string repository)
 {
-    /// <summary>The number of bytes currently available to the repository from its share and from the common pool.</summary>
+    /// <summary>
+    /// The number of bytes that the repository can claim now, from its guaranteed share and from the pool that all repositories borrow
+    /// from.
+    /// </summary>
     public long Room => budget.Room(repository, part: 1, withTemporary: true);
 
     /// <summary>The number of bytes that will be available to the repository after all temporary claims are released.</summary>
     public long LastingRoom => budget.Room(repository, part: 1, withTemporary: false);
 
-    /// <summary>The number of bytes available to the repository without borrowing from the common pool.</summary>
+    /// <summary>The number of unused bytes in the repository's guaranteed share of the budget.</summary>
     public long RoomInShare => Math.Max(0, budget.Share - budget.UsedBy(repository));
 
     /// <summary>Creates an empty claim for long-lived data.</summary>
@@ -19,8 +22,9 @@ public sealed class BudgetAccount(SharedBudget budget, string repository)
     public BudgetClaim Reserve() => new(budget, repository, isTemporary: true);
 
     /// <summary>
-    /// Returns a message that explains a rejected claim, including the limit and the repository's share. The message has no final period.
+    /// Returns a message that explains why the budget rejected a claim. The message includes the limit and the repository's share, and has
+    /// no final period.
     /// </summary>
-    /// <param name="room">The number of bytes that were available.</param>
+    /// <param name="room">The number of bytes that were available to the claim.</param>
     public string Describe(long room) => budget.Describe(repository, room);
 }

@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Sync.Budgets;
 
 /// <summary>
-/// Tracks the bytes that one consumer, such as a mirror on disk, charges to a repository's account. Disposing the claim releases the bytes.
+/// Tracks how many bytes of a repository's budget one consumer uses, such as a mirror on disk. Disposing the claim releases the bytes.
 /// </summary>
 public sealed class BudgetClaim : IDisposable
 {
@@ -36,7 +36,7 @@ public sealed class BudgetClaim : IDisposable
     }
 
     /// <summary>Grows the claim by as many of the requested bytes as are available, and returns the number of bytes granted.</summary>
-    /// <param name="part">The fraction of the budget that this request treats as the limit.</param>
+    /// <param name="part">The fraction of the budget that is usable for this request, from 0 to 1.</param>
     public long GrowUpTo(long wanted, double part = 1) => Grow(least: 0, most: wanted, part);
 
     public void Dispose() => Set(0);

@@ -1,14 +1,14 @@
 namespace GitOpsOperator.Sync.Budgets;
 
 /// <summary>
-/// Enforces one memory limit on the operator and the child processes of all repositories. If the total exceeds the limit, this class
-/// selects the repository that uses the most memory and terminates its largest child process. It never terminates a process of a repository
-/// that is within its share.
+/// Limits the combined memory of the operator and the child processes of all repositories. If the total exceeds the limit, this class finds
+/// the repository that uses the most memory and terminates that repository's largest child process. A repository that is within its
+/// guaranteed share is never affected.
 /// </summary>
 /// <remarks>
 /// The kernel's resource limits apply only to individual processes, and exceeding a container's limit kills every process in the container.
-/// This class measures actual usage instead of reserving memory. With a worst-case reservation for each call, a few unresponsive servers
-/// could block all other repositories.
+/// This class measures actual usage instead of reserving memory. If each Git call reserved its worst-case memory, a few unresponsive
+/// servers could block all other repositories.
 /// </remarks>
 /// <param name="bytes">The combined limit for the operator and its child processes.</param>
 /// <param name="share">The number of bytes guaranteed to the child processes of each repository.</param>

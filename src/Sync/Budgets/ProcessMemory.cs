@@ -17,7 +17,8 @@ internal static class ProcessMemory
     }
 
     /// <summary>
-    /// Returns the memory usage in bytes of a process and, recursively, of the child processes that its main thread started.
+    /// Returns the combined memory usage of a process and its descendants, in bytes. Only child processes that were started by a main
+    /// thread are counted.
     /// </summary>
     public static long MeasureTree(int process) =>
         Measure(process) + ReadNumbers($"/proc/{process}/task/{process}/children").Sum(child => MeasureTree((int)child));

@@ -1,8 +1,9 @@
 namespace GitOpsOperator.Sync.Budgets;
 
 /// <summary>
-/// Divides a disk or memory budget among all repositories. Part of the budget is split into equal shares. The remainder is a pool from
-/// which any repository can borrow. Shares are never lent, so a request that fits within a repository's share always succeeds.
+/// Divides a disk or memory budget among all repositories. Part of the budget is split into equal shares, one for each repository. The
+/// remainder is a pool from which any repository can borrow. A repository cannot borrow from another repository's share, so a request that
+/// fits within a repository's own share always succeeds.
 /// </summary>
 /// <param name="resource">The name of the limited resource, for use in messages.</param>
 /// <param name="option">The name of the option that sets the budget, for use in messages.</param>

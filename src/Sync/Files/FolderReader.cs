@@ -8,11 +8,16 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Files;
 
 /// <summary>
-/// Reads the YAML files under a path in a Git tree or a folder on disk. Rejects entries that are not acceptable as manifest files.
+/// Reads the YAML files under a path in a Git tree or a folder on disk. Rejects unacceptable entries, such as symbolic links and oversized
+/// files.
 /// </summary>
 /// <param name="repository">A repository handle that only this reader uses.</param>
-/// <param name="holesAreDamage">True if a missing object indicates a corrupt local mirror rather than an incomplete remote.</param>
-/// <param name="spend">A callback that receives the size of each file before the file is read. It throws to abort the read.</param>
+/// <param name="holesAreDamage">
+/// True if a missing Git object means that the local mirror is corrupt. False if the object may also be missing from the remote repository.
+/// </param>
+/// <param name="spend">
+/// A callback that receives the size of each file before the file is read. The callback can throw to abort the read.
+/// </param>
 internal sealed class FolderReader(Repository repository, RepositoryLimits limits, bool holesAreDamage, Action<long>? spend = null)
 {
     private readonly ImmutableArray<SourceFile>.Builder _files = ImmutableArray.CreateBuilder<SourceFile>();
@@ -36,7 +41,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     public Func<string, bool> ReadsFolder { get; init; } = _ => true;
 
     /// <summary>
-    /// Selects additional JSON files to keep, even without a manifest for this operator. The argument is the file's text.
+    /// Returns true for a JSON file that must be kept even though it contains no manifest for this operator. The argument is the file's
+    /// text.
     /// </summary>
     public Func<string, bool> KeepsJson { get; init; } = _ => false;
 
@@ -79,7 +85,9 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             : new RevisionFiles.Read(_files.ToImmutable(), _findings.ToImmutable(), _refused.ToImmutable());
     }
 
-    /// <summary>Loads the ignore files of the path's parent folders, because their patterns also apply under the path.</summary>
+    /// <summary>
+    /// Loads the ignore files from the folders above the path, because their patterns also apply to the files under the path.
+    /// </summary>
     private void ReadIgnoredAbove(SourceEntry root, string path)
     {
         for (var end = path.Length == 0 ? -1 : 0; end >= 0; end = path.IndexOf('/', end + 1))
@@ -253,7 +261,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         Inspect(entry, size) is { } text && !text.Contains('\0') && !Filter!.ContainsOwnManifest(text);
 
     /// <summary>
-    /// Returns a file's text without adding the file to the result. Returns null if there is no filter or an inspection limit is exceeded.
+    /// Returns a file's text without adding the file to the result. Returns null if <c>Filter</c> is not set, or if reading the file would
+    /// exceed a size limit.
     /// </summary>
     private string? Inspect(SourceEntry entry, long size)
     {
@@ -275,7 +284,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
         else
         {
-            // The target may contain manifests, so report it. Use a warning, because a link to a README must not block changes.
+            // The linked file or submodule may contain manifests, so report it. Use a warning, because a link to a README must not block
+            // changes.
             _refused.Add(path);
             _findings.Add(new(FindingSeverity.Warning, new(Redaction.Printable(path), 1, 1), "", message, rule));
         }

@@ -22,7 +22,9 @@ internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceE
 
     public override IEnumerable<SourceEntry> Entries => Kind == SourceEntryKind.Folder ? List(repository, (Tree)entry.Target) : [];
 
-    /// <summary>The size from the object's header, which avoids loading a blob that may be several gigabytes long.</summary>
+    /// <summary>
+    /// The size of the blob, read from the Git object's header. The blob itself is not loaded, because it may be several gigabytes long.
+    /// </summary>
     public override long? Size =>
         Kind == SourceEntryKind.File
         && repository.ObjectDatabase.RetrieveObjectMetadata(entry.Target.Id) is { Type: ObjectType.Blob } metadata

@@ -15,7 +15,7 @@ internal sealed class IgnoreFiles(Repository repository)
     /// <summary>The maximum size of an ignore file. A real list of patterns is much smaller.</summary>
     public const int MaxBytes = 64 * 1024;
 
-    /// <summary>Whether any rules are loaded. If false, the caller does not need to check entries.</summary>
+    /// <summary>True if any ignore patterns are loaded. If false, the caller can skip matching paths.</summary>
     public bool Any { get; private set; }
 
     /// <param name="folder">The path from the repository root, without a trailing slash. It is empty for the root.</param>
@@ -39,8 +39,8 @@ internal sealed class IgnoreFiles(Repository repository)
     public bool Covers(string path, bool isFolder) => repository.Ignore.IsPathIgnored(isFolder ? $"{path}/" : path);
 
     /// <summary>
-    /// Rewrites a pattern to apply under a folder. A pattern with a leading or inner slash is anchored to that folder. Any other pattern
-    /// matches at any depth.
+    /// Rewrites a pattern so that it applies only under the given folder. A pattern with a leading or inner slash is anchored to that
+    /// folder. Any other pattern matches at any depth below the folder.
     /// </summary>
     private static string Below(string folder, string line)
     {

@@ -11,26 +11,28 @@ public abstract record RevisionFiles
     private RevisionFiles() { }
 
     /// <summary>
-    /// Returns a build failure if manifests are missing because a previously followed source is now skipped. Otherwise, returns this
-    /// result.
+    /// Returns a build failure if manifests are missing because the operator now skips a Flux, Argo CD or Kustomize source that it used to
+    /// read. Otherwise, returns this result unchanged.
     /// </summary>
     public RevisionFiles RejectLostSource(SourceSummary before) =>
         this is Read read && read.Sources.FindLostSource(before) is { } error ? new BuildFailed(error) : this;
 
-    /// <param name="Findings">The errors and warnings. An error means that the path it refers to was not read.</param>
+    /// <param name="Findings">The errors and warnings. If a file or folder has an error, it was not read.</param>
     /// <param name="Refused">The files and folders that were not read. Their last known content remains in effect.</param>
     public sealed record Read(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings, ImmutableArray<string> Refused)
         : RevisionFiles
     {
-        /// <summary>The symbolic links and submodules in <see cref="Refused"/> that are not named like manifest files.</summary>
+        /// <summary>The symbolic links and submodules in <see cref="Refused"/> whose names have no YAML extension.</summary>
         public ImmutableArray<string> Skipped => [.. Findings.Where(IsSkipped).Select(finding => finding.Location.Path)];
 
         public SourceSummary Sources { get; init; } = SourceSummary.Empty;
 
-        /// <summary>The files and folders that builds, Flux Kustomizations and Applications have used.</summary>
+        /// <summary>The files and folders that Kustomize builds, Flux Kustomizations and Argo CD Applications used as input.</summary>
         public ImmutableHashSet<string> Inputs { get; init; } = [];
 
-        /// <summary>The files of the followed folder that include other files, such as a kustomization or a Flux Kustomization.</summary>
+        /// <summary>
+        /// The files in the configured folder that refer to other files, such as a kustomization or a Flux Kustomization.
+        /// </summary>
         public ImmutableHashSet<string> Entries { get; init; } = [];
 
         /// <summary>Returns whether a finding is the warning for a skipped symbolic link or submodule.</summary>
@@ -38,16 +40,19 @@ public abstract record RevisionFiles
             finding is { Severity: FindingSeverity.Warning, Rule: "entry-symlink" or "entry-submodule" };
     }
 
-    /// <summary>The desired state is unknown, so no cluster is changed.</summary>
+    /// <summary>The desired state could not be determined, so the operator changes no cluster.</summary>
     /// <param name="Message">The cause, the effect and the fix, as complete sentences.</param>
     public abstract record Unusable(string Message) : RevisionFiles;
 
     /// <summary>
-    /// The configured path does not exist at this revision. The operator makes no changes and does not treat this as a deletion.
+    /// The configured path does not exist at this revision. The operator makes no changes and does not treat the clusters as removed from
+    /// Git.
     /// </summary>
     public sealed record PathMissing(string Message) : Unusable(Message);
 
-    /// <summary>The path exists but contains no YAML files. The operator makes no changes and does not treat this as a deletion.</summary>
+    /// <summary>
+    /// The configured path contains no YAML files. The operator makes no changes and does not treat the clusters as removed from Git.
+    /// </summary>
     public sealed record Empty(string Message, ImmutableArray<Finding> Findings) : Unusable(Message);
 
     /// <summary>A Kustomize build failed, or a referenced folder is missing.</summary>
@@ -55,13 +60,13 @@ public abstract record RevisionFiles
         : Unusable($"{Error.Location}: {Error.Message.TrimEnd('.')}. No cluster is changed until the build succeeds.");
 
     /// <summary>
-    /// The revision exceeds a limit. The operator makes no changes, because after a partial read the remaining files would appear to be
-    /// deleted.
+    /// The revision exceeds a repository limit. The operator makes no changes, because a partial read would make the unread files appear to
+    /// be deleted.
     /// </summary>
     public sealed record TooLarge(string Message) : Unusable(Message)
     {
-        /// <param name="name">The revision's name.</param>
-        /// <param name="excess">The rest of the sentence, such as "holds more than 10 files".</param>
+        /// <param name="name">The revision's name, which starts the error message.</param>
+        /// <param name="excess">The text that follows the name in the message, such as "holds more than 10 files".</param>
         internal static TooLarge Create(string name, string excess) =>
             new(
                 $"{char.ToUpperInvariant(name[0])}{name[1..]} {excess}. Nothing is changed; make the repository smaller, or "

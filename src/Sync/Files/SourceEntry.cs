@@ -19,7 +19,7 @@ internal abstract class SourceEntry
     /// <summary>Returns the entry at a relative path, or null if the path does not exist.</summary>
     public SourceEntry? Find(string path) => path.Split('/').Aggregate((SourceEntry?)this, (entry, name) => entry?.FindChild(name));
 
-    /// <summary>Returns the named entry without listing the folder, or null if the entry does not exist.</summary>
+    /// <summary>Looks up a child of this folder by name without listing the folder. Returns null if the child does not exist.</summary>
     public abstract SourceEntry? FindChild(string name);
 
     /// <summary>Returns the target of a symbolic link.</summary>

@@ -3,22 +3,29 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Sync.Files;
 
-/// <summary>A Flux or Argo CD source, remote base or chart that was skipped while a revision was read.</summary>
-/// <param name="Owner">The Flux Kustomization, Application or kustomization that refers to the source.</param>
+/// <summary>
+/// A source of manifests that the operator skipped while reading a revision. It can be a Flux or Argo CD source, a remote Kustomize base or
+/// a Helm chart.
+/// </summary>
+/// <param name="Owner">The Flux Kustomization, Argo CD Application or kustomization that refers to the source.</param>
 /// <param name="Reference">The path, URL or chart name.</param>
 public sealed record SkippedSource(string Owner, string Reference, Finding Warning);
 
 /// <summary>
-/// Records the origin of a revision's manifests, so that the operator does not mistake an unreadable source for a deletion.
+/// Records which sources provided a revision's manifests, so that the operator does not mistake an unreadable source for deleted manifests.
 /// </summary>
-/// <param name="ManifestCounts">The number of manifests and manifest files that each owner includes, directly or indirectly.</param>
+/// <param name="ManifestCounts">
+/// The number of manifests and manifest files that each Flux Kustomization, Argo CD Application or kustomization includes, directly or
+/// indirectly.
+/// </param>
 public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCounts, ImmutableArray<SkippedSource> Skipped)
 {
     public static readonly SourceSummary Empty = new(ImmutableDictionary<string, int>.Empty, []);
 
     /// <summary>
-    /// Returns an error if manifests have disappeared because their source is now skipped, for example after it was pinned to a tag. Flux
-    /// and Argo CD still apply those manifests, so removing them would drop alerts and release clusters.
+    /// Returns an error if manifests have disappeared because the operator now skips their source, for example after the source was pinned
+    /// to a tag. Flux and Argo CD still apply those manifests. If the operator treated them as removed, it would drop alerts and stop
+    /// managing clusters.
     /// </summary>
     public Finding? FindLostSource(SourceSummary before)
     {

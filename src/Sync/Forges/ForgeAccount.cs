@@ -13,7 +13,7 @@ internal sealed class ForgeAccount(TimeProvider time)
     /// <summary>The backoff that applies after the provider reports a rate limit or rejects the token.</summary>
     public ForgeBackoff Backoff { get; } = new(time);
 
-    /// <summary>Sends a write request after the minimum interval has elapsed since the previous write finished.</summary>
+    /// <summary>Sends a write request. Waits first until the minimum interval has elapsed after the previous write.</summary>
     public async Task<HttpResponseMessage> WriteAsync(
         Func<Task<HttpResponseMessage>> send,
         TimeSpan distance,

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>An HTTP response from a Git provider, which the provider's adapter interprets.</summary>
+/// <summary>An unparsed HTTP response from a Git provider.</summary>
 /// <param name="Links">The <c>Link</c> header (RFC 8288), or an empty string if the header is absent.</param>
 internal sealed partial record ForgeAnswer(HttpStatusCode Status, byte[] Body, string Links, Redaction Redaction)
 {
@@ -27,15 +27,15 @@ internal sealed partial record ForgeAnswer(HttpStatusCode Status, byte[] Body, s
             }
             catch (JsonException)
             {
-                // The body is probably a proxy's error page, so the status code is sufficient.
+                // The body is probably a proxy's error page, so report only the status code.
                 return "";
             }
         }
     }
 
     /// <summary>
-    /// The query string of the next page, or null on the last page. The rest of the link is ignored, because a server behind a proxy may
-    /// not know its public address.
+    /// The query string of the next page, or null on the last page. The host and path in the <c>Link</c> header are ignored, because a
+    /// server behind a proxy may not know its public address.
     /// </summary>
     public string? NextQuery => Next().Match(Links) is { Success: true } next ? next.Groups[1].Value : null;
 

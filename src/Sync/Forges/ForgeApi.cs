@@ -123,9 +123,7 @@ internal sealed class ForgeApi
     }
 }
 
-/// <summary>
-/// A resource whose identifier is needed for later requests. A response that lacks the identifier is rejected as invalid.
-/// </summary>
+/// <summary>A Git provider resource that has an ID, which later requests need. A response without the ID is rejected as invalid.</summary>
 internal interface IIdentified
 {
     bool IsIdentified { get; }

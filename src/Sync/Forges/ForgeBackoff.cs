@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// Suspends requests to a Git provider that has requested a delay or is failing. Requests run concurrently, so each request derives its
-/// error from its own response (see <see cref="ForgePause"/>). The shared state only determines whether the next request is sent.
+/// Suspends requests to a Git provider that is failing or has requested a delay. This class only determines whether the next request is
+/// sent. Requests run concurrently, so each request takes its error from its own response (see <see cref="ForgePause"/>).
 /// </summary>
 internal sealed class ForgeBackoff(TimeProvider time)
 {
@@ -11,7 +11,9 @@ internal sealed class ForgeBackoff(TimeProvider time)
     private int _failures;
 
     /// <summary>Checks that no backoff is active. Call this method before each request.</summary>
-    /// <returns>The consecutive failure count to record if this request fails. Concurrent requests count as one failure.</returns>
+    /// <returns>
+    /// The number of consecutive failures to record if this request fails. If several concurrent requests fail, they count as one failure.
+    /// </returns>
     /// <exception cref="ForgeException">A backoff is active, so the request must not be sent.</exception>
     public int Begin()
     {
@@ -21,7 +23,7 @@ internal sealed class ForgeBackoff(TimeProvider time)
         }
     }
 
-    /// <summary>Keeps the pause unless the current one ends later.</summary>
+    /// <summary>Starts the given backoff, unless the current backoff ends later.</summary>
     public void Keep(ForgePause pause)
     {
         lock (_lock)

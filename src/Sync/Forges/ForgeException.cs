@@ -3,7 +3,7 @@ namespace GitOpsOperator.Sync.Forges;
 /// <summary>
 /// Reports a failed request to a Git provider. The message states the failure, the cause and the fix, and never contains a secret.
 /// </summary>
-/// <param name="retryAt">The earliest time for the next request, or null if the next pass can retry immediately.</param>
+/// <param name="retryAt">The earliest time for the next request, or null if a retry needs no delay.</param>
 public sealed class ForgeException(ForgeErrorKind kind, string message, DateTimeOffset? retryAt = null, Exception? inner = null)
     : Exception(message, inner)
 {
@@ -23,7 +23,9 @@ public enum ForgeErrorKind
     /// <summary>The token is valid but lacks the required permission.</summary>
     Forbidden,
 
-    /// <summary>The conversation is locked, so this account cannot comment. Other operations on the pull request still work.</summary>
+    /// <summary>
+    /// The pull request's conversation is locked, so the operator cannot comment. Other operations on the pull request still work.
+    /// </summary>
     Locked,
 
     NotFound,

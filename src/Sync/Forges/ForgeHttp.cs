@@ -97,8 +97,8 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     }
 
     /// <summary>
-    /// Returns whether a pause applies to the whole account. Repositories of one app installation share its rate limits, but each has its
-    /// own key and token.
+    /// Returns true if a backoff applies to all repositories that share the provider account. The repositories of one app installation
+    /// share rate limits, but each repository has its own key and token.
     /// </summary>
     private bool AppliesToAccount(ForgePause pause) =>
         pause.Kind == ForgeErrorKind.RateLimited || (pause.Kind == ForgeErrorKind.Auth && options.App is null);

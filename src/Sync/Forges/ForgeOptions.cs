@@ -16,7 +16,7 @@ public sealed record ForgeOptions
     public required string Repository { get; init; }
 
     /// <summary>
-    /// The path of the token file. The file is read for every request, so a rotated token takes effect immediately. It is ignored if
+    /// The path of the token file. The file is read for every request, so a rotated token takes effect immediately. The file is ignored if
     /// <see cref="App"/> is set.
     /// </summary>
     public string TokenFile { get; init; } = "";
@@ -25,8 +25,8 @@ public sealed record ForgeOptions
     public ForgeAppOptions? App { get; init; }
 
     /// <summary>
-    /// The login of the account that posts comments. If empty, the operator queries the provider. The provider may not report a login for
-    /// an app installation token that was issued outside the operator.
+    /// The login of the account that posts comments. If empty, the operator queries the provider for the login. That query may fail if the
+    /// token is an app installation token that was issued outside the operator.
     /// </summary>
     public string Login { get; init; } = "";
 

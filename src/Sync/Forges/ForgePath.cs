@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>Extracts a repository's path on its Git provider from the repository URL.</summary>
+/// <summary>Extracts the path part of a repository URL, such as <c>OWNER/NAME</c>.</summary>
 internal static class ForgePath
 {
     /// <summary>Returns the path without the <c>.git</c> suffix and without leading or trailing slashes.</summary>

@@ -3,7 +3,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>Describes the reason and the end time of a backoff that an error response or a failed connection caused.</summary>
+/// <summary>
+/// Describes why requests to a Git provider are suspended, and until when. The cause is an error response or a failed connection.
+/// </summary>
 /// <param name="Failures">
 /// The number of consecutive failures for exponential backoff, or 0 if the delay does not depend on that number.
 /// </param>
@@ -14,7 +16,9 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
     /// <summary>The minimum delay. It prevents a tight retry loop if the provider requests a delay of zero.</summary>
     private static readonly TimeSpan Min = TimeSpan.FromSeconds(1);
 
-    /// <summary>The maximum delay. No provider needs more, and an incorrect clock must not suspend requests for a whole day.</summary>
+    /// <summary>
+    /// The maximum delay. No provider needs a longer delay, and an incorrect clock must not suspend requests for a whole day.
+    /// </summary>
     private static readonly TimeSpan Max = TimeSpan.FromHours(1);
 
     /// <summary>
@@ -76,13 +80,13 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
     public ForgeException ToException(Exception? cause = null) => new(Kind, Message, Until, cause);
 
     /// <summary>
-    /// Returns whether a 403 response reports a rate limit. Only the body distinguishes this case from a permanent denial.
+    /// Returns true if a 403 response reports a rate limit. Only the response body distinguishes a rate limit from a missing permission.
     /// </summary>
     private static bool IsOfRate(ReadOnlySpan<byte> said) => said.IndexOf("rate limit"u8) >= 0;
 
     /// <summary>
-    /// Returns the delay from the Retry-After header, or else the time until an exhausted rate limit resets. Returns null if the response
-    /// specifies no delay.
+    /// Returns the delay from the Retry-After header. Without that header, returns the time until the exhausted rate limit resets. Returns
+    /// null if the response specifies neither.
     /// </summary>
     private static TimeSpan? Asked(HttpResponseMessage response, string rateLimitHeaders, DateTimeOffset now)
     {

@@ -5,8 +5,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// Provides the operations that pull request reviews need for one repository on a Git provider. An <see cref="IForgeKind"/> creates the
-/// implementation for each provider. Every method throws <see cref="ForgeException"/> if a request fails.
+/// Reads pull requests, and writes comments and commit statuses, for one repository on a Git provider. An <see cref="IForgeKind"/> creates
+/// the implementation for each provider. Every method throws <see cref="ForgeException"/> if a request fails.
 /// </summary>
 public interface IForge
 {
@@ -14,7 +14,8 @@ public interface IForge
     int MaxCommentLength { get; }
 
     /// <summary>
-    /// Whether the provider can display a status's findings as line annotations. If false, callers must omit the findings from the status.
+    /// True if the provider can display validation findings as line annotations. If false, callers must omit the findings from the commit
+    /// status.
     /// </summary>
     bool ShowsFindings => false;
 
@@ -64,7 +65,8 @@ public interface IForge
 
     /// <summary>Sets a status on the head commit that was reviewed.</summary>
     /// <returns>
-    /// False if this account cannot set the status, for example on a commit in a fork. The comment is then the only report.
+    /// False if the operator's account cannot set the status, for example on a commit in a fork. The review result then appears only in the
+    /// pull request comment.
     /// </returns>
     Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken);
 }
@@ -90,7 +92,7 @@ public sealed record PullRequest(
     bool IsLocked
 )
 {
-    /// <summary>The title as its author wrote it. Empty if it is not needed.</summary>
+    /// <summary>The title as the author wrote it, or an empty string if the title is not needed.</summary>
     public string Title { get; init; } = "";
 }
 
@@ -147,14 +149,17 @@ public enum CommitState
     Success,
 
     /// <summary>
-    /// The pull request can be merged, but reviewers should read the notice first. Providers without such a state report success.
+    /// The pull request can be merged, but reviewers should read the operator's notice first. If the provider has no such state, the status
+    /// is set to success.
     /// </summary>
     Notice,
 
     /// <summary>The result is not available yet. The operator updates the status when the review finishes.</summary>
     Pending,
 
-    /// <summary>A user must act before the pull request can be merged. Providers without such a state report pending.</summary>
+    /// <summary>
+    /// A user must act before the pull request can be merged. If the provider has no such state, the status is set to pending.
+    /// </summary>
     ActionRequired,
     Failure,
 }

@@ -3,9 +3,9 @@ using GitOpsOperator.Sync.Git;
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// Describes one type of Git provider. Each adapter has a folder with an implementation of this interface and of <see cref="IForge"/>, and
-/// is registered in <see cref="ForgeFactory"/>. Configuration, validation and messages use this interface, so they contain no
-/// provider-specific code.
+/// Describes one type of Git provider, such as GitHub. Each provider has its own folder, which implements this interface and
+/// <see cref="IForge"/>. Providers are registered in <see cref="ForgeFactory"/>. Configuration, validation and messages use this interface,
+/// so they contain no provider-specific code.
 /// </summary>
 public interface IForgeKind
 {

@@ -3,13 +3,13 @@ namespace GitOpsOperator.Sync.Forges;
 /// <summary>Collects open pull requests from a Git provider's paginated list.</summary>
 public sealed class OpenPulls
 {
-    /// <summary>The maximum number of rows to read. Newer pull requests beyond this limit are not reviewed.</summary>
+    /// <summary>The maximum number of open pull requests to read. If more are open, the newest are not reviewed.</summary>
     public const int MaxRows = 10_000;
 
     private readonly HashSet<int> _numbers = [];
     private readonly SortedDictionary<int, PullRequest> _pulls = [];
 
-    /// <summary>Whether the list may have more rows than were read.</summary>
+    /// <summary>True if reading stopped at <c>MaxRows</c>, so more pull requests may be open.</summary>
     public bool IsCut => _numbers.Count >= MaxRows;
 
     /// <summary>Returns the pull requests that target a branch, oldest first.</summary>
@@ -30,7 +30,7 @@ public sealed class OpenPulls
             }
         }
 
-        // Also stop at a page without new rows, because a proxy that drops the query string would repeat the first page.
+        // Also stop if a page has no new rows. A proxy that drops the query string would otherwise return the first page forever.
         return _numbers.Count > before && !IsCut;
     }
 }

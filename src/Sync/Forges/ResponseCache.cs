@@ -11,7 +11,8 @@ namespace GitOpsOperator.Sync.Forges;
 internal sealed class ResponseCache
 {
     /// <summary>
-    /// The maximum number of cached responses. It covers every page of the longest pull request list and some other responses.
+    /// The maximum number of cached responses. The cache must fit every page of the longest supported pull request list, plus some other
+    /// responses.
     /// </summary>
     private const int MaxResponses = 256;
 

@@ -5,9 +5,9 @@ namespace GitOpsOperator.Sync.Git;
 /// <summary>Reads the history of a user's checkout without fetching or changing anything.</summary>
 public static class CheckoutHistory
 {
-    /// <summary>Returns whether HEAD is the commit or one of its descendants.</summary>
+    /// <summary>Returns true if HEAD is the given commit or a descendant of that commit.</summary>
     /// <param name="root">The folder that contains <c>.git</c>.</param>
-    /// <exception cref="IOException">The history cannot be read, or is too shallow to decide.</exception>
+    /// <exception cref="IOException">The history cannot be read, or the clone is too shallow to determine the result.</exception>
     public static bool Contains(string root, string commit)
     {
         LibGit2.Isolate();

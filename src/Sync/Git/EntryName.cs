@@ -1,12 +1,12 @@
 namespace GitOpsOperator.Sync.Git;
 
 /// <summary>
-/// Validates the names of tree entries. The operator never checks out files, but these paths appear in messages, in status files and in
-/// users' checkouts. A name that a normal Git client would not write indicates an attack.
+/// Validates the file and folder names in a Git tree. The operator never checks out files, but the names appear in messages, in status
+/// files and in users' checkouts. If a normal Git client would not write a name, that name indicates an attack.
 /// </summary>
 internal static class EntryName
 {
-    /// <summary>Returns the validation error as a predicate, such as <c>is empty</c>, or null if the name is valid.</summary>
+    /// <summary>Returns the validation error as the end of a sentence, such as <c>is empty</c>, or null if the name is valid.</summary>
     public static string? Error(string name) =>
         name switch
         {
@@ -24,7 +24,8 @@ internal static class EntryName
 
     public static string? PathError(string path) => path.Split('/').Select(Error).FirstOrDefault(error => error is not null);
 
-    // Also matches the names that Windows (git~1, trailing dots and spaces) and macOS (ignored code points) treat as .git.
+    // Also matches names that are equivalent to .git on Windows or macOS. Windows accepts git~1 and ignores trailing dots and spaces. macOS
+    // ignores some code points.
     private static bool IsDotGit(string name)
     {
         var seen = new string([.. name.Where(c => char.GetUnicodeCategory(c) != System.Globalization.UnicodeCategory.Format)])

@@ -35,8 +35,9 @@ internal static class LibGit2
     });
 
     /// <summary>
-    /// Makes libgit2 ignore the user's and the system's Git configuration. An <c>insteadOf</c> or proxy setting in those files could send
-    /// requests and tokens to an unintended host. This setting is process-wide and must be applied before any repository is opened.
+    /// Makes libgit2 ignore the user-level and system-level Git configuration files. An <c>insteadOf</c> or proxy setting in those files
+    /// could send requests and tokens to an unintended host. This method affects the whole process and must be called before any repository
+    /// is opened.
     /// </summary>
     public static void Isolate() => _ = Isolated.Value;
 

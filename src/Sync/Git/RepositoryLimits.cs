@@ -40,7 +40,8 @@ public sealed record RepositoryLimits
     public long MaxMemoryBytes { get; init; } = 384L * 1024 * 1024;
 
     /// <summary>
-    /// The mirror size in bytes above which pull requests are no longer fetched. The limit does not apply to the followed ref.
+    /// The mirror size in bytes above which pull requests are no longer fetched. The configured branch or tag is fetched regardless of this
+    /// limit.
     /// </summary>
     public long MaxMirrorBytes { get; init; } = 1024L * 1024 * 1024;
 
@@ -49,11 +50,13 @@ public sealed record RepositoryLimits
 
     /// <summary>
     /// The CPU time limit in seconds for parsing the manifests of one revision. The revision's Kustomize builds have a separate limit of
-    /// the same length. A pull request receives a quarter of this time.
+    /// the same length. For a pull request, the limit is a quarter of this value.
     /// </summary>
     public int MaxReadSeconds { get; init; } = 60;
 
-    /// <summary>The maximum total size of the files that one read inspects without keeping them, such as build inputs.</summary>
+    /// <summary>
+    /// The maximum total size of the files that are read for one revision but not kept in memory, such as the inputs of Kustomize builds.
+    /// </summary>
     internal long MaxInspectedBytes => Math.Min(MaxTotalBytes, long.MaxValue / 4) * 4;
 
     /// <summary>Returns the error message for a file that exceeds the size limit, or null if the size is allowed.</summary>

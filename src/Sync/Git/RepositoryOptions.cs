@@ -12,7 +12,9 @@ public sealed record RepositoryOptions
     /// <summary>Other URLs under which Flux and Argo CD sources may refer to this repository.</summary>
     public IReadOnlyList<string> FormerUrls { get; init; } = [];
 
-    /// <summary>The name or server URL by which Argo CD knows this cluster, if that is not <c>in-cluster</c>.</summary>
+    /// <summary>
+    /// The name or server URL of this Kubernetes cluster in Argo CD. It is needed only if the name is not <c>in-cluster</c>.
+    /// </summary>
     public string ArgoDestination { get; init; } = "";
 
     /// <summary>The short or full name of a branch or tag (<c>main</c>, <c>refs/tags/v1</c>), or a 40-digit commit ID.</summary>
@@ -62,7 +64,7 @@ public sealed record RepositoryOptions
     /// </summary>
     public string? OpenPgpKeysFile { get; init; }
 
-    /// <summary>Whether the operator follows only signed commits.</summary>
+    /// <summary>True if the operator accepts only signed commits.</summary>
     public bool IsSigned => KeysFile is not null || OpenPgpKeysFile is not null;
 
     /// <summary>
@@ -71,7 +73,7 @@ public sealed record RepositoryOptions
     public TimeSpan NetworkTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Whether the branch can move to a commit that does not descend from the last accepted commit. The default is false, because a force
+    /// True if the operator accepts a branch tip that does not descend from the last accepted commit. The default is false, because a force
     /// push can silently revert changes that were already rolled out.
     /// </summary>
     public bool AllowRewrite { get; init; }

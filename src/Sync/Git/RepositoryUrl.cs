@@ -12,7 +12,8 @@ public static partial class RepositoryUrl
     private const string AzureHost = "dev.azure.com";
 
     /// <summary>
-    /// Maps each host name of a public Git provider to its canonical host. All of these providers treat paths as case-insensitive.
+    /// Maps each host name of a public Git provider to the provider's canonical host name. All of these providers treat paths as
+    /// case-insensitive.
     /// </summary>
     private static readonly Dictionary<string, string> PublicServers = new(StringComparer.Ordinal)
     {

@@ -24,7 +24,8 @@ public enum SyncErrorKind
     Distrusted,
 
     /// <summary>
-    /// The server rejected the request, for example because of a hook or a protected branch, or it sent a redirect that is not allowed.
+    /// The server rejected the request, for example because of a hook or a protected branch. This kind also covers redirects that the
+    /// operator does not allow.
     /// </summary>
     Refused,
 
@@ -42,7 +43,7 @@ public enum SyncErrorKind
     /// <summary>The local copy has reached its disk limit.</summary>
     Full,
 
-    /// <summary>Concurrent pushes to the branch exhausted the retries. The next sync tries again.</summary>
+    /// <summary>Every push attempt conflicted with a concurrent push to the branch. The next sync tries again.</summary>
     Contended,
 
     /// <summary>A local error occurred, for example in the mirror's directory or in a child process.</summary>

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>Detects the error with which OpenSSH programs exit if the current user ID is not in <c>/etc/passwd</c>.</summary>
+/// <summary>Detects the error that OpenSSH programs report if the current user ID is not in <c>/etc/passwd</c>.</summary>
 internal static class UnknownUser
 {
     public const string Remedy = "OpenSSH needs a user of /etc/passwd: run the operator as the image's own user, 1654";

@@ -6,8 +6,9 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>
-/// Determines from a build's inputs whether its output can affect the operator. Most builds in a repository belong to applications that use
-/// no kind that the operator manages. Skipping such a build saves a process and prevents its errors from blocking the operator.
+/// Inspects the input files of a Kustomize build to determine whether the output can affect the operator. Most builds in a repository
+/// belong to unrelated applications. Skipping such a build avoids starting Kustomize, and prevents errors in that build from blocking the
+/// operator.
 /// </summary>
 internal sealed partial class BuildRelevance(SourceTree tree)
 {
@@ -55,8 +56,8 @@ internal sealed partial class BuildRelevance(SourceTree tree)
     private static partial Regex Name();
 
     /// <param name="IsDamaged">
-    /// True if the file has content but no manifest, like a Git LFS pointer. The intended content may include manifests for this operator.
+    /// True if the file has content but no manifest, like a Git LFS pointer. The real content might include manifests for this operator.
     /// </param>
-    /// <param name="DataNames">The names in a file that may define ConfigMaps or Secrets.</param>
+    /// <param name="DataNames">The <c>name</c> values in the file, if the file may define ConfigMaps or Secrets.</param>
     private sealed record FileSummary(bool MentionsOwnKind, bool MayContainDelivery, bool IsDamaged, string[] DataNames);
 }

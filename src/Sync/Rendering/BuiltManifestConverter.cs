@@ -8,7 +8,10 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>Applies the steps that follow a build to each manifest, and adds the manifest to the rendered source.</summary>
+/// <summary>
+/// Processes each manifest from a Kustomize build and adds the manifest to the render result. Processing includes substituting Flux
+/// variables and applying the default namespace.
+/// </summary>
 internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sources, ManifestSource source, RenderedSource rendered)
 {
     private readonly Dictionary<IReadOnlyList<string>, IReadOnlyList<string>> _inputs = [];
@@ -72,14 +75,18 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             DefaultNamespace.Apply(manifest, defaultNamespace);
             if (variables is not null && !result.Problems.IsEmpty)
             {
-                // A variable whose default was used is only visible in the text before substitution.
+                // Locate the variables in the text from before substitution, because a variable that was replaced by its default no longer
+                // appears in the result.
                 var original = traced.MapToSources(YamlTrees.Parse(start.Path, new(builtText, 1)).Root ?? root);
                 FluxVariables.Report(original, result.Problems, variables, manifest.Findings);
             }
         }
     }
 
-    /// <summary>Leaves a variable unresolved if its default must not be used, so that dependent manifests report the variable.</summary>
+    /// <summary>
+    /// Repeats the substitution without the defaults that may differ from the values that Flux uses. Those variables remain unresolved, so
+    /// that the manifests that depend on them report an error.
+    /// </summary>
     private static SubstitutionResult WithoutUntrustedDefaults(string text, SubstitutionResult result, VariableSet variables)
     {
         var untrusted = result

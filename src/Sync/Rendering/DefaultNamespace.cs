@@ -3,7 +3,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>Applies an Application's destination namespace. Argo CD sets it only on manifests that have no namespace.</summary>
+/// <summary>
+/// Applies the destination namespace of an Argo CD Application. Argo CD sets this namespace only on manifests that have no namespace.
+/// </summary>
 internal static class DefaultNamespace
 {
     public static void Apply(YamlDocument document, YamlScalar? @namespace)

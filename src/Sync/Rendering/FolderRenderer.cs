@@ -6,9 +6,9 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>
-/// Renders the followed folder. The folder's entries are its plain files and its outermost Kustomize folders. If another build or source
-/// includes an entry, the entry is not also rendered separately. A base next to its overlay therefore does not define a second set of
-/// clusters.
+/// Renders the configured folder of a repository. Rendering starts from the folder's entries, which are its plain files and its outermost
+/// Kustomize folders. If a Kustomize build, Flux Kustomization or Argo CD Application includes an entry, that entry is not rendered a
+/// second time. A base next to its overlay therefore does not define a second set of clusters.
 /// </summary>
 internal sealed class FolderRenderer(
     SourceTree tree,
@@ -18,19 +18,24 @@ internal sealed class FolderRenderer(
     string path
 )
 {
-    /// <summary>Each walk can discover one more level of ConfigMaps that depend on each other.</summary>
+    /// <summary>
+    /// The maximum number of passes over the folder. If the ConfigMaps that provide Flux variables depend on each other, each pass resolves
+    /// one more level.
+    /// </summary>
     private const int MaxWalks = 10;
 
-    /// <summary>The entries that a followed source includes.</summary>
+    /// <summary>
+    /// The files that are already rendered through a Flux Kustomization or Argo CD Application, and are therefore not read directly.
+    /// </summary>
     private readonly HashSet<string> _included = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// The entries that are always read directly, because skipping them also removed the source that included them. This happens when two
-    /// entries include each other.
+    /// The files that must be read directly even though another file includes them. If two files include each other, skipping both would
+    /// lose their manifests.
     /// </summary>
     private readonly HashSet<string> _alwaysRead = new(StringComparer.Ordinal);
 
-    /// <summary>The subfolders that belong to a source that is not followed.</summary>
+    /// <summary>The subfolders that must not be read, because they belong to a Flux or Argo CD source that the operator skips.</summary>
     private readonly HashSet<string> _claimed = new(StringComparer.Ordinal);
 
     public RevisionFiles Render()
@@ -79,7 +84,8 @@ internal sealed class FolderRenderer(
     private bool IsUnclaimed(string entry) => _claimed.Count == 0 || !TreePath.FromRoot(entry).Any(_claimed.Contains);
 
     /// <summary>
-    /// Returns whether a source is ignored or redundant. A source is redundant if it applies the followed folder without changes.
+    /// Returns true if a Flux or Argo CD source is ignored or redundant. A source is redundant if it applies the configured folder without
+    /// changing any manifest.
     /// </summary>
     private bool IsSkipped(ManifestSource source) =>
         scanner.IsIgnored(source.Folder) || (source.Folder == path && source is { IsPlain: true, DefaultNamespace: null, Directory: null });
@@ -115,7 +121,7 @@ internal sealed class FolderRenderer(
         return (file, new(sources.Render(new(folder, tree.StartOf(file))), tree.StartOf(file), []));
     }
 
-    /// <returns>True if the set of included entries has changed.</returns>
+    /// <returns>True if <c>_included</c> has changed.</returns>
     private bool UpdateIncluded(SourceWalk walk, IEnumerable<string> entries)
     {
         var inputs = walk.Followed.Values.SelectMany(source => source.Rendered.Inputs).ToHashSet();

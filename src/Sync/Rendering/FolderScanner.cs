@@ -10,7 +10,10 @@ namespace GitOpsOperator.Sync.Rendering;
 /// <param name="BuildFolders">The outermost folders that have a kustomization.</param>
 internal sealed record FolderScan(RevisionFiles Files, IReadOnlyList<string> BuildFolders);
 
-/// <summary>Lists the manifest files and Kustomize folders below a path, by the rules of the operator, Flux or Argo CD.</summary>
+/// <summary>
+/// Lists the manifest files and Kustomize folders below a path. The operator, Flux and Argo CD select files differently, so each has its
+/// own method.
+/// </summary>
 /// <param name="name">The revision's name in messages.</param>
 internal sealed class FolderScanner(SourceTree tree, Repository repository, string name, bool holesAreDamage) : IDisposable
 {
@@ -29,7 +32,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
 
     public FolderScan ScanFollowed(string path) => ScanWithBuilds(path, IsYamlOrJson, _ => true);
 
-    /// <summary>Flux lists only YAML files when it generates a kustomization.</summary>
+    /// <summary>Lists the files that Flux includes when it generates a kustomization. Flux includes only YAML files.</summary>
     public FolderScan ScanForFlux(string folder) =>
         ScanWithBuilds(
             folder,
@@ -37,7 +40,9 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
             subfolder => !_ignoredByFlux.Covers(subfolder, isFolder: true)
         );
 
-    /// <summary>Argo CD does not build the kustomizations in the subfolders of a directory source.</summary>
+    /// <summary>
+    /// Lists the files of an Argo CD directory source. Argo CD does not build the kustomizations in the subfolders of such a source.
+    /// </summary>
     public FolderScan ScanForArgo(string folder, DirectorySelection selection) =>
         new(
             Read(folder, file => IsYamlOrJson(file) && selection.Includes(TreePath.Relative(folder, file)), _ => selection.IsRecursive),

@@ -4,8 +4,10 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>Tests single paths against the ignore files in their parent folders, which are loaded on demand.</summary>
-/// <param name="gitFolder">Any Git repository. libgit2 matches the patterns, and keeps them in a repository handle.</param>
+/// <summary>Tests whether a path is excluded by the ignore files in its parent folders. The ignore files are loaded on demand.</summary>
+/// <param name="gitFolder">
+/// The folder of any Git repository. It is needed because libgit2 stores ignore patterns in a repository handle.
+/// </param>
 /// <param name="fileName">The name of the ignore files.</param>
 internal sealed class IgnoreRules(SourceTree tree, string gitFolder, string fileName) : IDisposable
 {

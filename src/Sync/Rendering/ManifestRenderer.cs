@@ -10,10 +10,10 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>
-/// Turns a folder into manifests the way Kustomize, Flux and Argo CD do. The operator, pull request reviews and all commands read through
-/// this class. Keep one instance for each repository, because it caches the builds.
+/// Renders a folder to manifests the way Kustomize, Flux and Argo CD do. The operator, pull request reviews and all CLI commands use this
+/// class to read manifests. Keep one instance for each repository, because the instance caches build results.
 /// </summary>
-/// <param name="kinds">Every kind that the program knows, including the kinds of disabled domains.</param>
+/// <param name="kinds">Every manifest kind that the operator supports, including the kinds of workloads that are disabled.</param>
 public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimeProvider time)
 {
     private readonly BuildCache _cache = new(time);
@@ -64,7 +64,7 @@ public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimePro
 }
 
 /// <param name="Name">The revision's name in messages.</param>
-/// <param name="Path">The followed folder or file, from the tree's root.</param>
+/// <param name="Path">The folder or file to render, relative to the root of the tree.</param>
 internal sealed record RenderRequest(string Name, string Path, RenderMode Mode, RepositoryIdentity Identity)
 {
     public bool IsPullRequest { get; init; }

@@ -8,13 +8,15 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>Combines rendered sources into the files that <see cref="DocumentReader"/> reads.</summary>
+/// <summary>Combines the results of all rendered folders into the list of files that <see cref="DocumentReader"/> reads.</summary>
 internal sealed class RenderedFiles(SourceTree tree)
 {
     private readonly Dictionary<(ReachedSource Source, IReadOnlyList<string> Inputs), (ManifestOrigin Origin, string Digest)> _origins = [];
 
-    /// <param name="scanned">The plain files of the followed folder, including those that a source has replaced.</param>
-    /// <param name="skipped">The Flux and Argo CD sources that are not followed.</param>
+    /// <param name="scanned">
+    /// The plain files in the configured folder, including files that were also rendered through Kustomize, Flux or Argo CD.
+    /// </param>
+    /// <param name="skipped">The Flux and Argo CD sources that the operator skipped.</param>
     public RevisionFiles.Read Combine(
         RevisionFiles.Read scanned,
         List<ReachedSource> sources,
@@ -25,7 +27,7 @@ internal sealed class RenderedFiles(SourceTree tree)
         var inputs = sources.SelectMany(source => source.Rendered.Inputs).ToHashSet();
         var plain = sources.Select(source => source.Rendered.PlainFile).OfType<SourceFile>().Select(tree.Show);
 
-        // Two sources may apply the same file with the same result.
+        // Remove duplicates, because two Flux or Argo CD sources may apply the same file with the same result.
         var rendered = sources
             .SelectMany(source => source.Rendered.Files, (source, file) => (Source: source, File: file))
             .DistinctBy(one => (one.File.Path, one.File.Identity))
@@ -78,8 +80,8 @@ internal sealed class RenderedFiles(SourceTree tree)
             _origins[(source, file.Inputs)] = shared = (new(source.Entry, new(inputs.Select(tree.Show))), digest);
         }
 
-        // The ID is the key of the manifest reader's cache. It includes the source files, because moving a line changes the locations of
-        // findings.
+        // DocumentReader uses the ID as its cache key. The ID covers the source files too, because moving a line in those files changes the
+        // locations of findings.
         var ownFile = file.Content.IsEmpty || tree.Find(file.Path) is null ? "" : tree.BlobIdOf(file.Path);
         return new(tree.Show(file.Path), BuildInput.Digest([file.Identity, ownFile, shared.Digest]), file.Content)
         {

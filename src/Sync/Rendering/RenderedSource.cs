@@ -5,11 +5,14 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>The manifests and findings of one folder. Paths are from the repository's root, except in findings.</summary>
+/// <summary>
+/// The manifests and findings from rendering one folder. All paths, except the paths in findings, are relative to the repository root.
+/// </summary>
 internal sealed class RenderedSource
 {
     /// <summary>
-    /// A file in the followed folder that no source includes, or null. If this property is set, <see cref="Files"/> is not used.
+    /// The file, if this result represents a single file that is read without Kustomize, Flux or Argo CD. Otherwise null. If this property
+    /// is set, <see cref="Files"/> is not used.
     /// </summary>
     public SourceFile? PlainFile { get; init; }
 
@@ -24,15 +27,15 @@ internal sealed class RenderedSource
     /// <summary>The files whose manifests are unknown because of an error or warning in <see cref="Findings"/>.</summary>
     public List<string> Refused { get; } = [];
 
-    /// <summary>Every file that was used.</summary>
+    /// <summary>Every file that was used to render the folder.</summary>
     public HashSet<string> Inputs { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The error that stopped rendering, or null if the folder was rendered completely.</summary>
     public Finding? Failure { get; set; }
 }
 
-/// <summary>A plain file or one built manifest.</summary>
-/// <param name="Identity">A value that is equal for two files with the same path and the same effect.</param>
+/// <summary>A plain file, or one manifest from a Kustomize build.</summary>
+/// <param name="Identity">A value for detecting duplicates. Two files with the same path and identity produce the same manifests.</param>
 /// <param name="Inputs">The other files that can change the content.</param>
 internal sealed record RenderedFile(string Path, ReadOnlyMemory<byte> Content, string Identity, IReadOnlyList<string> Inputs)
 {
@@ -43,7 +46,8 @@ internal sealed record RenderedFile(string Path, ReadOnlyMemory<byte> Content, s
     public bool IsSubstituted { get; init; }
 
     /// <summary>
-    /// Lists a file that contains no manifests for this operator, so that the operator keeps any cluster that the file previously defined.
+    /// Creates an empty entry for a file that contains no manifests for this operator. The entry shows that the file still exists, so that
+    /// the operator keeps any cluster that the file previously defined.
     /// </summary>
     public static RenderedFile WithoutManifests(string path) => new(path, ReadOnlyMemory<byte>.Empty, Identity: "", []);
 }

@@ -7,7 +7,10 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>Renders one folder with the settings of its source. It does not follow the Flux and Argo CD manifests that it finds.</summary>
+/// <summary>
+/// Renders one folder with the settings of a <c>ManifestSource</c>. If the folder contains Flux or Argo CD manifests, this class returns
+/// them but does not render the folders that they refer to.
+/// </summary>
 internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, BuildRelevance relevance, KustomizeBuilder builder)
 {
     private const string ArgoSkipMarker = "+argocd:skip-file-rendering";
@@ -35,8 +38,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     public Kustomization? TryLoad(string folder) => _loader.TryLoad(folder);
 
     /// <summary>
-    /// Renders a source. A failure is returned instead of thrown, because it matters only if the source is still followed after the last
-    /// walk.
+    /// Renders a source. A failure is returned instead of thrown, because the repository is walked several times, and the final walk may no
+    /// longer need this source.
     /// </summary>
     public RenderedSource Render(ManifestSource source)
     {

@@ -7,8 +7,8 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>A rendered folder or file, together with the chain of references that led to it.</summary>
-/// <param name="Entry">The location in the followed folder where the chain starts.</param>
+/// <summary>A rendered folder or file, together with the chain of Flux and Argo CD references that led to it.</summary>
+/// <param name="Entry">The location in the configured folder where the chain starts.</param>
 /// <param name="Inputs">The files of the Flux and Argo CD manifests in the chain.</param>
 internal sealed record ReachedSource(RenderedSource Rendered, SourceLocation Entry, IReadOnlyList<string> Inputs)
 {
@@ -16,7 +16,10 @@ internal sealed record ReachedSource(RenderedSource Rendered, SourceLocation Ent
     public IReadOnlyList<string> Owners { get; init; } = [];
 }
 
-/// <summary>One pass that follows Flux Kustomizations and Argo CD Applications, breadth first, from the followed folder.</summary>
+/// <summary>
+/// Renders the folders that Flux Kustomizations and Argo CD Applications refer to. The walk is breadth-first and starts from the configured
+/// folder.
+/// </summary>
 internal sealed class SourceWalk
 {
     private const int MaxSources = 2000;
@@ -54,7 +57,7 @@ internal sealed class SourceWalk
 
     public IReadOnlyList<SkippedSource> Skipped => _matcher.Skipped;
 
-    /// <summary>The sources that were followed, by their key.</summary>
+    /// <summary>The Flux and Argo CD sources that this walk rendered, keyed by <c>ManifestSource.Key</c>.</summary>
     public OrderedDictionary<string, ReachedSource> Followed { get; } = [];
 
     public List<Finding> Warnings { get; } = [];
@@ -62,11 +65,14 @@ internal sealed class SourceWalk
     /// <summary>The first error that prevents a complete result, or null if the walk succeeded.</summary>
     public Finding? Failure { get; private set; }
 
-    /// <summary>Follows the Flux and Argo CD manifests in the given entries of the followed folder.</summary>
-    /// <param name="entries">The entries that are read directly.</param>
+    /// <summary>
+    /// Finds the Flux and Argo CD manifests in the given files and Kustomize folders, and renders the folders that those manifests refer
+    /// to.
+    /// </summary>
+    /// <param name="entries">The files and Kustomize folders that are read directly.</param>
     /// <param name="included">
-    /// The entries that a followed source includes, with their paths. From these entries, the walk follows only self-references, such as
-    /// the Kustomization with which Flux applies its own folder.
+    /// The files and Kustomize folders that a Flux or Argo CD source already includes, with their paths. In these entries, the walk uses
+    /// only manifests that refer to their own folder, such as the Kustomization with which Flux manages itself.
     /// </param>
     public void Run(IReadOnlyList<ReachedSource> entries, IEnumerable<(ReachedSource Entry, string Path)> included)
     {
@@ -106,7 +112,7 @@ internal sealed class SourceWalk
                         throw new RenderLimitException($"has more than {MaxSources} Flux Kustomizations and Argo CD sources");
                     }
 
-                    // For a plain file, use the location of the followed manifest instead of the start of the file.
+                    // For a plain file, use the location of the Flux or Argo CD manifest instead of the start of the file.
                     var entry =
                         parent.Inputs.Count == 0 && manifest.Manifest.Location.Path == parent.Entry.Path
                             ? manifest.Manifest.Location

@@ -9,7 +9,7 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>
-/// Reads files on disk exactly as the operator reads them after a commit. Paths in the result are relative to the specified folder.
+/// Reads files on disk exactly as the operator would read them from a commit. Paths in the result are relative to the specified folder.
 /// </summary>
 /// <param name="folder">The folder that the user specified.</param>
 /// <param name="root">The root of the Git working copy. If null, builds may refer to any folder.</param>
@@ -46,8 +46,8 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
     }
 
     /// <summary>
-    /// Returns the kustomization that uses the specified file as a patch, relative to that file's folder. Returns null if no kustomization
-    /// uses the file.
+    /// Returns the path of the kustomization that uses the specified file as a patch. The path is relative to the patch's folder. Returns
+    /// null if no kustomization uses the file.
     /// </summary>
     public string? FindKustomizationOfPatch()
     {
@@ -72,7 +72,10 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
         };
     }
 
-    /// <summary>Returns the absolute path without symbolic links, because the tree does not follow links to its own folder.</summary>
+    /// <summary>
+    /// Returns the absolute path with all symbolic links resolved. <c>SourceTree</c> cannot find the folder to render if the folder's path
+    /// contains a link.
+    /// </summary>
     public static string ResolveLinks(string path)
     {
         var folder = new DirectoryInfo(Path.GetFullPath(path));

@@ -6,9 +6,9 @@ using Octokit;
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
 /// <summary>
-/// Reports a commit's result as a check run, which can also annotate lines with findings. Only GitHub Apps can create check runs. If a
-/// check run and a commit status share a required name, GitHub requires both to pass. The operator therefore never creates both for one
-/// commit. See "Troubleshooting required status checks" on docs.github.com.
+/// Reports the review result for a commit as a check run, which can also annotate lines with findings. Only GitHub Apps can create check
+/// runs. If a check run and a commit status both have the name of a required check, GitHub requires both to pass. The operator therefore
+/// never creates both for one commit. See "Troubleshooting required status checks" on docs.github.com.
 /// </summary>
 internal sealed class GitHubChecks(GitHubConnection connection, string owner, string name)
 {
@@ -36,13 +36,13 @@ internal sealed class GitHubChecks(GitHubConnection connection, string owner, st
                 return false;
             }
 
-            // GitHub cannot remove annotations or restart a completed run. Create a new run in those cases, because GitHub uses the newest
-            // run with a given name.
+            // GitHub cannot remove annotations or restart a completed check run. If either is needed, create a new check run. GitHub uses
+            // the newest check run that has a given name.
             var digest = DigestOf(lines);
             var begins = status.State == CommitState.Pending && newest?.Status == CheckStatus.Completed;
             var run = newest?.ExternalId == digest && !begins ? newest : null;
 
-            // An earlier response may have been lost, so skip the annotations that GitHub already has.
+            // A previous request may have succeeded although its response was lost, so skip the annotations that GitHub already has.
             var sent = run?.Output?.AnnotationsCount is { } known ? (int)known : 0;
             do
             {

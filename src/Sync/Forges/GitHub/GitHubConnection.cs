@@ -147,7 +147,7 @@ internal sealed class GitHubConnection
 
     private async Task<string> UserAsync() => (await new GitHubClient(Octokit).User.Current()).Login;
 
-    /// <summary>Pins the API version, because later versions do not report a pull request's merge commit.</summary>
+    /// <summary>Pins the GitHub API version, because newer API versions do not report a pull request's merge commit.</summary>
     private sealed class ApiVersion(HttpMessageHandler inner) : DelegatingHandler(inner)
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

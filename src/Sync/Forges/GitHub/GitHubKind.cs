@@ -64,7 +64,8 @@ internal sealed class GitHubKind : IForgeKind
             return new(ApiExample);
         }
 
-        // GitHub Enterprise Cloud with data residency serves its API on a separate host. GitHub Enterprise Server uses a path.
+        // GitHub Enterprise Cloud with data residency serves its API on a separate host. GitHub Enterprise Server serves its API under a
+        // path on the same host.
         return repositoryUrl.Host.EndsWith(".ghe.com", StringComparison.OrdinalIgnoreCase)
             ? new($"https://api.{repositoryUrl.Host}/")
             : new($"https://{repositoryUrl.Authority}/api/v3/");

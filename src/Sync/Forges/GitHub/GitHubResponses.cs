@@ -4,8 +4,8 @@ using GitOpsOperator.Sync.Git;
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
 /// <summary>
-/// Converts between Octokit's models and the operator's models. If a field is missing or invalid, the conversion assumes the less trusted
-/// case.
+/// Converts between Octokit's models and the operator's models. If a field is missing or invalid, the conversion makes the safer
+/// assumption. For example, a pull request without a head repository is treated as coming from a fork.
 /// </summary>
 internal static class GitHubResponses
 {

@@ -7,8 +7,8 @@ internal sealed class GitLabForge : IForge
     private const int RecentlyMerged = 30;
 
     /// <summary>
-    /// The maximum number of note pages to search. The search reads the oldest page and then the newest pages, where a recreated note would
-    /// appear.
+    /// The maximum number of pages to search for the operator's note. The search reads the oldest page and then the newest pages, because a
+    /// recreated note appears at the end.
     /// </summary>
     private const int MaxNotePages = 20;
 
@@ -165,8 +165,8 @@ internal sealed class GitLabForge : IForge
         await RequestAsync(number, cancellationToken) + "/notes";
 
     /// <summary>
-    /// Looks up the project once and caches it. The numeric ID survives a move of the project. It also needs no URL escaping, which some
-    /// proxies decode.
+    /// Looks up the project once and caches the result. Later requests use the project's numeric ID, which remains valid if the project is
+    /// moved. Unlike the project path, the ID contains no escaped slashes, which some proxies decode.
     /// </summary>
     private async Task<GitLabProject> ProjectAsync(CancellationToken cancellationToken) =>
         _project ??= await _api.AskAsync<GitLabProject>(HttpMethod.Get, $"projects/{Uri.EscapeDataString(_path)}", null, cancellationToken);

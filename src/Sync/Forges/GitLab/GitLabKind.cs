@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
 /// <summary>
-/// Describes gitlab.com and self-managed GitLab. Groups can be nested, so a server under a URL subpath cannot be detected and needs an
-/// explicit API URL.
+/// Describes gitlab.com and self-managed GitLab. If GitLab is installed under a URL subpath, the API URL must be configured explicitly,
+/// because the subpath looks like a nested group.
 /// </summary>
 internal sealed class GitLabKind : IForgeKind
 {

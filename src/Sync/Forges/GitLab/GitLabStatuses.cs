@@ -3,15 +3,18 @@ using System.Net;
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
 /// <summary>
-/// Sets commit statuses on GitLab, where a status is a pipeline job with a state machine. GitLab rejects a transition from pending to
-/// pending, and it adds a new row for every status after a final state. This class therefore reads the current status first and writes only
-/// changes.
+/// Sets commit statuses on GitLab, which treats each status as a pipeline job. GitLab rejects a transition from pending to pending. After a
+/// job has finished, GitLab adds a new row for every further status. This class therefore reads the current status first and writes only if
+/// the status has changed.
 /// </summary>
 internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
 {
     private const int MaxDescriptionLength = 255;
 
-    /// <summary>GitLab processes one status update per commit at a time, and it rejects updates that wait too long.</summary>
+    /// <summary>
+    /// The number of attempts to set a status. GitLab processes the status updates of a commit one at a time, and rejects updates that wait
+    /// too long.
+    /// </summary>
     private const int MaxTries = 3;
 
     private static readonly TimeSpan BetweenTries = TimeSpan.FromSeconds(1);
@@ -24,7 +27,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         var request = await api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, requestPath, null, cancellationToken);
         if (request?.Sha != pull.Head)
         {
-            // A newer push replaced this head. The new head will receive its own status.
+            // A newer push replaced the reviewed commit. The new head commit will receive its own status.
             return true;
         }
 
@@ -52,7 +55,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         var answer = await PostAsync(pipeline?.Id, pipeline?.Ref);
         if (answer.Status == HttpStatusCode.NotFound && pipeline is not null)
         {
-            // The pipeline was deleted or does not match this commit, so retry without it.
+            // The pipeline was deleted or does not match this commit, so retry without the pipeline ID.
             answer = await PostAsync(null, null);
         }
 

@@ -17,8 +17,8 @@ internal sealed record GiteaPull(
 )
 {
     /// <summary>
-    /// Converts the pull request. Returns null if the head commit or the target branch is missing. For any other missing or invalid field,
-    /// the conversion assumes the less trusted case.
+    /// Converts the pull request. Returns null if the head commit or the target branch is missing. If any other field is missing or
+    /// invalid, the conversion makes the safer assumption.
     /// </summary>
     public PullRequest? ToPullRequest() =>
         RefSelector.IsCommit(Head?.Sha ?? "") && Base?.Ref is not null
@@ -48,7 +48,7 @@ internal sealed record GiteaPull(
     }
 
     /// <summary>
-    /// Whether the pull request is from a fork or has no source branch. With AGit (<c>git push origin HEAD:refs/for/main</c>), any user
+    /// True if the pull request is from a fork or has no source branch. With AGit (<c>git push origin HEAD:refs/for/main</c>), any user
     /// with read access can open a pull request without a branch. Gitea then reports the target repository as the head repository.
     /// </summary>
     private bool IsFromOutside =>

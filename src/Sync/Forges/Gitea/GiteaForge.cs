@@ -33,7 +33,7 @@ internal sealed class GiteaForge : IForge
 
     public string HeadRef(int number) => $"refs/pull/{number}/head";
 
-    /// <summary>Lists the open pull requests for all target branches, because Gitea and Forgejo have no common branch filter.</summary>
+    /// <summary>Lists the open pull requests for all target branches, because no branch filter works on both Gitea and Forgejo.</summary>
     public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
     {
         var found = new OpenPulls();

@@ -1,15 +1,17 @@
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Stores the accepted revision in a file that survives a rebuild of the mirror. Without this file, the operator could not detect a force
-/// push after a rebuild.
+/// Stores the last revision that the operator accepted from the remote. The file survives a rebuild of the mirror. Without this file, the
+/// operator could not detect a force push after a rebuild.
 /// </summary>
-/// <param name="source">The repository URL and ref. A revision that was stored for a different source is ignored.</param>
+/// <param name="source">The repository URL and ref. A revision that was stored for a different URL or ref is ignored.</param>
 internal sealed class AcceptedRevision(string directory, string source)
 {
     private readonly string _file = Path.Combine(directory, BareFolder.OwnPrefix + "accepted");
 
-    /// <summary>Returns the stored revision, or null if the file is missing, invalid or for a different source.</summary>
+    /// <summary>
+    /// Returns the stored revision. Returns null if the file is missing, is invalid, or was written for a different URL or ref.
+    /// </summary>
     public string? Read()
     {
         try

@@ -55,9 +55,12 @@ internal sealed class BareFolder : IDisposable
     }
 
     /// <summary>
-    /// Initializes a bare repository in the folder if necessary. Removes all refs if the repository was fetched from a different source.
+    /// Initializes a bare repository in the folder if necessary. Removes all refs if the existing repository was fetched from a different
+    /// URL or for different refs.
     /// </summary>
-    /// <param name="purpose">A value that identifies the fetched refs. If it differs from the stored value, all refs are removed.</param>
+    /// <param name="purpose">
+    /// A value that identifies the refs to fetch. If this value differs from the value stored in the repository, all refs are removed.
+    /// </param>
     public static void Prepare(string path, string url, string purpose)
     {
         Repository.Init(path, isBare: true);
@@ -80,12 +83,12 @@ internal sealed class BareFolder : IDisposable
         repository.Config.Set(SourceKey, source, ConfigurationLevel.Local);
     }
 
-    /// <summary>Returns whether the repository's configuration still contains the source that <c>Prepare</c> recorded.</summary>
+    /// <summary>Returns true if the repository's Git configuration still contains the URL and refs that <c>Prepare</c> recorded.</summary>
     public static bool IsPrepared(Repository repository) => repository.Config.Get<string>(SourceKey, ConfigurationLevel.Local) is not null;
 
     /// <summary>
-    /// Replaces the repository with the repository in another folder. An interruption leaves a corrupt repository, which the next use
-    /// detects.
+    /// Replaces this folder's repository with the repository from another folder. If the replacement is interrupted, the repository is left
+    /// corrupt, and the next operation detects the corruption.
     /// </summary>
     public void ReplaceBy(string other)
     {
@@ -124,7 +127,8 @@ internal sealed class BareFolder : IDisposable
     }
 
     /// <summary>
-    /// Removes the partial packs and stale lock files of a killed child process. The lock files would block every later Git command.
+    /// Removes the partial packs and stale lock files that a killed Git process left behind. The lock files would block all further Git
+    /// commands.
     /// </summary>
     public static void RemoveLeftovers(string path)
     {
@@ -172,7 +176,7 @@ internal sealed class BareFolder : IDisposable
             throw new DamagedCopyException($"The copy in {_path} is damaged: {kept}, which was just written, is missing.");
         }
 
-        // Delete the indexes first, because Git does not search a pack that has no index.
+        // Delete the index files first, because Git ignores a pack that has no index.
         foreach (var file in objects.EnumerateFiles("pack/pack-*").OrderBy(file => file.Extension != ".idx").ToList())
         {
             if (!file.Name.StartsWith($"pack-{name}.", StringComparison.Ordinal))

@@ -9,7 +9,8 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 internal sealed partial class BareRepository
 {
     /// <summary>
-    /// The initial reservation, which is enough for a typical fetch. It also limits how much of the shared pool a slow server can tie up.
+    /// The disk space that a fetch reserves first, which is enough for a typical fetch. A small reservation prevents a slow server from
+    /// holding much of the shared disk budget.
     /// </summary>
     private const long FirstReservation = 4L * 1024 * 1024;
 
@@ -19,31 +20,32 @@ internal sealed partial class BareRepository
     private const int Growth = 8;
 
     /// <summary>
-    /// Pull request fetches can use only half of the budget, so that untrusted authors cannot exhaust the space for followed branches.
+    /// Fetching pull requests can use only half of the disk budget, so that untrusted authors cannot exhaust the space that the configured
+    /// branches need.
     /// </summary>
     private const double PartForProposals = 0.5;
 
     private readonly PackInspection _packs = new();
     private BudgetClaim? _stored;
 
-    /// <summary>The number of bytes that were available to the most recently rejected fetch.</summary>
+    /// <summary>The number of bytes that were available when a fetch last failed for lack of disk budget.</summary>
     private long _refusedRoom;
 
     /// <summary>The number of bytes that this process has fetched for pull requests and has not yet removed.</summary>
     private long _proposalBytes;
 
-    /// <summary>The number of bytes that a previous process left in the mirror, or null until the mirror is measured.</summary>
+    /// <summary>The size of the mirror in bytes when this operator process first measured it, or null before that measurement.</summary>
     private long? _inheritedBytes;
 
     /// <summary>
-    /// Whether clearing the mirror could allow a rejected fetch to succeed. Clearing is unnecessary if the shortage is caused by temporary
-    /// reservations, which other calls will release.
+    /// True if clearing the mirror could free enough disk budget for a failed fetch. Clearing is unnecessary if temporary reservations
+    /// caused the shortage, because those reservations will be released.
     /// </summary>
     private bool IsWorthEmptying => _options.Share!.Disk.LastingRoom <= _refusedRoom && EstimateDispensableBytes() > _refusedRoom / 4;
 
     /// <summary>
-    /// Estimates the number of bytes that clearing the mirror would save. The history of the followed ref would be fetched again, so it is
-    /// excluded.
+    /// Estimates the number of bytes that clearing the mirror would save. The estimate excludes the history of the configured ref, because
+    /// that history would be fetched again.
     /// </summary>
     private long EstimateDispensableBytes()
     {
@@ -68,7 +70,8 @@ internal sealed partial class BareRepository
             Count();
         }
 
-        // Leave some space for the repository's second local copy, which may be fetched concurrently.
+        // The repository has two local copies, the mirror and the status branch. Leave some space for the other copy, which may be fetching
+        // concurrently.
         var first = Math.Max(disk.RoomInShare / 2, Math.Clamp(disk.Room / 4, LeastReservation, FirstReservation));
         for (var wanted = first; ; wanted *= Growth)
         {
@@ -124,7 +127,7 @@ internal sealed partial class BareRepository
 
         try
         {
-            // Try with the smaller reservation, because the reachable objects may be much smaller than the mirror.
+            // Try to pack with less space than requested, because the reachable objects may be much smaller than the whole mirror.
             return await _network.PackAsync(_directory, _options, room, PackTimeout, cancellationToken);
         }
         catch (IOException e) when (e is not DamagedCopyException)

@@ -6,18 +6,22 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 internal sealed partial class BareRepository
 {
     /// <summary>
-    /// The minimum growth that triggers pruning. By default, the mirror must also have grown by half since it was last pruned.
+    /// The minimum number of bytes by which the mirror must grow before it is pruned. By default, the mirror must also have grown by 50%
+    /// after the last pruning.
     /// </summary>
     private const long MinGrowth = 16L * 1024 * 1024;
 
-    /// <summary>The file count above which the mirror is pruned. Every fetch and every trial merge adds files.</summary>
+    /// <summary>
+    /// The mirror is pruned if it has more files than this. Every fetch and every trial merge of a pull request adds files.
+    /// </summary>
     private const int MaxFiles = 500;
 
     /// <summary>The timeout for repacking, which reads every reachable object.</summary>
     private static readonly TimeSpan PackTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// The minimum age of a loose object before it is removed. A trial merge writes unreachable objects and reads them shortly afterward.
+    /// The minimum age of a loose object before it is removed. A trial merge of a pull request writes unreachable objects and reads them
+    /// shortly afterward.
     /// </summary>
     private static readonly TimeSpan MinAge = TimeSpan.FromHours(1);
 
@@ -27,10 +31,12 @@ internal sealed partial class BareRepository
     public long Size => Measure().Bytes;
 
     /// <summary>
-    /// Repacks the reachable objects into one pack and removes the remaining objects, such as closed pull requests and trial merges.
+    /// Repacks the reachable objects into one pack and removes all other objects, such as the objects of closed pull requests and trial
+    /// merges.
     /// </summary>
     /// <param name="growth">
-    /// The growth in bytes since the last pruning that triggers a repack. If null, the threshold is half of the previous size.
+    /// The number of bytes by which the mirror must have grown after the last pruning. If null, the threshold is half of the mirror's
+    /// previous size.
     /// </param>
     /// <returns>The size in bytes before and after pruning, or null if pruning was not needed.</returns>
     /// <exception cref="IOException">The mirror is unusable.</exception>
@@ -90,7 +96,7 @@ internal sealed partial class BareRepository
             _files.ExitReadLock();
         }
 
-        // Use the system clock, because file timestamps are based on it.
+        // Use the system clock, because file timestamps come from the system clock too.
         var before = TimeProvider.System.GetUtcNow().UtcDateTime - MinAge;
         using var reserved = _options.Share?.Disk.Reserve();
         string pack;

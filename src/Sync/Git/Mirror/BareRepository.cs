@@ -41,14 +41,20 @@ internal sealed partial class BareRepository : IDisposable
 
     public TimeProvider Time => _network.Time;
 
-    /// <summary>Whether the rebuild backoff has expired, so that newly detected corruption triggers a rebuild.</summary>
+    /// <summary>True if enough time has passed after the last rebuild that a corrupt mirror may be rebuilt again.</summary>
     public bool MayRebuild => _pause.IsOver;
 
-    /// <summary>Whether the mirror was rebuilt for the current operation. If true, any corruption originates from the remote.</summary>
+    /// <summary>
+    /// True if the mirror was just rebuilt for the current operation. Any corruption that remains must then come from the remote.
+    /// </summary>
     public bool IsFresh { get; private set; }
 
-    /// <summary>Creates the object without accessing the folder. Any folder errors are reported by the first operation instead.</summary>
-    /// <param name="purpose">A value that identifies the fetched refs. If it differs from the stored value, all refs are removed.</param>
+    /// <summary>
+    /// Creates the object without accessing the folder. If the folder is unusable, the first operation reports the error.
+    /// </summary>
+    /// <param name="purpose">
+    /// A value that identifies the refs to fetch. If this value differs from the value stored in the mirror, all refs are removed.
+    /// </param>
     /// <param name="followed">The fetch request that populates the mirror.</param>
     /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static BareRepository Open(
@@ -100,8 +106,8 @@ internal sealed partial class BareRepository : IDisposable
     }
 
     /// <summary>
-    /// Runs an operation that requires the lock. If the operation or an earlier read detects corruption, rebuilds the mirror and runs the
-    /// operation on the new mirror.
+    /// Runs an operation while the caller holds the lock. If the mirror is found to be corrupt before or during the operation, this method
+    /// rebuilds the mirror and runs the operation on the new mirror.
     /// </summary>
     /// <exception cref="IOException">The mirror is unusable and could not be rebuilt.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
@@ -157,7 +163,7 @@ internal sealed partial class BareRepository : IDisposable
         }
     }
 
-    /// <summary>Fetches the followed ref.</summary>
+    /// <summary>Fetches the ref that this mirror tracks.</summary>
     public async Task<GitNetworkReply> FollowAsync(CancellationToken cancellationToken)
     {
         var reply = await CallAsync(_followed, cancellationToken);
@@ -191,7 +197,7 @@ internal sealed partial class BareRepository : IDisposable
         }
     }
 
-    /// <summary>Records a corruption error until the mirror is rebuilt.</summary>
+    /// <summary>Remembers a corruption error, so that <c>RunAsync</c> rebuilds the mirror.</summary>
     private IOException Noted(IOException error)
     {
         _damage = error as DamagedCopyException ?? _damage;
@@ -199,7 +205,8 @@ internal sealed partial class BareRepository : IDisposable
     }
 
     /// <param name="damage">
-    /// The corruption error. Corruption is certain if a read detected it, and only suspected if a network operation failed unexpectedly.
+    /// The corruption error. If a read raised the error, the mirror is known to be corrupt. If a network operation raised it, the cause may
+    /// also be the remote.
     /// </param>
     /// <returns>True if the mirror was replaced.</returns>
     private async Task<bool> RebuildAsync(DamagedCopyException damage, CancellationToken cancellationToken)
@@ -213,7 +220,8 @@ internal sealed partial class BareRepository : IDisposable
         {
             if (!isCertain)
             {
-                // A new mirror fails too, so the remote is the cause. The retried operation reports the error.
+                // Fetching into a new mirror also failed, so the problem is in the remote. The caller retries the operation, which reports
+                // the error.
                 _pause.Begin();
                 return false;
             }

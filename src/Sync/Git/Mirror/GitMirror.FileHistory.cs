@@ -7,8 +7,8 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 public sealed partial class GitMirror
 {
     /// <summary>
-    /// Returns the versions of a file, starting with its version at the revision. Each older version is read only when it is enumerated.
-    /// The list ends where the file is missing or too large, or at the history limit.
+    /// Returns the versions of a file from newest to oldest, starting at the given revision. Each version is read only when it is
+    /// enumerated. The sequence ends at the history limit, or at a commit in which the file is missing or too large.
     /// </summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public IEnumerable<SourceFile> ReadFileVersions(string revision, string path)
@@ -21,12 +21,12 @@ public sealed partial class GitMirror
         }
     }
 
-    /// <summary>Reads a file from the tree of a merge. Returns null if the file is missing or too large.</summary>
+    /// <summary>Reads a file from the tree that a trial merge produced. Returns null if the file is missing or too large.</summary>
     /// <exception cref="IOException">The mirror is damaged.</exception>
     public SourceFile? ReadFileOfTree(string tree, string path) =>
         _repository.Read(repository => ReadEntry(repository, repository.Lookup<Tree>(tree)?[path], path));
 
-    /// <summary>Returns the paths whose content differs between a revision and the tree of a merge.</summary>
+    /// <summary>Returns the paths whose content differs between a revision and the tree that a trial merge produced.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public IReadOnlyList<string> FindChangedFiles(string revision, string tree, IEnumerable<string> paths) =>
         _repository.Read(repository =>

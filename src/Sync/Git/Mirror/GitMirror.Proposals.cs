@@ -11,11 +11,12 @@ public sealed partial class GitMirror
     internal const string ProposalsRef = "refs/gitops/proposals/";
 
     /// <summary>
-    /// Whether the mirror may still contain objects of removed pull requests, including objects that a previous process left.
+    /// True if the mirror may still contain the objects of pull requests whose refs were removed. The value starts as true, because a
+    /// previous operator process may have left such objects.
     /// </summary>
     private volatile bool _mayHoldRemoved = true;
 
-    /// <summary>Fetches one remote ref into the mirror without changing the followed ref.</summary>
+    /// <summary>Fetches a pull request's ref into the mirror without updating the configured ref.</summary>
     /// <param name="name">The local name for the ref, such as a pull request number.</param>
     /// <returns>The commit that the ref points to, or the error that prevented the fetch.</returns>
     public async Task<(string? Commit, SyncError? Error)> FetchProposalAsync(
@@ -113,8 +114,8 @@ public sealed partial class GitMirror
         });
 
     /// <summary>
-    /// Returns a commit's first parent, which for a merge is the previous tip of the target branch. Returns null for a root commit or a
-    /// commit that is not in the mirror.
+    /// Returns a commit's first parent. For a merge commit, the first parent is the previous tip of the target branch. Returns null if the
+    /// commit has no parent or is not in the mirror.
     /// </summary>
     public string? ParentOf(string commit) =>
         _repository.Read(repository => repository.Lookup<Commit>(commit)?.Parents.FirstOrDefault()?.Sha);

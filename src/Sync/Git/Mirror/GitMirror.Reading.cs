@@ -8,11 +8,12 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 /// <summary>Reads the manifests under the configured path.</summary>
 public sealed partial class GitMirror
 {
-    /// <summary>The renderer for the followed folder. If null, every YAML file is read without rendering.</summary>
+    /// <summary>The renderer for the configured folder. If null, every YAML file is read without rendering.</summary>
     public ManifestRenderer? Renderer { get; private init; }
 
     /// <summary>
-    /// The default render mode. The operator replaces <see cref="RenderMode.Auto"/> after it has observed the live clusters.
+    /// The default render mode. After the operator has observed the live clusters, it replaces <see cref="RenderMode.Auto"/> with a
+    /// specific mode.
     /// </summary>
     public RenderMode Mode { get; set; }
 

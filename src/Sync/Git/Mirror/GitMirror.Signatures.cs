@@ -5,8 +5,8 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Verifies commit and tag signatures. If signatures are required, a revision is trusted only after this process has verified it, because a
-/// previous process may have run without verification.
+/// Verifies commit and tag signatures. If signatures are required, each operator process verifies a revision itself before trusting it,
+/// because a previous process may have run without verification.
 /// </summary>
 public sealed partial class GitMirror
 {
@@ -59,8 +59,8 @@ public sealed partial class GitMirror
     }
 
     /// <returns>
-    /// The followed annotated tag if it points to the commit, otherwise null. A tag object with a different name is ignored, because its
-    /// signature was not made for the followed tag.
+    /// The configured annotated tag, or null if that tag does not point to the commit. A tag object with a different name is ignored,
+    /// because its signature was not made for the configured tag.
     /// </returns>
     private TagAnnotation? FollowedTag(Repository repository, Commit commit)
     {

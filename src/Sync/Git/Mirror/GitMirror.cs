@@ -12,12 +12,12 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 /// </summary>
 public sealed partial class GitMirror : IDisposable
 {
-    /// <summary>The local ref that records the remote ref's target at the last fetch.</summary>
+    /// <summary>The local ref that stores the result of the last fetch.</summary>
     private const string FetchedRef = "refs/gitops/fetched";
 
     /// <summary>
-    /// The local ref for the commit that was last reported as <see cref="PollResult.Advanced"/>. It differs from the fetched ref while the
-    /// operator rejects a force push.
+    /// The local ref for the last accepted commit, which a poll reported as <see cref="PollResult.Advanced"/>. This ref differs from
+    /// <c>FetchedRef</c> while the operator rejects a force push.
     /// </summary>
     private const string AcceptedRef = "refs/gitops/accepted";
 
@@ -36,8 +36,8 @@ public sealed partial class GitMirror : IDisposable
     public RepositoryOptions Options => _repository.Options;
 
     /// <summary>
-    /// The most recently accepted revision, which a previous process may have stored. Null if no trusted revision is known or the folder is
-    /// unreadable. Polls report the cause.
+    /// The last revision that the operator accepted from the remote, possibly before a restart. Null if no trusted revision is known or the
+    /// mirror's folder is unreadable. A poll then reports the cause.
     /// </summary>
     public string? Revision => Accepted is { } accepted && IsTrusted(accepted) ? accepted : null;
 
@@ -45,8 +45,8 @@ public sealed partial class GitMirror : IDisposable
     private string? Accepted => _revision ??= _accepted.Read() ?? AcceptedInCopy();
 
     /// <summary>
-    /// Overrides the locally stored accepted revision, because another replica may have accepted a newer revision. A branch that does not
-    /// contain this revision is treated as force-pushed.
+    /// Overrides the accepted revision that is stored on disk, because another operator replica may have accepted a newer revision. If the
+    /// remote branch does not contain the given revision, the branch is treated as force-pushed.
     /// </summary>
     public void Recall(string revision)
     {
@@ -96,8 +96,8 @@ public sealed partial class GitMirror : IDisposable
             var result = await _repository.RunAsync(() => FollowAsync(cancellationToken), cancellationToken);
             if (result is PollResult.Failed && Options.IsSigned && Accepted is { } accepted)
             {
-                // The error concerns the remote's current state. Verify the previously accepted revision, so that the operator can keep
-                // using it.
+                // The poll failed, but the previously accepted revision may still be valid. Verify its signature, so that the operator can
+                // keep using that revision.
                 await DistrustAsync(accepted, cancellationToken);
             }
 
@@ -224,8 +224,8 @@ public sealed partial class GitMirror : IDisposable
             throw Lost(repository, before);
         }
 
-        // Only a branch is expected to fast-forward, because a tag or commit selects one exact revision. Even a rebuilt mirror has the
-        // branch's full history, so a missing accepted commit means that the branch was rewritten.
+        // Check only branches for force pushes, because a tag or commit ID selects one exact revision. Even a rebuilt mirror has the
+        // branch's full history. If the last accepted commit is missing, the branch was therefore rewritten.
         var rewritten =
             before is not null
             && remoteRef.StartsWith("refs/heads/", StringComparison.Ordinal)
@@ -239,7 +239,10 @@ public sealed partial class GitMirror : IDisposable
         return new PollResult.Advanced(before, commit.Sha, rewritten);
     }
 
-    /// <summary>Returns whether the new tip confirms a force push with a commit message trailer that names the replaced revision.</summary>
+    /// <summary>
+    /// Returns true if the new tip confirms that a force push is intended. The commit message must have a <c>Replaces-Revision</c> trailer
+    /// that names the last accepted revision.
+    /// </summary>
     private static bool IsMeant(Commit tip, string before) =>
         tip
             .Message.Split('\n')

@@ -5,16 +5,16 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Finds the commit that last changed a manifest's files, like <c>git log -1 -- PATH…</c>. The walk follows the parent in which the files
-/// are identical, until there is no such parent. One walk handles all manifests and stops at the starting commit of the previous walk, so a
-/// poll examines only new commits.
+/// Finds the commit that last changed a manifest's files, like <c>git log -1 -- PATH…</c>. The search moves from a commit to a parent in
+/// which the files are identical, until no such parent exists. One search handles all manifests. Results are cached, so each poll examines
+/// only new commits.
 /// </summary>
 internal sealed class LastChanges(int maxCommits)
 {
-    /// <summary>Up to this number of paths, separate lookups are cheaper than a diff of two trees.</summary>
+    /// <summary>For this many paths or fewer, looking up each path is cheaper than a diff of two trees.</summary>
     private const int FewPaths = 20;
 
-    /// <summary>The results of the last walk only, so that deleted paths do not accumulate.</summary>
+    /// <summary>The cached results. Only the results of the last search are kept, so that deleted paths do not accumulate.</summary>
     private volatile ImmutableDictionary<ManifestFiles, CachedLastChange> _known = ImmutableDictionary<
         ManifestFiles,
         CachedLastChange
@@ -28,7 +28,10 @@ internal sealed class LastChanges(int maxCommits)
         return found.ToImmutableDictionary();
     }
 
-    /// <summary>Looks up one file. It uses the results of <see cref="Find"/> but does not replace them.</summary>
+    /// <summary>
+    /// Returns the commit that last changed one file. This method uses the cached results of <see cref="Find"/> but does not update the
+    /// cache.
+    /// </summary>
     /// <returns>Null if the file does not exist, or its last change is beyond the history limit.</returns>
     public string? FindOne(Repository repository, Commit start, string path) =>
         start.Tree[path] is null ? null : Walk(repository, start, [new(path)], _known).GetValueOrDefault(new ManifestFiles(path));
@@ -66,7 +69,7 @@ internal sealed class LastChanges(int maxCommits)
                     waiting[parent.Sha].AddRange(unchanged);
                 }
 
-                // Visit the newest commit first, so that walks along different branches are combined again at their common ancestor.
+                // Visit the newest commit first, so that the common ancestor of several branches is examined only once.
                 order.Enqueue(parent, -parent.Committer.When.ToUnixTimeSeconds());
             }
 
@@ -100,7 +103,7 @@ internal sealed class LastChanges(int maxCommits)
         bool Differs(string path) => parent.Tree[path]?.Target.Id != commit.Tree[path]?.Target.Id;
     }
 
-    /// <summary>A diff of two trees only descends into the folders that differ.</summary>
+    /// <summary>Returns the paths that differ between two commits. The diff skips folders that are identical.</summary>
     private static HashSet<string> Diff(Repository repository, Commit parent, Commit commit)
     {
         using var changes = repository.Diff.Compare<TreeChanges>(

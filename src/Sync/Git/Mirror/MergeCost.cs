@@ -3,15 +3,17 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Checks a pull request against the size limits before it is merged. libgit2's merge walks entire trees without a limit, and a pull
-/// request can nest a few small trees so that they expand to billions of entries.
+/// Checks a pull request against the size limits before a trial merge. A merge in libgit2 walks entire trees without a limit. A malicious
+/// pull request could nest a few small trees so that they expand to billions of entries.
 /// </summary>
 internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
 {
     private int _entries;
 
-    /// <summary>Walks the entries that differ between the pull request and its merge base.</summary>
-    /// <returns>The exceeded limit as the end of a sentence, or null if the pull request is within the limits.</returns>
+    /// <summary>Checks the tree entries that differ between the pull request and its merge base.</summary>
+    /// <returns>
+    /// A description of the exceeded limit, worded as the end of a sentence. Null if the pull request is within the limits.
+    /// </returns>
     public string? Excess(Tree from, Tree proposed) => from.Id == proposed.Id ? null : Excess(from, proposed, 0);
 
     private string? Excess(Tree? from, Tree proposed, int depth)

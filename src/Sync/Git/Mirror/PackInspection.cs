@@ -5,8 +5,9 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Removes fetched packs that contain an oversized commit, tag or tree. The operator checks a blob's size before reading it, but a history
-/// walk loads these other objects fully into the operator's memory. A few kilobytes of pack data can expand to hundreds of megabytes.
+/// Removes fetched packs that contain an oversized commit, tag or tree. A few kilobytes of pack data can expand to hundreds of megabytes.
+/// The operator checks the size of a blob before reading it, but walking the history loads commits, tags and trees into memory without such
+/// a check.
 /// </summary>
 internal sealed class PackInspection
 {

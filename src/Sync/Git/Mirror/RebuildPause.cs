@@ -3,8 +3,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Limits how often a mirror is rebuilt. A corrupt remote produces a corrupt mirror on every fetch, so a user who can push or open a pull
-/// request could otherwise make the operator clone endlessly.
+/// Limits how often a mirror is rebuilt. A corrupt remote produces a corrupt mirror on every fetch. Without this limit, any user who can
+/// push or open a pull request could make the operator clone endlessly.
 /// </summary>
 internal sealed class RebuildPause(TimeProvider time)
 {

@@ -19,8 +19,8 @@ internal static class FolderListing
         }
         catch (LibGit2SharpException)
         {
-            // Fall back to the git program. It can read repositories that libgit2 rejects, such as those of another user, and it reports
-            // any error.
+            // Fall back to the git executable, which also reports any error. It can read repositories that libgit2 rejects, such as a
+            // repository that another user owns.
             return null;
         }
     }

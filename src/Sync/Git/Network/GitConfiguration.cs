@@ -3,8 +3,8 @@ using System.Text;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// Builds the complete configuration for a <c>git</c> process. The user's and the system's configuration are excluded, because an
-/// <c>insteadOf</c> or proxy setting could send the token to another host.
+/// Builds the complete configuration for a <c>git</c> process. The user-level and system-level Git configuration files are excluded,
+/// because an <c>insteadOf</c> or proxy setting could send the token to another host.
 /// </summary>
 internal static class GitConfiguration
 {
@@ -25,8 +25,9 @@ internal static class GitConfiguration
         """;
 
     /// <summary>
-    /// Additional settings for network commands. Each fetch writes a single pack, so the kernel's file size limit caps the fetch. Redirects
-    /// are disabled, because <see cref="HttpListing"/> resolves them and restricts them to the same host.
+    /// Additional settings for commands that contact a server. Each fetch writes a single pack, so the kernel's file size limit also limits
+    /// the size of the fetch. Redirects are disabled in Git, because <see cref="HttpListing"/> has already followed them and allows only
+    /// redirects to the same host.
     /// </summary>
     private const string Remote = """
         [fetch]
@@ -56,11 +57,11 @@ internal static class GitConfiguration
             text.Append("\tsslCAPath = /dev/null\n");
         }
 
-        // A header sends the credentials with the first request, so Git does not retry after the server rejects them.
+        // Pass the credentials as a header, so that Git sends them with the first request and does not retry if the server rejects them.
         return login is null ? text.ToString() : text.Append($"\textraHeader = {Quoted($"Authorization: {login}")}\n").ToString();
     }
 
-    /// <summary>Returns the CA file that the operator's own HTTP requests also use, or null for the system's CAs.</summary>
+    /// <summary>Returns the CA file for Git, or null to use the system's CAs. The operator's own HTTP requests use the same file.</summary>
     private static string? AuthoritiesFile(RepositoryOptions options)
     {
         var ofEnvironment = Environment.GetEnvironmentVariable("SSL_CERT_FILE");

@@ -32,7 +32,8 @@ internal sealed class GitLogin
 
         if (options.Tokens is { } source)
         {
-            // Identify the credentials by their source, so that a renewed token does not reset the backoff after an authentication failure.
+            // Identify the credentials by the token source instead of the token. Otherwise, each token renewal would reset the backoff that
+            // follows an authentication failure.
             var (made, error) = await source.GetAsync(cancellationToken);
             return error is null ? (new(source.Username, made, source.Name), null) : (null, error);
         }

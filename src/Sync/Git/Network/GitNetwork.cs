@@ -4,15 +4,15 @@ namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
 /// Fetches from and pushes to Git servers by running <c>git</c>. For local folders and HTTP servers, this class looks up refs without
-/// starting a process. It cancels a call if the server is unresponsive or the call takes too long. All text from a remote passes through
-/// this class, which redacts it.
+/// starting a process. A call is canceled if the server is unresponsive or the call takes too long. This class also removes secrets from
+/// all text that a remote sends.
 /// </summary>
 /// <param name="git">The path of the Git executable, or its name in PATH.</param>
 public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposable
 {
     /// <summary>
-    /// The maximum duration of a call that keeps receiving data, as a multiple of the network timeout. By default, this allows 10 minutes
-    /// for a fetch of 512 MiB.
+    /// The time limit for a call that keeps receiving data, as a multiple of the network timeout. With the default timeout, the limit is 10
+    /// minutes, which is sized for a fetch of 512 MiB.
     /// </summary>
     private const int MostTimeouts = 20;
 
@@ -225,7 +225,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var options = call.Options;
         var request = call.Request;
 
-        // A failed call since the last fetch has cleared the cached repository URL, so resolve the URL again.
+        // A failed call clears the cached URL of the repository. In that case, resolve the URL again.
         if (IsHttp(options) && _listing.PlaceOf(options.Url) is null)
         {
             var listed = await _listing.FindAsync(options, [], call.Login.Header, call.Heard, cancellationToken);

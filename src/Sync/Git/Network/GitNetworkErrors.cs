@@ -10,7 +10,10 @@ internal static partial class GitNetworkErrors
 
     private const int MaxLines = 3;
 
-    /// <summary>Longer lines are dropped rather than truncated, because redaction cannot recognize a partial token.</summary>
+    /// <summary>
+    /// The maximum length of an output line. Longer lines are dropped, because a truncated line could contain part of a token, which
+    /// redaction would miss.
+    /// </summary>
     private const int MaxLineLength = 500;
 
     /// <summary>The message fragments that identify each kind of error. The first match wins.</summary>
@@ -125,7 +128,7 @@ internal static partial class GitNetworkErrors
         };
 
     /// <summary>
-    /// Returns whether a rebuild could fix the error. That is the case if the output indicates corrupt local data and not a disk problem.
+    /// Returns true if rebuilding the mirror could fix the error. The output must indicate corrupt local data rather than a disk problem.
     /// </summary>
     public static bool MayBeDamage(string said)
     {

@@ -19,10 +19,10 @@ internal sealed record GitNetworkRequest
     /// </summary>
     public IReadOnlyList<string> RemoteRefs { get; init; } = [];
 
-    /// <summary>Whether the caller of a fetch accepts a remote that has no matching ref.</summary>
+    /// <summary>True if it is acceptable for a fetch to find no matching ref on the remote.</summary>
     public bool MayBeMissing { get; init; }
 
-    /// <summary>The local ref in which a fetch stores the remote ref's target.</summary>
+    /// <summary>The local ref that a fetch updates.</summary>
     public string LocalRef { get; init; } = "";
 
     /// <summary>Whether a fetch retrieves only the newest commit, without its history.</summary>
@@ -53,7 +53,7 @@ internal sealed record GitNetworkReply
     /// <summary>Whether the fetch was terminated because it reached <see cref="GitNetworkRequest.MaxBytes"/>.</summary>
     public bool HasPassedMaxBytes { get; init; }
 
-    /// <summary>Whether the server reported a rate limit, which also applies to other repositories on that server.</summary>
+    /// <summary>True if the server reported a rate limit. The rate limit also applies to other repositories on that server.</summary>
     public bool IsRateLimit { get; init; }
 
     /// <summary>The delay that the server requested before the next call, or null if it specified no delay.</summary>

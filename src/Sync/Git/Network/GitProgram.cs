@@ -72,7 +72,7 @@ internal sealed partial class GitProgram(string file)
         using var errors = process.StandardError;
         try
         {
-            // A fetch waits for its standard input, so it cannot start working before the limits are set.
+            // A fetch first waits for its standard input, so the limits are in place before the fetch starts working.
             ProcessLimits.Set(process.Id, call.Limits.MaxMemoryBytes, call.MaxFileBytes);
             var answered = ReadAsync(output.BaseStream, cancellationToken);
             var said = ListenAsync(errors, heard, cancellationToken);
@@ -86,7 +86,7 @@ internal sealed partial class GitProgram(string file)
             {
                 process.Kill(entireProcessTree: true);
 
-                // The process must have exited before the caller removes its leftover files.
+                // Wait for the process to exit, because the caller then removes the files that the process left behind.
                 await process.WaitForExitAsync(CancellationToken.None);
             }
         }

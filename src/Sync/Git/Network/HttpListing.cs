@@ -21,12 +21,14 @@ internal sealed class HttpListing : IDisposable
     private readonly GitHttpClients _clients = new();
 
     /// <summary>
-    /// The resolved location of each repository, keyed by the configured URL. The two differ if the server redirects a renamed repository.
+    /// The resolved location of each repository, keyed by the configured URL. The location differs from that URL if the server redirects
+    /// requests for a renamed repository.
     /// </summary>
     private readonly ConcurrentDictionary<string, HttpPlace> _places = [];
 
     /// <summary>
-    /// Returns the location that the last listing resolved, or null if the repository has not been listed or the last listing failed.
+    /// Returns the repository's location after redirects. Returns null if the repository's refs have not been listed yet, or the last
+    /// attempt failed.
     /// </summary>
     public HttpPlace? PlaceOf(string url) => _places.GetValueOrDefault(url);
 
@@ -166,7 +168,9 @@ internal sealed class HttpListing : IDisposable
         return Choose(refs, await ReadListAsync(lines, first, refs, call.Heard, cancellationToken));
     }
 
-    /// <summary>Reads lines that consist of an object ID and a ref name, and returns the requested refs.</summary>
+    /// <summary>
+    /// Parses the server's ref list, in which each line has an object ID and a ref name. Returns only the requested refs.
+    /// </summary>
     private static async Task<Dictionary<string, string>> ReadListAsync(
         PacketLines lines,
         string? line,
@@ -301,7 +305,7 @@ internal sealed class HttpListing : IDisposable
     /// <summary>Holds the state that the requests of one listing share.</summary>
     private sealed record Call(RepositoryOptions Options, string? Login, Action<string> Heard)
     {
-        /// <summary>The repository's location and capabilities, according to the responses so far.</summary>
+        /// <summary>The repository's location and the server's capabilities, as learned from the responses received so far.</summary>
         public required HttpPlace Place { get; set; }
 
         // The generated ToString method would print the credentials.

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Sync.Git.Network;
 internal sealed record HttpPlace(string Url, bool HasProtocol2, bool HasAskedForLogin)
 {
     /// <summary>
-    /// Whether to send credentials with the first request. Plain HTTP exposes them to the network, so it requires a prior challenge from
-    /// the server.
+    /// True if the first request may include the credentials. Plain HTTP exposes credentials to the network, so they are sent over plain
+    /// HTTP only after the server has requested authentication.
     /// </summary>
     public bool TakesLogin => HasAskedForLogin || Url.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
 

@@ -22,7 +22,7 @@ internal sealed record RemoteAddress(string Url, string Protocol)
 
     /// <summary>
     /// Creates an address that makes Git run a command directly (see git-remote-ext). Git's normal SSH and local transports require a
-    /// shell, which the container image does not include.
+    /// shell, and the container image has no shell.
     /// </summary>
     private static RemoteAddress Command(IEnumerable<string> words) => new($"ext::{string.Join(' ', words)}", "ext");
 }

@@ -4,8 +4,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// Tracks the backoff for Git servers. The delay grows while a server is busy or failing. Rejected credentials are retried only after their
-/// file changes or several minutes pass, because servers block accounts and IP addresses after a few failed logins.
+/// Tracks the backoff for Git servers. The delay grows while a server is busy or failing. If a server rejects the credentials, the operator
+/// retries only after the credential file has changed or several minutes have passed. Servers block accounts and IP addresses after a few
+/// failed logins.
 /// </summary>
 internal sealed class ServerPauses(TimeProvider time)
 {
@@ -13,7 +14,7 @@ internal sealed class ServerPauses(TimeProvider time)
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan AfterRefusedLogin = TimeSpan.FromMinutes(5);
 
-    /// <summary>The initial delay after a rate limit response without a retry time, as the major Git providers recommend.</summary>
+    /// <summary>The initial delay if a rate limit response specifies no retry time. The major Git providers recommend this value.</summary>
     private static readonly TimeSpan AfterRateLimit = TimeSpan.FromMinutes(1);
 
     /// <summary>
@@ -31,7 +32,8 @@ internal sealed class ServerPauses(TimeProvider time)
         ?? (operation == GitNetworkOperation.Push ? Standing(Writing(options, login)) : null);
 
     /// <summary>
-    /// Records a reply. Each consecutive busy or authentication error doubles the backoff. Any other reply resets the backoff.
+    /// Records the result of a call. Each consecutive <c>Busy</c> or <c>Auth</c> error doubles the backoff. Any other result resets the
+    /// backoff.
     /// </summary>
     public void Answered(RepositoryOptions options, string login, GitNetworkOperation operation, GitNetworkReply reply)
     {
@@ -48,8 +50,8 @@ internal sealed class ServerPauses(TimeProvider time)
             return;
         }
 
-        // A rate limit applies to the credentials across the whole server. A rejected push pauses only pushes, because the credentials may
-        // still allow reads.
+        // A rate limit pauses all repositories that use these credentials on the server. An authentication failure during a push pauses
+        // only pushes, because the credentials may still allow reads.
         var (key, first) = reply switch
         {
             { IsRateLimit: true } => (Server(options, login), AfterRateLimit),

@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// Builds the SSH client's command line. The client uses only the configured key and known hosts file, and ignores the user's and the
-/// system's SSH configuration. It reads both files on every call, so rotated files take effect immediately.
+/// Builds the SSH client's command line. The client uses only the configured key file and known hosts file, and ignores the user-level and
+/// system-level SSH configuration. The client reads the two files on every call, so rotated files take effect immediately.
 /// </summary>
 internal static partial class SshCommand
 {

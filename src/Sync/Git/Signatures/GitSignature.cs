@@ -13,8 +13,8 @@ internal sealed record GitSignature(string Text, string Signed)
     private const string OpenPgpBeginning = "-----BEGIN PGP SIGNATURE-----";
 
     /// <summary>
-    /// The character that replaces invalid UTF-8 during decoding. If the payload contains it, the original signed bytes cannot be
-    /// recovered.
+    /// The character that replaces invalid UTF-8 during decoding. If the payload contains this character, the original signed bytes cannot
+    /// be recovered.
     /// </summary>
     private const char Replaced = '\uFFFD';
 
@@ -40,8 +40,8 @@ internal sealed record GitSignature(string Text, string Signed)
 
     /// <summary>
     /// Extracts the signature from the end of a tag's message. LibGit2Sharp does not expose the raw tag, so this method reconstructs the
-    /// payload. An incorrect reconstruction can only make verification fail. A valid signature therefore covers exactly this commit and tag
-    /// name.
+    /// signed payload from the tag's fields. This is safe, because an incorrect payload fails verification. If verification succeeds, the
+    /// signature covers the tag's name and its target commit.
     /// </summary>
     /// <returns>The signature, or null if the tag is unsigned.</returns>
     public static GitSignature? FromTag(TagAnnotation tag)

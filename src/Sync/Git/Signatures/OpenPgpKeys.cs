@@ -29,7 +29,7 @@ internal sealed class OpenPgpKeys
         {
             var keys = blocks
                 .SelectMany(block => new PgpPublicKeyRingBundle(PgpUtilities.GetDecoderStream(AsStream(Beginning + block))).GetKeyRings())
-                // Merge duplicate keys, because a later export may contain a new expiration date or a revocation.
+                // Merge duplicate keys, because a newer export of the same key may contain a new expiration date or a revocation.
                 .GroupBy(ring => Convert.ToHexString(ring.GetPublicKey().GetFingerprint()))
                 .Select(copies => copies.Aggregate(PgpPublicKeyRing.Join))
                 .ToImmutableArray();
@@ -96,8 +96,8 @@ internal sealed class OpenPgpKeys
         return signature.SignatureType == PgpSignature.BinaryDocument && signature.Verify() ? null : TrustedKeys.Bad;
     }
 
-    /// <param name="primary">The primary key if the key is a subkey, otherwise null.</param>
-    /// <returns>The reason that the key is rejected as the end of a sentence, or null if the key is valid.</returns>
+    /// <param name="primary">The primary key if <c>key</c> is a subkey, otherwise null.</param>
+    /// <returns>The reason for rejecting the key, worded as the end of a sentence. Null if the key is valid.</returns>
     private string? FindSignatureFault(PgpPublicKey key, PgpPublicKey? primary)
     {
         if (key.HasRevocation())

@@ -46,7 +46,7 @@ internal static class OpenPgpSelfSignatures
 
     public static DateTimeOffset Utc(DateTime time) => new(DateTime.SpecifyKind(time, DateTimeKind.Utc));
 
-    /// <summary>Returns the newest certification of a user ID, and whether the owner has since revoked the ID.</summary>
+    /// <summary>Returns the newest certification of a user ID, and whether the key's owner revoked the ID afterward.</summary>
     private static (PgpSignature? Made, bool IsRevoked) StatementOn(string name, PgpPublicKey primary)
     {
         var certified = NewestOf(made => made.IsCertification());

@@ -78,7 +78,9 @@ internal static class SshKeygen
 
 internal sealed record SshKeygenAnswer(bool IsGood, string Output, string Errors)
 {
-    /// <summary>The last line of the error output. A fix is appended if the process's user ID has no passwd entry.</summary>
+    /// <summary>
+    /// The last line of the error output. If the cause is a user ID that is missing from <c>/etc/passwd</c>, the text also suggests a fix.
+    /// </summary>
     public string Reason
     {
         get

@@ -46,8 +46,8 @@ public sealed partial class StatusBranch
     }
 
     /// <summary>
-    /// Returns whether the remote branch itself is corrupt. That is the case if reading the same tip also failed in a newly rebuilt local
-    /// copy.
+    /// Returns true if the status branch is corrupt on the remote. This is assumed if the branch tip is still unreadable after the local
+    /// copy was rebuilt.
     /// </summary>
     private bool IsOfRemote(LibGit2SharpException e, Repository repository)
     {

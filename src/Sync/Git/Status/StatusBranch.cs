@@ -29,7 +29,10 @@ public sealed partial class StatusBranch : IDisposable
     /// <summary>A remote tip that was unreadable even after the local copy was rebuilt.</summary>
     private string? _unusableTip;
 
-    /// <summary>The last known tip and its status, which allow the next commit to write only the files that changed.</summary>
+    /// <summary>
+    /// The last known tip of the branch and the status in that tip. With this information, the next commit writes only the files that
+    /// changed.
+    /// </summary>
     private (string Tip, StatusCommit Status)? _written;
 
     private StatusBranch(BareRepository repository, string name, TimeProvider time, Random random)
@@ -44,7 +47,7 @@ public sealed partial class StatusBranch : IDisposable
     public string Name { get; }
 
     /// <summary>
-    /// The error to report if the branch contains another Kubernetes cluster's status. Null if no conflict has been detected.
+    /// The error to report if the branch contains the status of another Kubernetes cluster. Null if no conflict has been detected.
     /// </summary>
     public SyncError? Conflict { get; private set; }
 
@@ -95,7 +98,7 @@ public sealed partial class StatusBranch : IDisposable
             MaxBytes = options.Limits.MaxFetchBytes,
             MayBeMissing = true,
 
-            // Only the tip is needed to read and write the status, and the history grows without limit.
+            // Fetch only the tip. Reading and writing the status needs no history, and the history grows without limit.
             IsShallow = true,
         };
         return new(BareRepository.Open(directory, options, network, name, tip), name, time ?? TimeProvider.System, random ?? Random.Shared);
@@ -175,7 +178,8 @@ public sealed partial class StatusBranch : IDisposable
 
             if (Fetched() == parent)
             {
-                // The tip has not moved, so the server rejected the commit itself and a retry would not help.
+                // The remote tip has not moved, so a concurrent push is not the cause. The server rejected the commit itself, and a retry
+                // would not help.
                 return Failed(SyncErrorKind.Refused, reply.Message);
             }
 
@@ -218,7 +222,7 @@ public sealed partial class StatusBranch : IDisposable
             case null:
                 break;
             case SyncErrorKind.RefMissing when Fetched() is not null:
-                // The remote branch was deleted. Clear the shallow local copy, because a commit cannot be pushed without its history.
+                // The remote branch was deleted. Clear the local copy, because it is shallow and lacks the history that a push would need.
                 _repository.Clear();
                 break;
             case SyncErrorKind.RefMissing:
@@ -290,7 +294,10 @@ public sealed partial class StatusBranch : IDisposable
         _repository.Read(repository => repository.Refs.Add(FetchedRef, new ObjectId(commit), allowOverwrite: true).CanonicalName);
 
     /// <param name="Commit">The commit to push, or null if no push is needed.</param>
-    /// <param name="Unreadable">The reason that the commit replaces the branch's history, or null if the commit builds on the tip.</param>
+    /// <param name="Unreadable">
+    /// The reason that the branch tip is unreadable, in which case the commit replaces the branch's history. Null if the commit builds on
+    /// the tip.
+    /// </param>
     /// <param name="OtherCluster">
     /// The ID of another Kubernetes cluster whose status is on the branch, or null if there is no conflict.
     /// </param>

@@ -13,8 +13,8 @@ public sealed record StatusCommit
     public required ImmutableSortedDictionary<string, string> Files { get; init; }
 
     /// <summary>
-    /// The revision of the watched branch that the status describes, or null if no revision is readable. If null, the commit reuses the
-    /// source revision of its parent and does not claim the branch for <see cref="KubernetesCluster"/>.
+    /// The revision of the configured branch that the status describes, or null if no revision is readable. If null, the commit copies the
+    /// source revision from its parent commit and does not record <see cref="KubernetesCluster"/> on the status branch.
     /// </summary>
     public required string? SourceCommit { get; init; }
 
@@ -56,7 +56,7 @@ public sealed record StatusCommit
         }
     }
 
-    /// <summary>Returns whether both statuses produce the same tree when they are applied to the same tip.</summary>
+    /// <summary>Returns true if this status and the other status would produce the same Git tree on the same parent commit.</summary>
     internal bool HasFilesOf(StatusCommit other) =>
         KubernetesCluster == other.KubernetesCluster
         && Owned.SequenceEqual(other.Owned)

@@ -5,8 +5,8 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Status;
 
 /// <summary>
-/// Builds a status commit in the object database. The result depends only on the tip, the files and the source commit. After a concurrent
-/// push, the caller therefore rebuilds the commit on the new tip and never needs to merge.
+/// Builds a status commit in the object database. The result depends only on the branch tip, the status files and the source commit. After
+/// a concurrent push, the caller can therefore rebuild the commit on the new tip and never needs to merge.
 /// </summary>
 internal static class StatusCommitBuilder
 {
@@ -17,7 +17,7 @@ internal static class StatusCommitBuilder
     private const int MaxSubjectLength = 120;
 
     /// <param name="ofTip">
-    /// The status that the tip was built from, or null if it is unknown. Only files that differ from this status are written.
+    /// The status that the tip already contains, or null if that status is unknown. Only files that differ from that status are written.
     /// </param>
     /// <returns>The unsigned commit, or null if the tip already has the desired tree.</returns>
     public static Commit? Build(Repository repository, Commit? tip, StatusCommit status, StatusAuthor author, StatusCommit? ofTip = null)
@@ -44,7 +44,8 @@ internal static class StatusCommitBuilder
         Commit.CreateBuffer(commit.Author, commit.Committer, commit.Message, commit.Tree, commit.Parents, prettifyMessage: false, null);
 
     /// <summary>
-    /// Returns the Kubernetes cluster ID that is recorded on the branch if it conflicts with the status's ID. Otherwise, returns null.
+    /// Returns the ID of the Kubernetes cluster that owns the branch, if the new status is from a different Kubernetes cluster. Otherwise,
+    /// returns null.
     /// </summary>
     public static string? OtherCluster(Repository repository, Commit? tip, StatusCommit status) =>
         status.KubernetesCluster is { } own
@@ -56,7 +57,8 @@ internal static class StatusCommitBuilder
             : null;
 
     /// <summary>
-    /// An ID can end with a space and a shard name. An unsharded operator and one of its shards count as the same writer.
+    /// Returns true if two Kubernetes cluster IDs identify the same writer. An ID can end with a space and a shard name. An ID without a
+    /// shard name matches the same ID with any shard name.
     /// </summary>
     private static bool IsSameWriter(string one, string other) => one == other || one == other.Split(' ')[0] || one.Split(' ')[0] == other;
 
@@ -87,7 +89,8 @@ internal static class StatusCommitBuilder
     }
 
     /// <param name="there">
-    /// The files of the tip, or an empty dictionary if they are unknown. In that case, all owned folders are rewritten.
+    /// The files in the branch tip. If they are unknown, pass an empty dictionary, and all folders in <c>StatusCommit.Owned</c> are
+    /// rewritten.
     /// </param>
     private static IEnumerable<string> FindPathsToRemove(StatusCommit status, ImmutableSortedDictionary<string, string> there)
     {

@@ -3,12 +3,12 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Status;
 
 /// <summary>
-/// Reads the text files under one folder of the status branch. The content is untrusted, because any user with push access can change it. A
-/// small fetch can also contain many copies of the same file or folder. Content beyond the limits is skipped, and the limits far exceed the
-/// operator's own output.
+/// Reads the text files under one folder of the status branch. The content is untrusted, because any user with push access can change it.
+/// Even a small fetch can expand to many copies of the same file or folder. This class therefore skips content that exceeds its limits. The
+/// limits are far higher than the operator's own status files need.
 /// </summary>
 /// <param name="spend">
-/// A callback that receives each file's in-memory size in bytes before the file is read. It throws to abort the read.
+/// A callback that receives each file's in-memory size in bytes before the file is read. The callback can throw to abort the read.
 /// </param>
 internal sealed class StatusFolderReader(Repository repository, Action<long> spend)
 {

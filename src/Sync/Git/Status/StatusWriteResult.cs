@@ -10,7 +10,10 @@ public abstract record StatusWriteResult
     /// <param name="Tries">The number of push attempts. It is greater than 1 if other writers pushed concurrently.</param>
     public sealed record Written(string Commit, int Tries) : StatusWriteResult
     {
-        /// <summary>The ID of the unusable tip and the reason, if this commit replaced the branch's history. Otherwise null.</summary>
+        /// <summary>
+        /// If this commit replaced the branch's history, the ID of the previous tip and the reason that the tip was unusable. Otherwise
+        /// null.
+        /// </summary>
         public string? Replaced { get; init; }
     }
 

@@ -6,7 +6,8 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 namespace GitOpsOperator.Sync.Rendering.Argo;
 
 /// <summary>
-/// Translates an Argo CD Application (https://argo-cd.readthedocs.io/en/stable/user-guide/application_sources/) into sources.
+/// Converts an Argo CD Application (https://argo-cd.readthedocs.io/en/stable/user-guide/application_sources/) to the folders to render and
+/// their settings.
 /// </summary>
 internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 {
@@ -20,7 +21,8 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
             ? several
             : [application.At("spec", "source") ?? application];
 
-        // A source with a chart is in a Helm repository. A source without a path only provides values files.
+        // Skip sources that are not manifest folders. A source with a chart is in a Helm repository, and a source without a path only
+        // provides Helm values files.
         var folders = listed
             .Where(source => source.Text("chart").Length == 0 && (listed.Count == 1 || source.At("path") is not null))
             .ToList();
@@ -48,13 +50,19 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         return HasSettings(source.At("helm")) ? HelmObstacle : null;
     }
 
-    /// <summary>An operator in a spoke cluster must not follow the Applications for the cluster that runs Argo CD.</summary>
+    /// <summary>
+    /// Returns true if an Application's destination is the Kubernetes cluster in which this operator runs. If Argo CD runs in another
+    /// cluster, <c>in-cluster</c> refers to that other cluster and must not match.
+    /// </summary>
     private bool IsThisCluster(string destination) =>
         matcher.Identity.ArgoDestination is { Length: > 0 } configured and not InCluster
             ? destination == configured
             : destination == InCluster || destination.StartsWith(InClusterServer, StringComparison.Ordinal);
 
-    /// <summary>Argo CD discards a block that has only default values, such as <c>directory: {recurse: false}</c>.</summary>
+    /// <summary>
+    /// Returns true if a block has any non-default value. Argo CD discards a block that has only default values, such as <c>directory:
+    /// {recurse: false}</c>.
+    /// </summary>
     private static bool HasSettings(YamlNode? block) =>
         block.Items().Count > 0 || block.Text() is not ("" or "false") || block.Entries().Exists(entry => HasSettings(entry.Value));
 

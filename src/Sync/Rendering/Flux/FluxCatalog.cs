@@ -3,9 +3,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>
-/// Collects the GitRepositories, ConfigMaps and Secrets that Flux Kustomizations refer to. Flux reads these objects from the cluster, so a
-/// Kustomization can depend on an object that a later build defines. The repository is therefore walked repeatedly, each time with the
-/// previous walk's catalog.
+/// Collects the GitRepositories, ConfigMaps and Secrets that Flux Kustomizations refer to. Flux reads these objects from the Kubernetes
+/// cluster, so a Kustomization can depend on an object from a folder that has not been rendered yet. The operator therefore walks the
+/// repository repeatedly, and each walk uses the objects that the previous walk found.
 /// </summary>
 /// <param name="previous">The previous walk's catalog, or null in the first walk.</param>
 internal sealed class FluxCatalog(FluxCatalog? previous)

@@ -4,10 +4,14 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
-/// <summary>Translates a Flux Kustomization (https://fluxcd.io/flux/components/kustomize/kustomizations/) into a source.</summary>
+/// <summary>
+/// Converts a Flux Kustomization (https://fluxcd.io/flux/components/kustomize/kustomizations/) to the folder to render and its settings.
+/// </summary>
 internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, FluxCatalog catalog)
 {
-    /// <summary><c>flux bootstrap</c> and the Flux Operator give this name to the source of the repository that they sync.</summary>
+    /// <summary>
+    /// The name that <c>flux bootstrap</c> and the Flux Operator use for the GitRepository from which they sync the cluster.
+    /// </summary>
     private const string BootstrapSource = "flux-system";
 
     /// <summary>The fields of a GitRepository's <c>ref</c>, in order of precedence.</summary>
@@ -26,7 +30,7 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         "postBuild",
     ];
 
-    /// <returns>Null if the Kustomization does not apply this repository to this cluster. A warning then gives the reason.</returns>
+    /// <returns>Null if the Kustomization refers to another repository or Kubernetes cluster. A warning then reports the reason.</returns>
     public ManifestSource? ToSource(DeliveryManifest kustomization)
     {
         var manifest = kustomization.Manifest;

@@ -23,8 +23,8 @@ internal static class FluxVariables
                 missing.Add(Shown.Shorten($"{reference.Text("kind")} {reference.Text("name")}", 100));
             }
 
-            // A later source overrides earlier sources. A missing Secret is assumed to add only credentials, but a missing required
-            // ConfigMap could override any variable.
+            // In substituteFrom, each entry overrides the entries before it. If a required ConfigMap is not in the repository, it could
+            // override any variable. A missing Secret is assumed to add only credentials.
             if (definitions.Count == 0 && reference.Text("kind") == "ConfigMap" && !reference.IsTrue("optional"))
             {
                 hasUnknownValues = true;
@@ -48,7 +48,7 @@ internal static class FluxVariables
         return isActive ? new(values, missing, inputs) { HasUnknownValues = hasUnknownValues } : null;
     }
 
-    /// <summary>Adds a finding for each variable of a manifest that was not substituted as Flux would substitute it.</summary>
+    /// <summary>Adds a finding for each variable in a manifest that the operator could not substitute the way Flux would.</summary>
     /// <param name="manifest">The manifest, whose nodes must already point to the source files.</param>
     public static void Report(YamlNode manifest, IEnumerable<VariableProblem> problems, VariableSet variables, FindingList findings)
     {
@@ -109,7 +109,10 @@ internal static class FluxVariables
         };
     }
 
-    /// <summary>The values of a Secret are never used, because manifests are shown in plans and pull request comments.</summary>
+    /// <summary>
+    /// Returns the variables that a ConfigMap or Secret defines. The values of a Secret are never used, because manifests are shown in
+    /// plans and pull request comments.
+    /// </summary>
     private static IEnumerable<(string Name, string? Value)> ReadData(DeliveryManifest source) =>
         source
             .Manifest.Entries("data")

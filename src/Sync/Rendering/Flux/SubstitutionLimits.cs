@@ -30,5 +30,8 @@ internal sealed class SubstitutionLimits
     }
 }
 
-/// <summary>Stops a substitution. <see cref="VariableSubstitution.Apply"/> reports it as a problem.</summary>
+/// <summary>
+/// Thrown when a substitution exceeds a limit. <see cref="VariableSubstitution.Apply"/> catches the exception and returns it as a
+/// <c>VariableProblem</c>.
+/// </summary>
 internal sealed class SubstitutionLimitException : Exception;

@@ -2,23 +2,27 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
-/// <summary>A piece of a manifest, or an argument of an expression.</summary>
+/// <summary>
+/// A piece of literal text or a <c>${…}</c> expression. It is either part of a manifest or an argument of another expression.
+/// </summary>
 internal abstract record TemplatePart;
 
 /// <summary>Text whose escape sequences are already resolved.</summary>
 internal sealed record LiteralPart(string Text) : TemplatePart;
 
-/// <summary>An expression with a syntax error, up to the position of the error.</summary>
+/// <summary>The text of an invalid expression, from its start to the position of the syntax error.</summary>
 internal sealed record InvalidPart(string Text, VariableProblem Problem) : TemplatePart;
 
 /// <param name="Operator">The symbol after the name, such as <c>:=</c> or <c>//</c>. Empty for a plain <c>${NAME}</c>.</param>
 /// <param name="Source">The location of the whole expression in the manifest.</param>
 internal sealed record VariablePart(string Name, string Operator, ImmutableArray<TemplatePart> Arguments, Range Source) : TemplatePart
 {
-    /// <summary>Represents <c>${#NAME}</c>, because <c>#</c> is also the operator that removes a prefix.</summary>
+    /// <summary>
+    /// The operator name for <c>${#NAME}</c>. The symbol <c>#</c> cannot be used, because it already denotes prefix removal.
+    /// </summary>
     public const string LengthOperator = "length";
 
-    /// <summary>Unlike Bash, Flux also treats <c>:+</c> and <c>:?</c> as defaults.</summary>
+    /// <summary>The operators that specify a default value. Unlike Bash, Flux includes <c>:+</c> and <c>:?</c>.</summary>
     public static readonly string[] DefaultOperators = ["=", ":=", ":-", ":+", ":?"];
 
     public bool HasDefault => DefaultOperators.Contains(Operator);

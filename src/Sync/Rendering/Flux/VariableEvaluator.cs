@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
-/// <summary>Resolves the variables in the parts of one manifest, and collects the problems.</summary>
+/// <summary>Evaluates the <c>${…}</c> expressions in one manifest, and collects problems such as undefined variables.</summary>
 internal sealed partial class VariableEvaluator(string text, Func<string, string?> lookup, SubstitutionLimits limits)
 {
     private readonly List<VariableProblem> _problems = [];
@@ -81,7 +81,8 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
         string[] arguments = [.. variable.Arguments.Select(Expand)];
         if (_unresolvedCount > unresolvedBefore)
         {
-            // Using the text "${OFFSET}" as an offset or a pattern would produce a plausible but wrong value.
+            // An argument contains an unresolved variable. Using literal text such as "${OFFSET}" as an offset or a pattern would produce a
+            // plausible but wrong value.
             return text[variable.Source];
         }
 
@@ -99,7 +100,7 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
 
     private void Report(VariableProblem problem)
     {
-        // The fixed cost limits a manifest to about 30,000 problems, however short its expressions are.
+        // Charge a fixed cost for each problem. This limits a manifest to about 30,000 problems, even if its expressions are short.
         limits.Spend(1000 + problem.Expression.Length);
         _problems.Add(problem);
     }

@@ -7,10 +7,10 @@ namespace GitOpsOperator.Sync.Rendering.Flux;
 /// <summary>Implements the string operators of an expression. If Flux and Bash differ, this class follows Flux.</summary>
 internal static class VariableOperators
 {
-    /// <summary>Returns null if Flux fails for these arguments.</summary>
+    /// <summary>Applies a string operator to a value. Returns null if Flux would report an error for these arguments.</summary>
     public static string? Apply(string symbol, string value, string[] arguments, SubstitutionLimits limits)
     {
-        // A search compares, at worst, each character of the value with each character of the pattern.
+        // In the worst case, a search compares each character of the value with each character of the pattern.
         var patternLength = symbol is ['#' or '%' or '/', ..] ? arguments[0].Length : 0;
         limits.Spend((value.Length + 1L) * (patternLength + 1L));
         SubstitutionLimits.CheckSize(Math.Max(value.Length, patternLength));

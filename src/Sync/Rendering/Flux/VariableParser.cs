@@ -8,7 +8,7 @@ internal sealed class VariableParser(string text)
 {
     private const int MaxExcerptLength = 120;
 
-    // Each operator comes before the operators that are its prefixes.
+    // List longer operators before their prefixes, such as "##" before "#".
     private static readonly string[] Operators = [.. VariablePart.DefaultOperators, .. ": ## # %% % // /# /% / ^^ ,, ^, ,^ ^ ,".Split(' ')];
 
     private static readonly string[] TextEscapes = ["$$"];
@@ -19,7 +19,10 @@ internal sealed class VariableParser(string text)
 
     private ReadOnlySpan<char> Remaining => text.AsSpan(_position);
 
-    /// <summary>Returns null at the end of the text. After a syntax error, parsing resumes at the position of the error.</summary>
+    /// <summary>
+    /// Returns the next expression or piece of literal text, or null at the end of the text. After a syntax error, parsing resumes at the
+    /// position of the error.
+    /// </summary>
     public TemplatePart? ReadNext()
     {
         _partStart = _position;
@@ -91,7 +94,8 @@ internal sealed class VariableParser(string text)
         return isValid ? new VariablePart(name, symbol, arguments.ToImmutable(), start.._position) : null;
     }
 
-    // In Flux, only a default can mix literal text and nested expressions, and only a replacement has escape sequences.
+    // In Flux, only a default value can mix literal text and nested expressions. Escape sequences are recognized only in search-and-replace
+    // expressions.
     private bool ReadArguments(string symbol, ImmutableArray<TemplatePart>.Builder arguments, int depth)
     {
         if (VariablePart.DefaultOperators.Contains(symbol))

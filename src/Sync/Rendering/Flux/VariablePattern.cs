@@ -11,7 +11,10 @@ internal static class VariablePattern
     public static string RemovePrefix(string value, string pattern, bool longest) =>
         RemoveMatch([.. value.EnumerateRunes()], [.. pattern.EnumerateRunes()], longest) is { } rest ? string.Concat(rest) : value;
 
-    /// <summary>Flux reverses the pattern, brackets included, so a class such as <c>[0-9]</c> does not match a suffix.</summary>
+    /// <summary>
+    /// Removes a matching suffix. Flux does this by reversing the pattern, including its brackets. A character class such as <c>[0-9]</c>
+    /// therefore does not match in a suffix.
+    /// </summary>
     public static string RemoveSuffix(string value, string pattern, bool longest) =>
         RemoveMatch([.. value.EnumerateRunes().Reverse()], [.. pattern.EnumerateRunes().Reverse()], longest) is { } rest
             ? string.Concat(Enumerable.Reverse(rest))
@@ -19,7 +22,7 @@ internal static class VariablePattern
 
     private static Rune[]? RemoveMatch(Rune[] value, Rune[] pattern, bool longest)
     {
-        // matches[n] is true if the pattern that was read so far matches exactly the first n characters.
+        // matches[n] is true if the part of the pattern that was processed so far matches exactly the first n characters of the value.
         var matches = new bool[value.Length + 1];
         matches[0] = true;
         var remaining = new Queue<Rune>(pattern);

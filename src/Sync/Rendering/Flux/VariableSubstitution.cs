@@ -4,8 +4,8 @@ using System.Text;
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>
-/// Expands the <c>${VARIABLE}</c> expressions in one manifest like Flux's <c>postBuild</c> step. Unlike Flux, this class keeps undefined
-/// variables and the capture group references of relabeling rules. Flux would erase or reject both.
+/// Expands the <c>${VARIABLE}</c> expressions in one manifest like Flux's <c>postBuild</c> step. This class leaves two kinds of expression
+/// unchanged: undefined variables, and capture group references in Prometheus relabeling rules. Flux would erase or reject both.
 /// </summary>
 internal static class VariableSubstitution
 {

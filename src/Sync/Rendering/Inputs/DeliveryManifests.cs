@@ -13,7 +13,8 @@ internal static partial class DeliveryManifests
     public const string ArgoGroup = "argoproj.io";
 
     /// <summary>
-    /// Returns whether the text may contain a Flux or Argo CD manifest, without parsing the text. A false result is definitive.
+    /// Checks whether the text may contain a Flux or Argo CD manifest, without parsing the text. The check has false positives but no false
+    /// negatives.
     /// </summary>
     public static bool MayContain(string text, ManifestFilter filter) =>
         Has(text, $"{FluxKustomizeGroup}/v")
@@ -27,7 +28,7 @@ internal static partial class DeliveryManifests
     /// settings.
     /// </summary>
     /// <param name="isTemplate">True if the file has Helm expressions. A document with an unquoted expression is then ignored.</param>
-    /// <exception cref="BuildException">One of these manifests has a syntax error.</exception>
+    /// <exception cref="BuildException">A Flux or Argo CD manifest or one of its ConfigMaps has a syntax error.</exception>
     public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate)
     {
         var document = YamlTrees.Parse(path, part);

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
-/// <summary>Writes a tree as flow-style YAML without aliases, tags or comments, which every YAML parser reads the same way.</summary>
+/// <summary>Writes a tree as flow-style YAML without aliases, tags or comments. Every YAML parser reads this subset the same way.</summary>
 internal static class FlowYaml
 {
     /// <summary>Limits the output, because aliases can expand a small file to gigabytes.</summary>

@@ -7,7 +7,10 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 /// <param name="Location">The field that names the folder.</param>
 internal sealed record ManifestSource(string Folder, SourceLocation Location)
 {
-    /// <summary>Fields to merge into the folder's kustomization. Scalars replace, lists append and mappings merge.</summary>
+    /// <summary>
+    /// Fields to merge into the folder's kustomization. A scalar replaces the existing value, a list is appended to the existing list, and
+    /// mappings are merged.
+    /// </summary>
     public YamlMapping? Overrides { get; init; }
 
     /// <summary>The variables to substitute, or null if substitution is disabled.</summary>
@@ -19,7 +22,9 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     /// <summary>Selects the files of an Argo CD directory by their relative path. Null for Flux and Kustomize.</summary>
     public DirectorySelection? Directory { get; init; }
 
-    /// <summary>True if the settings change no manifest, so the folder's files can be read as they are.</summary>
+    /// <summary>
+    /// True if the source has no Kustomize overrides and no variables, so the folder's files can be read without modification.
+    /// </summary>
     public bool IsPlain => Overrides is not { Entries.Count: > 0 } && Variables is null;
 
     /// <summary>Two sources with the same key render the same manifests.</summary>
@@ -44,7 +49,7 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     }
 }
 
-/// <param name="Key">Identifies the settings behind <paramref name="Includes"/>.</param>
+/// <param name="Key">A text form of the settings from which <paramref name="Includes"/> was built, for comparing two selections.</param>
 internal sealed record DirectorySelection(bool IsRecursive, Func<string, bool> Includes, string Key);
 
 /// <summary>The values of a Flux Kustomization's variables.</summary>
@@ -57,7 +62,9 @@ internal sealed record VariableSet(
     IReadOnlyList<string> Inputs
 )
 {
-    /// <summary>True if a required ConfigMap exists only in the cluster, so no default can be trusted.</summary>
+    /// <summary>
+    /// True if a required ConfigMap is not in the repository. That ConfigMap could define any variable, so default values must not be used.
+    /// </summary>
     public bool HasUnknownValues { get; init; }
 
     public string Key =>

@@ -3,18 +3,21 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
-/// <summary>Determines whether a Flux or Argo CD source refers to the repository and revision that is being read.</summary>
+/// <summary>Determines whether a Flux or Argo CD source refers to the repository and revision that the operator is reading.</summary>
 /// <param name="Urls">The repository's URLs. Empty for a folder that has no Git remote.</param>
-/// <param name="Ref">The followed branch, tag or commit. Null for a working copy, which is assumed to match any revision.</param>
+/// <param name="Ref">The configured branch, tag or commit. Null for a working copy, which is assumed to match any revision.</param>
 public sealed record RepositoryIdentity(ImmutableArray<string> Urls, string? Ref)
 {
     public static readonly RepositoryIdentity Unknown = new([], null);
 
-    /// <summary>The name or server URL by which Argo CD knows this cluster, if that is not <c>in-cluster</c>.</summary>
+    /// <summary>
+    /// The name or server URL of this Kubernetes cluster in Argo CD. It is needed only if the name is not <c>in-cluster</c>.
+    /// </summary>
     public string ArgoDestination { get; init; } = "";
 
     /// <summary>
-    /// Whether the repository has a remote URL. A local path cannot be compared with the URL that a cluster uses for the same repository.
+    /// True if the repository has a remote URL. A local path cannot be compared with the URL that Flux or Argo CD uses for the same
+    /// repository.
     /// </summary>
     internal bool HasRemoteUrl => Urls.Any(url => !RepositoryUrl.IdentityOf(url).StartsWith('/'));
 

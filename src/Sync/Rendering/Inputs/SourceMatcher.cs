@@ -4,11 +4,15 @@ using GitOpsOperator.Sync.Files;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
-/// <summary>Resolves the repository and path of a Flux Kustomization or an Argo CD Application, and warns if it is not followed.</summary>
+/// <summary>
+/// Finds the folder of this repository that a Flux Kustomization or an Argo CD Application applies. Adds a warning if the operator must
+/// skip the Kustomization or Application.
+/// </summary>
 internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity, List<Finding> warnings)
 {
     /// <summary>
-    /// The folders that a skipped source applies with its own settings. The operator must not read these folders without those settings.
+    /// The folders of the Flux and Argo CD sources that the operator skips. The operator must not read these folders directly, because the
+    /// result would lack the settings of the source.
     /// </summary>
     public HashSet<string> ClaimedFolders { get; } = new(StringComparer.Ordinal);
 
@@ -16,10 +20,14 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
 
     public RepositoryIdentity Identity => identity;
 
-    /// <summary>Returns the folder that a manifest applies, or null if the manifest is not followed.</summary>
+    /// <summary>
+    /// Returns the folder that a Flux Kustomization or Argo CD Application applies, or null if the operator skips the manifest.
+    /// </summary>
     /// <param name="url">The source's URL, or null if the source is not defined in the repository.</param>
     /// <param name="obstacle">A reason to skip the manifest even if it refers to this repository, or null if no such reason exists.</param>
-    /// <param name="isBootstrapSource">True if the source is this repository by convention, unless its URL proves otherwise.</param>
+    /// <param name="isBootstrapSource">
+    /// True for the Flux bootstrap source. That source is assumed to be this repository, unless it has a different URL.
+    /// </param>
     public string? FindFolder(
         YamlMapping manifest,
         string path,
@@ -63,8 +71,8 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     }
 
     /// <summary>
-    /// Skips a source in this repository and adds its folder to <c>ClaimedFolders</c>. The folder is not added if it contains the manifest,
-    /// because that would hide the manifest.
+    /// Skips a Flux or Argo CD manifest that refers to this repository, and adds the folder that it applies to <c>ClaimedFolders</c>. If
+    /// the manifest itself is inside that folder, the folder is not added, because the operator would then no longer read the manifest.
     /// </summary>
     /// <returns>Always null.</returns>
     public string? Claim(YamlMapping manifest, string path, string reason)
@@ -78,8 +86,8 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     }
 
     /// <summary>
-    /// Returns the subfolder at the path, or null. The root does not count, because every repository has a root, so it cannot identify this
-    /// repository.
+    /// Returns the subfolder at the path, or null if there is no such subfolder. The root folder is excluded, because it exists in every
+    /// repository and therefore cannot identify this repository.
     /// </summary>
     private string? FindSubfolder(string path) =>
         ResolveFromRoot(path) is { } folder && TreePath.Join("", path.TrimStart('/')) != "" && tree.IsFolder(folder) ? folder : null;
@@ -94,8 +102,8 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         );
 
     /// <summary>
-    /// Resolves a path from the repository root. Outside a Git working copy, the nearest parent folder that contains the path serves as the
-    /// root.
+    /// Resolves a path from the repository root. Outside a Git working copy, the root is unknown, so this method uses the nearest parent
+    /// folder under which the path exists.
     /// </summary>
     private string? ResolveFromRoot(string path)
     {
@@ -109,7 +117,7 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         return candidates.Find(folder => folder is not null && tree.IsFolder(folder)) ?? candidates.FirstOrDefault();
     }
 
-    /// <summary>Warns that a manifest is not followed.</summary>
+    /// <summary>Warns that the operator skips a Flux or Argo CD manifest.</summary>
     /// <returns>Always null.</returns>
     public string? Skip(YamlMapping manifest, string path, string reason)
     {

@@ -30,10 +30,12 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
 
     public ManifestFilter Filter => filter;
 
-    /// <summary>The folder that paths in findings are relative to. Commands use the folder that the user named.</summary>
+    /// <summary>The base folder for the relative paths in findings. CLI commands use the folder that the user specified.</summary>
     public string ShownFrom { get; init; } = "";
 
-    /// <summary>True if the root is the file system's root, because a folder on disk is not in a Git working copy.</summary>
+    /// <summary>
+    /// True if the folder on disk is not in a Git working copy. The root of the file system then serves as the root of the tree.
+    /// </summary>
     public bool IsRootUnknown { get; init; }
 
     public string Show(string path) => ShownFrom.Length == 0 ? path : TreePath.Relative(ShownFrom, path);
@@ -99,7 +101,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         return (PathKind.Outside, "");
     }
 
-    /// <summary>Reads a file. Each input is needed several times, so a limited amount is cached.</summary>
+    /// <summary>Reads a file. Rendering reads each file several times, so files are cached up to a total size limit.</summary>
     /// <exception cref="BuildException">The file is too large.</exception>
     public byte[] ReadBytes(string path)
     {
@@ -143,7 +145,10 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
 
     public string ReadText(string path) => _kept.GetValueOrDefault(path) ?? Encoding.UTF8.GetString(ReadBytes(path)).TrimStart('\uFEFF');
 
-    /// <summary>Reads a file that is needed after the tree is closed, and charges it to the budget once.</summary>
+    /// <summary>
+    /// Reads a file and keeps the text in memory for use after the repository is closed. Each file counts against the memory budget only
+    /// once.
+    /// </summary>
     public string KeepText(string path)
     {
         if (!_kept.TryGetValue(path, out var text))

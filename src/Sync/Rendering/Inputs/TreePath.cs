@@ -31,7 +31,7 @@ public static class TreePath
         return string.Join('/', names);
     }
 
-    /// <summary>Returns true if the path is the folder or is below it.</summary>
+    /// <summary>Returns true if the path is the folder itself or is inside the folder.</summary>
     public static bool IsWithin(string path, string folder) =>
         folder.Length == 0 || path == folder || path.StartsWith($"{folder}/", StringComparison.Ordinal);
 
@@ -51,7 +51,7 @@ public static class TreePath
         return relative.Length == 0 ? "." : relative;
     }
 
-    /// <summary>Returns the folders from the root down to the given one.</summary>
+    /// <summary>Returns each folder on the path from the root to the given folder.</summary>
     internal static IEnumerable<string> FromRoot(string folder) =>
         Enumerable.Range(0, Split(folder).Length + 1).Select(count => string.Join('/', Split(folder)[..count]));
 

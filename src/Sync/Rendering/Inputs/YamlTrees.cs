@@ -15,8 +15,8 @@ internal static class YamlTrees
     public static YamlNode? ParseHeader(string text) =>
         Parse("", new(text, 1), root => root["kind"] is not null && root["metadata"] is not null).Root;
 
-    /// <summary>Returns the manifests of a text, with lists flattened.</summary>
-    /// <param name="isWanted">Selects the YAML documents to parse, by their text.</param>
+    /// <summary>Returns the manifests in a text. A Kubernetes list is replaced by its items.</summary>
+    /// <param name="isWanted">Receives the text of each YAML document and returns true if the document must be parsed.</param>
     public static IEnumerable<YamlMapping> ParseManifests(string path, string text, Func<string, bool> isWanted) =>
         DocumentSplitter.Split(text).Where(part => isWanted(part.Text)).SelectMany(part => Flatten(Parse(path, part).Root));
 
@@ -28,7 +28,7 @@ internal static class YamlTrees
             _ => [],
         };
 
-    /// <summary>Returns the node at a path of keys. Null if it is missing or null.</summary>
+    /// <summary>Returns the node at a path of keys, or null if the node is missing or has a null value.</summary>
     public static YamlNode? At(this YamlNode? node, params string[] keys) =>
         keys.Aggregate(node, (current, key) => (current as YamlMapping)?[key]) is { } found and not YamlScalar { Type: ScalarType.Null }
             ? found
@@ -46,7 +46,7 @@ internal static class YamlTrees
     /// <summary>Returns the manifest's API group.</summary>
     public static string Group(this YamlNode manifest) => manifest.Text("apiVersion").Split('/') is [var group, _] ? group : "";
 
-    /// <summary>Returns a copy in which a key has a new value, or is removed if the value is null.</summary>
+    /// <summary>Returns a copy of the mapping with a new value for the key. A null value removes the key.</summary>
     public static YamlMapping With(this YamlMapping mapping, string key, YamlNode? value)
     {
         var copy = new YamlMapping(mapping.Location) { IsWhole = mapping.IsWhole };

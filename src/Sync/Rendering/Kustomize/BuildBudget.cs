@@ -3,7 +3,7 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>Tracks the resources that all builds of one render share.</summary>
+/// <summary>Tracks the combined resource usage of the Kustomize builds for one revision.</summary>
 /// <param name="share">The repository's part of the shared budgets, or null in a CLI command.</param>
 internal sealed class BuildBudget(RepositoryLimits limits, RepositoryShare? share, bool isPullRequest)
 {

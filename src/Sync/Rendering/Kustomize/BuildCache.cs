@@ -9,20 +9,21 @@ internal sealed record BuildResult(ImmutableArray<BuiltManifest> Manifests, stri
     /// <summary>The time after which a failed build runs again, because the cause may be temporary. Null for a success.</summary>
     public DateTimeOffset? RetryAt { get; init; }
 
-    /// <summary>True if Kustomize did not finish. In that case, the operator generated the error message.</summary>
+    /// <summary>True if Kustomize did not finish. The error message then comes from the operator rather than from Kustomize.</summary>
     public bool IsAborted { get; init; }
 
     public long Bytes { get; } = 512 + ((Manifests.Sum(manifest => 256L + manifest.Text.Length) + (Error?.Length ?? 0)) * sizeof(char));
 }
 
 /// <summary>
-/// Stores one repository's build results by the digest of their inputs, so that a commit only runs the builds that it changes. Pull
-/// requests have their own limited space and cannot evict the builds of the followed branch.
+/// Caches the Kustomize build results of one repository, keyed by a digest of each build's inputs. For a new commit, only the builds whose
+/// inputs changed must run. Pull requests use a separate, limited cache, so they cannot evict the builds of the configured branch.
 /// </summary>
 internal sealed class BuildCache(TimeProvider time)
 {
     /// <summary>
-    /// The number of renders whose results are kept. A wave rollout renders older revisions between two renders of the newest revision.
+    /// The number of rendered revisions whose build results are kept. A rollout in waves alternates between the newest revision and older
+    /// revisions.
     /// </summary>
     private const int KeptReadings = 4;
 
@@ -44,7 +45,7 @@ internal sealed class BuildCache(TimeProvider time)
         }
     }
 
-    /// <summary>Stores all results that one render used.</summary>
+    /// <summary>Stores the build results that were used to render one revision.</summary>
     public void Keep(Dictionary<string, BuildResult> results, bool isPullRequest)
     {
         lock (_lock)

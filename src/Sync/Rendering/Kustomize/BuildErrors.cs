@@ -5,7 +5,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>Turns Kustomize's error output into a finding. Kustomize reports no location, so the most likely source is inferred.</summary>
+/// <summary>
+/// Converts Kustomize's error output to a finding. Kustomize reports no file position, so this class infers the most likely position.
+/// </summary>
 internal static partial class BuildErrors
 {
     private const int MaxLength = 450;

@@ -6,7 +6,7 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>The files that one run of Kustomize receives: the checked kustomizations and the files that they refer to.</summary>
+/// <summary>The input files for one run of Kustomize, which are the validated kustomizations and the files that they refer to.</summary>
 internal sealed class BuildInput
 {
     private readonly SourceTree _tree;
@@ -51,7 +51,7 @@ internal sealed class BuildInput
 
     public bool IsResource(string file) => _resources.Contains(file);
 
-    /// <summary>Writes the files to an empty folder, at their paths in the repository.</summary>
+    /// <summary>Writes the files to an empty folder, using the same relative paths as in the repository.</summary>
     public void WriteTo(string folder)
     {
         var bytes = 0L;
@@ -61,7 +61,8 @@ internal sealed class BuildInput
             Write(staged, ReadMarked(file, settings));
         }
 
-        // A generator may list a kustomization as a file. The checked version must overwrite that copy.
+        // Write the kustomizations last. If a generator lists a kustomization as an input file, the validated version must overwrite that
+        // copy.
         foreach (var (path, text) in _kustomizations)
         {
             Write(path, Encoding.UTF8.GetBytes(text));
@@ -82,8 +83,8 @@ internal sealed class BuildInput
     }
 
     /// <summary>
-    /// Reads a file and adds the source annotation to its manifests. A file that is also a patch or a generator input is returned
-    /// unchanged.
+    /// Reads a file and annotates each manifest with the file's path. If the file is also used as a patch or a generator input, no
+    /// annotations are added.
     /// </summary>
     private byte[] ReadMarked(string file, HashSet<string> settings)
     {
@@ -113,8 +114,9 @@ internal sealed class BuildInput
     }
 
     /// <summary>
-    /// Adjusts a kustomization so that it builds without a skipped remote base. Kustomize rejects a patch that has neither a match nor an
-    /// explicit target. It also rejects a generator that merges into a missing object.
+    /// Adjusts a kustomization so that it still builds after the operator has omitted a remote base. Without this step, Kustomize would
+    /// reject a patch that matches no object and has no explicit target. Kustomize would also reject a generator that merges into a missing
+    /// object.
     /// </summary>
     private YamlMapping TolerateMissingTargets(Kustomization kustomization)
     {
@@ -145,8 +147,8 @@ internal sealed class BuildInput
             .Any(manifest => manifest.Text("kind") is "ConfigMap" or "Secret" && manifest.Text("metadata", "name") == name);
 
     /// <summary>
-    /// Returns whether patches for this kind must have a match. If the repository defines objects of the kind, an unmatched patch probably
-    /// has a typo. Ignoring that patch would revert its changes.
+    /// Returns true if a patch for this kind must match an object. If the repository defines objects of the kind, an unmatched patch
+    /// probably has a typo. Ignoring that patch would revert the settings in the patch.
     /// </summary>
     private bool MustMatch(string kind) =>
         (_tree.Filter.IsClusterKind(kind) || kind is "Kustomization" or "Application")

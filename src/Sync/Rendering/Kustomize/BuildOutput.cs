@@ -9,9 +9,11 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>One manifest from Kustomize's output.</summary>
 /// <param name="SourceFile">
-/// The repository file from the manifest's source annotation, or an empty string if the annotation is missing.
+/// The repository file that defines the manifest, or an empty string if the manifest has no source annotation.
 /// </param>
-/// <param name="IsOwn">False for a manifest that is only needed to follow Flux or Argo CD.</param>
+/// <param name="IsOwn">
+/// True for a manifest that is meant for this operator. False for a manifest that is needed only to resolve Flux or Argo CD sources.
+/// </param>
 internal sealed record BuiltManifest(string Text, string Kind, string Namespace, string Name, string SourceFile, bool IsOwn)
 {
     /// <summary>True if the manifest's own labels or annotations disable Flux's variable substitution.</summary>
@@ -26,7 +28,9 @@ internal static partial class BuildOutput
 {
     private const string SubstitutionSwitch = "kustomize.toolkit.fluxcd.io/substitute";
 
-    /// <summary>Shorter values, such as a port number, also occur in manifests by coincidence.</summary>
+    /// <summary>
+    /// The minimum length of a Secret value to search for in manifests. Shorter values, such as a port number, could match by coincidence.
+    /// </summary>
     private const int MinSecretLength = 8;
 
     public static ImmutableArray<BuiltManifest> Read(string file, ManifestFilter filter, Action checkBudget)
@@ -61,8 +65,8 @@ internal static partial class BuildOutput
     }
 
     /// <summary>
-    /// Returns whether a manifest contains a Secret's value. Kustomize replacements copy the base64 value unchanged. Long values are
-    /// wrapped, so only the first line is compared.
+    /// Returns true if a manifest contains a value from a Secret. Kustomize replacements copy the value in its base64 form. Long values are
+    /// wrapped across lines, so only the first line is compared.
     /// </summary>
     private static bool ContainsAny(BuiltManifest manifest, HashSet<string> secretValues, Action checkBudget)
     {
@@ -81,7 +85,10 @@ internal static partial class BuildOutput
         };
     }
 
-    /// <summary>Returns the part of another tool's manifest that is needed to follow Flux and Argo CD, or null.</summary>
+    /// <summary>
+    /// Reduces another tool's manifest to the parts that are needed to resolve Flux and Argo CD sources. Returns null if the manifest is
+    /// not needed.
+    /// </summary>
     private static string? Reduce(string kind, string text, YamlNode? root)
     {
         if (root is not YamlMapping manifest)
@@ -94,7 +101,8 @@ internal static partial class BuildOutput
             return DeliveryManifests.IsOne(manifest) ? text : null;
         }
 
-        // Dashboards and other files have keys with a dot, which Flux does not accept as variables.
+        // Skip a ConfigMap or Secret that holds files, such as dashboards. File names contain a dot, so Flux does not accept them as
+        // variable names.
         var keys = manifest.Entries("data").Concat(manifest.Entries("stringData")).Select(entry => entry.Key.Text).ToList();
         if (!keys.TrueForAll(key => VariableName().IsMatch(key)))
         {

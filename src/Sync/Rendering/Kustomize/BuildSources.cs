@@ -3,11 +3,11 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>The sources of one built manifest.</summary>
-/// <param name="File">The repository file that contains the manifest, or else the top-level kustomization.</param>
-/// <param name="Inputs">The other files that can change the manifest. Manifests of the same kustomization share the list.</param>
+/// <summary>The repository files from which Kustomize built one manifest.</summary>
+/// <param name="File">The repository file that contains the manifest. If that file is unknown, the top-level kustomization.</param>
+/// <param name="Inputs">The other files that can change the manifest. Manifests of the same kustomization share one list instance.</param>
 /// <param name="MapToSources">
-/// Maps the nodes of a parsed manifest to their source locations. It can be called after the repository is closed.
+/// Maps the nodes of a parsed manifest to their source locations. The function can be called after the repository is closed.
 /// </param>
 internal sealed record ManifestSources(string File, IReadOnlyList<string> Inputs, Func<YamlNode, YamlNode> MapToSources);
 
@@ -22,7 +22,10 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     private readonly Dictionary<string, List<string>> _filesByKind = new(StringComparer.Ordinal);
     private readonly Dictionary<Kustomization, List<Patch>> _patches = [];
 
-    /// <summary>The inputs that every manifest of the build shares, or null if they depend on the manifest.</summary>
+    /// <summary>
+    /// All input files of the build if a kustomization uses one of the <c>GlobalFields</c>. Otherwise null, and the inputs are determined
+    /// for each manifest.
+    /// </summary>
     private readonly IReadOnlyList<string>? _allInputs = input.Root.All.Any(one =>
         GlobalFields.Any(field => one.Fields.Items(field).Count > 0)
     )
@@ -59,8 +62,8 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     }
 
     /// <summary>
-    /// Finds the file of a manifest that has no source annotation. This applies to list items and to manifests whose annotations a patch
-    /// has replaced.
+    /// Searches for the file that defines a manifest. The search is needed if the manifest has no source annotation, either because it is a
+    /// list item or because a patch replaced its annotations.
     /// </summary>
     private string? SearchFile(BuiltManifest manifest)
     {
@@ -116,7 +119,10 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     private List<Patch> PatchesOf(Kustomization kustomization) =>
         _patches.TryGetValue(kustomization, out var known) ? known : _patches[kustomization] = Patch.ReadAll(tree, kustomization);
 
-    /// <summary>Reads a file immediately but parses it on first use, because the manifest reader skips unchanged manifests.</summary>
+    /// <summary>
+    /// Reads a file immediately but parses it on first use. If a manifest has not changed, <c>DocumentReader</c> skips it, and the file is
+    /// never parsed.
+    /// </summary>
     private Lazy<ILookup<string, YamlMapping>> ParseLater(string file)
     {
         if (!_files.TryGetValue(file, out var manifests))
@@ -130,7 +136,10 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         static bool IsNoCrd(string text) => !text.Contains("\nkind: CustomResourceDefinition", StringComparison.Ordinal);
     }
 
-    /// <summary>Ranks a source of the same kind. The built name contains the source's name, between any prefixes and suffixes.</summary>
+    /// <summary>
+    /// Scores how likely it is that a manifest in the repository is the source of a built manifest. The built name must contain the
+    /// source's name, because Kustomize can add prefixes and suffixes.
+    /// </summary>
     private static (int NameLength, bool HasNamespace) Score(YamlMapping source, BuiltManifest manifest)
     {
         var name = source.Text("metadata", "name");

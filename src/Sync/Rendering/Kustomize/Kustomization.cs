@@ -4,8 +4,10 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>A kustomization whose references have been checked and resolved to files of the repository.</summary>
-/// <param name="path">The kustomization file. It does not exist in the repository if it is generated for Flux.</param>
+/// <summary>A kustomization whose references have been validated and resolved to files of the repository.</summary>
+/// <param name="path">
+/// The path of the kustomization file. If the operator generated the kustomization for Flux, the file does not exist in the repository.
+/// </param>
 internal sealed class Kustomization(string path, YamlMapping fields)
 {
     public static readonly string[] FileNames = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -39,8 +41,8 @@ internal sealed class Kustomization(string path, YamlMapping fields)
     public List<SkippedSource> Skipped { get; } = [];
 
     /// <summary>
-    /// The error for an invalid patch, generator or plugin, or null if all are valid. The error is reported only if the folder must be
-    /// built, and it prevents that build.
+    /// The error for an invalid patch, generator or plugin, or null if all are valid. The error is reported only if the operator needs to
+    /// build the folder, in which case the build fails.
     /// </summary>
     public BuildException? SettingsError { get; set; }
 

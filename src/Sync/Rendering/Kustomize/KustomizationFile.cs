@@ -6,8 +6,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
-/// Parses and validates the top-level fields of a kustomization. A build without relevant inputs never reaches Kustomize, so this class
-/// must reject a misspelled <c>resources</c> field. Otherwise, the typo would appear to remove every manifest.
+/// Parses and validates the top-level fields of a kustomization. The operator does not run Kustomize if a kustomization lists no relevant
+/// files. This class must therefore reject a misspelled <c>resources</c> field, because the typo would otherwise look like the removal of
+/// every manifest.
 /// </summary>
 internal static class KustomizationFile
 {
@@ -98,7 +99,9 @@ internal static class KustomizationFile
         return fields;
     }
 
-    /// <summary>Kustomize matches field names without regard to case, so <c>Path</c> must be checked like <c>path</c>.</summary>
+    /// <summary>
+    /// Normalizes the case of the known keys. Kustomize ignores case in field names, so <c>Path</c> needs the same checks as <c>path</c>.
+    /// </summary>
     public static YamlMapping NormalizeKeys(YamlMapping mapping, string[] known)
     {
         var normalized = new YamlMapping(mapping.Location) { IsWhole = true };
@@ -120,7 +123,10 @@ internal static class KustomizationFile
         return normalized;
     }
 
-    /// <summary>Applies the settings of a Flux Kustomization or an Application. Both tools edit the top-level kustomization.</summary>
+    /// <summary>
+    /// Applies the settings of a Flux Kustomization or an Argo CD Application. Flux and Argo CD both write these settings into the
+    /// top-level kustomization.
+    /// </summary>
     public static YamlMapping Override(YamlMapping fields, YamlMapping? overrides) =>
         overrides.Entries().Aggregate(fields, (edited, entry) => edited.With(entry.Key.Text, Merge(edited, entry)));
 

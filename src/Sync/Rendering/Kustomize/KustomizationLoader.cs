@@ -4,7 +4,7 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>Loads the kustomizations for one render. A base that several overlays share is loaded once.</summary>
+/// <summary>Loads the kustomizations of one revision. If several overlays share a base, the base is loaded only once.</summary>
 internal sealed class KustomizationLoader(SourceTree tree)
 {
     private readonly Dictionary<string, Kustomization> _loaded = new(StringComparer.Ordinal);
@@ -55,7 +55,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
         }
     }
 
-    /// <summary>Creates the kustomization that Flux generates for a folder without one.</summary>
+    /// <summary>Creates the kustomization that Flux generates for a folder that has no kustomization file.</summary>
     /// <param name="resources">Paths of files, and of folders that have a kustomization.</param>
     public Kustomization Generate(ManifestSource source, IEnumerable<string> resources)
     {

@@ -3,10 +3,10 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>Runs the builds for one render, using cached results where possible.</summary>
+/// <summary>Runs the Kustomize builds for one revision, using cached results where possible.</summary>
 internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program, BuildCache cache, BuildBudget budget, TimeProvider time)
 {
-    /// <summary>Without a pause, every poll would repeat a failed build.</summary>
+    /// <summary>The delay before a failed build is retried. Without this delay, every poll would repeat the build.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<string, BuildResult> _used = new(StringComparer.Ordinal);
@@ -36,8 +36,8 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     public void KeepResults() => cache.Keep(_used, budget.IsPullRequest);
 
     /// <summary>
-    /// Runs a build without leaking Secrets in its error. Kustomize quotes invalid input, so a failed build with generated Secrets is
-    /// repeated without their values.
+    /// Runs a build and keeps Secret values out of the error message. Kustomize quotes invalid input in its errors. If a build that
+    /// generates Secrets fails, this method therefore repeats the build without the Secret values.
     /// </summary>
     private BuildResult RunWithSafeError(BuildInput input)
     {
@@ -58,7 +58,7 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
 
     private BuildResult Run(BuildInput input)
     {
-        // Only the owner can read a temporary subdirectory.
+        // .NET creates the temporary folder so that only the current user can read it.
         var scratch = Directory.CreateTempSubdirectory("kustomize-").FullName;
         try
         {

@@ -12,10 +12,15 @@ internal sealed class KustomizeProgram(params string[] candidates)
 {
     private const int MaxErrorLength = 64 * 1024;
 
-    /// <summary>The CPU time can only be sampled while the process runs, so every build is charged at least one interval.</summary>
+    /// <summary>
+    /// The interval for sampling the CPU time of a build. CPU time can be sampled only while the process runs, so every build is charged at
+    /// least one interval.
+    /// </summary>
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The wall-clock time that a build may take in addition to twice its CPU time, which allows for a busy node.</summary>
+    /// <summary>
+    /// The wall-clock timeout of a build is twice the remaining CPU time budget plus this margin. The margin allows for a busy node.
+    /// </summary>
     private static readonly TimeSpan WallClockMargin = TimeSpan.FromMinutes(2);
 
     private int _runs;
@@ -169,7 +174,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
 
 /// <param name="Error">The error message, or null if the build succeeded.</param>
 /// <param name="IsAborted">
-/// True if Kustomize did not finish. In that case, the operator generated the error message, and a retry may succeed.
+/// True if Kustomize did not finish. The error message then comes from the operator, and a retry may succeed.
 /// </param>
 internal sealed record KustomizeExit(string? Error, bool IsAborted)
 {

@@ -6,12 +6,12 @@ using System.Runtime.InteropServices;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
-/// Starts a process that cannot open sockets. A restricted pod cannot create a network namespace, but any thread can install a seccomp
-/// filter, and a child process inherits the filter of the thread that starts it.
+/// Starts a process that cannot open sockets. A restricted pod cannot create a network namespace, so this class uses a seccomp filter. Any
+/// thread can install such a filter, and a child process inherits the filter from the thread that starts it.
 /// </summary>
 /// <remarks>
-/// This is the second line of defense, after the removal of URLs from the input. Where seccomp is unavailable, as on macOS, the process
-/// starts without a filter.
+/// The filter is the second line of defense. The first is the removal of URLs from the build's input. Where seccomp is unavailable, as on
+/// macOS, the process starts without a filter.
 /// </remarks>
 internal static class OfflineProcess
 {
@@ -33,8 +33,8 @@ internal static class OfflineProcess
             return Process.Start(start)!;
         }
 
-        // The runtime's signal thread must not inherit the filter. The first Process.Start would create that thread, so register a signal
-        // handler to create it beforehand.
+        // The .NET signal handling thread must not inherit the seccomp filter. The first call to Process.Start would create that thread.
+        // Register a signal handler so that the thread is created now.
         PosixSignalRegistration.Create(PosixSignal.SIGCONT, _ => { }).Dispose();
 
         Process? process = null;

@@ -5,8 +5,8 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>One strategic merge patch or JSON patch of a kustomization.</summary>
-/// <param name="Field">The kustomization's field that lists the patch.</param>
-/// <param name="Entry">The entry in that list. A file with several patches has one entry.</param>
+/// <param name="Field">The name of the kustomization field that lists the patch.</param>
+/// <param name="Entry">The list entry that refers to the patch. If a file contains several patches, they share one entry.</param>
 internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode Content)
 {
     /// <summary>The fields that list patches, in the order in which Kustomize applies them.</summary>
@@ -18,11 +18,11 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
         [.. Fields.SelectMany(field => kustomization.Fields.Items(field).SelectMany(entry => Read(tree, kustomization, field, entry)))];
 
     /// <summary>
-    /// Returns true if the patch may apply to a manifest. Label and annotation selectors are not evaluated, because the result only selects
-    /// the line of a finding.
+    /// Returns true if the patch may apply to a manifest. Label and annotation selectors are not evaluated, because the result is used only
+    /// to choose the line that a finding points to.
     /// </summary>
-    /// <param name="sourceName">The manifest's name in its own file.</param>
-    /// <param name="builtName">The name with all prefixes and suffixes.</param>
+    /// <param name="sourceName">The manifest's name as written in its source file.</param>
+    /// <param name="builtName">The manifest's name after Kustomize has added all prefixes and suffixes.</param>
     public bool MayApplyTo(string kind, string sourceName, string builtName)
     {
         if (Target is null)
@@ -37,7 +37,9 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
             || (name.Contains(sourceName, StringComparison.Ordinal) && builtName.Contains(name, StringComparison.Ordinal));
     }
 
-    /// <summary>Returns the values that the patch sets, as partial manifests. A JSON patch uses list indexes as keys.</summary>
+    /// <summary>
+    /// Returns the values that the patch sets, as partial manifests. For a JSON patch, list indexes are represented as mapping keys.
+    /// </summary>
     public IEnumerable<YamlNode> ToLayers() =>
         Content is YamlSequence operations
             ? from operation in operations.Items
@@ -87,7 +89,8 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
         }
         catch (Exception error) when (error is ArgumentException or RegexMatchTimeoutException)
         {
-            // Kustomize has accepted the pattern, but Go's syntax differs from .NET's. The patch remains a candidate.
+            // Kustomize accepted the pattern, but .NET cannot evaluate it, because the regex syntax differs from Go's. Assume that the
+            // patch may apply.
             return true;
         }
     }

@@ -9,7 +9,8 @@ internal static class PluginConfigurations
     private static readonly string[] FileKeys = ["path", "paths", "files", "envs", "env", "targetFilePath"];
 
     /// <summary>
-    /// The fields that a plugin folder's kustomization can use. Any other field could change a configuration after it was checked.
+    /// The fields that are allowed in a kustomization that provides plugin configurations. Any other field could change a configuration
+    /// after the operator has validated it.
     /// </summary>
     private static readonly string[] FolderFields = ["apiVersion", "kind", "resources", "bases"];
 

@@ -6,15 +6,15 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
-/// Rewrites every reference of one kustomization to a checked path inside the repository. Kustomize has no offline mode: it downloads any
-/// URL, and it accepts any folder of the machine as a base.
+/// Rewrites every reference in one kustomization to a validated path inside the repository. This is necessary because Kustomize has no
+/// offline mode. It downloads any URL and accepts any folder on the host as a base.
 /// </summary>
 /// <param name="load">Loads the kustomization of a referenced folder.</param>
 internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization target, Func<string, SourceLocation, Kustomization> load)
 {
     /// <summary>
-    /// The subfolder that receives copies of files from outside the kustomization's folder, which Flux allows. Copying them lets Kustomize
-    /// keep its load restriction, which protects the other files on the host.
+    /// The subfolder for copies of files that are outside the kustomization's folder. Flux allows references to such files. With the
+    /// copies, Kustomize's load restriction can remain enabled, which protects the other files on the host.
     /// </summary>
     private const string OutsideFolder = ".outside";
 
@@ -50,7 +50,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         Rewrite("helmCharts", SkipChart);
         Rewrite("helmChartInflationGenerator", SkipChart);
 
-        // Validators are plugins that cannot change the output.
+        // Remove the validator plugins, because they cannot change the output.
         Rewrite("validators", _ => null);
         if (target.Fields.At("openapi") is { } schema)
         {
@@ -142,7 +142,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         return fields;
     }
 
-    /// <summary>A generator's file is written as <c>PATH</c> or <c>KEY=PATH</c>.</summary>
+    /// <summary>Resolves an input file of a generator, which is written as <c>PATH</c> or <c>KEY=PATH</c>.</summary>
     private YamlScalar ResolveGeneratorFile(YamlNode entry)
     {
         var parts = entry.Text().Split('=', 2);
@@ -185,7 +185,10 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         return Reference(entry, folder.Folder);
     }
 
-    /// <summary>A plugin's configuration is not rewritten, so its file must keep its path.</summary>
+    /// <summary>
+    /// Adds a file to the build at its original path. The operator does not rewrite plugin configurations, so the files that they refer to
+    /// cannot be moved.
+    /// </summary>
     private void StageInPlace(YamlNode entry)
     {
         var path = LocateFile(entry);

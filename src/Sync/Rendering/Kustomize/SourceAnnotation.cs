@@ -6,8 +6,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
-/// Marks each relevant manifest with its file before a build, so that the output can be traced back. Kustomize's own
-/// <c>originAnnotations</c> copy every resource for every patch, which makes a build with 20 patches seven times slower.
+/// Annotates each relevant manifest with the path of its source file before a build, so that the output can be traced back to that file.
+/// Kustomize's own <c>originAnnotations</c> option is not used, because it copies every resource for every patch. That makes a build with
+/// 20 patches seven times slower.
 /// </summary>
 internal static partial class SourceAnnotation
 {
@@ -52,8 +53,8 @@ internal static partial class SourceAnnotation
     }
 
     /// <summary>
-    /// Adds the annotation if that is safe. Other manifests, such as those with a YAML anchor on their metadata, are traced by name
-    /// instead.
+    /// Adds the annotation if the text can be edited safely. Editing is unsafe if, for example, the metadata has a YAML anchor. Such
+    /// manifests are traced by name instead.
     /// </summary>
     private static string AddToManifest(string text, string file)
     {

@@ -6,12 +6,16 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
-/// Copies a built manifest so that each node points to the source that set it. Kustomize reports only the manifest's file, so each value is
-/// looked up in the layers: the base first, then the patches in the order in which they were applied.
+/// Copies a built manifest so that each node points to the file and line that set its value. Kustomize reports only the manifest's file, so
+/// this class looks up each value in a list of layers. The first layer is the base manifest, followed by the patches in the order in which
+/// Kustomize applied them.
 /// </summary>
 internal static class SourceMap
 {
-    /// <summary>Longer lists are matched by index, because matching by content takes quadratic time.</summary>
+    /// <summary>
+    /// The maximum length of a list whose items are matched by content. Longer lists are matched by index, because matching by content
+    /// takes quadratic time.
+    /// </summary>
     private const int MaxSearchedItems = 200;
 
     /// <param name="fallback">The location for a node that no layer sets.</param>
@@ -28,7 +32,7 @@ internal static class SourceMap
     {
         var source = layers.LastOrDefault(layer => CountMatches(built, layer) > 0) ?? (layers.Count > 0 ? layers[^1] : null);
 
-        // Kustomize silently reads 010 as 8. Keeping the source's text lets validation report the ambiguous number.
+        // Kustomize silently reads 010 as 8. Keep the text from the source file, so that validation can report the ambiguous number.
         if (built.Type == ScalarType.Integer && source is YamlScalar { Plain: true } written && CoreSchema.IsAmbiguous(written.Text))
         {
             return written;
@@ -42,7 +46,8 @@ internal static class SourceMap
         var mapped = new YamlMapping(layers.Count > 0 ? layers[0].Location : fallback) { IsWhole = built.IsWhole };
         var sources = layers.SelectMany(layer => layer.Entries).Index().ToLookup(entry => entry.Item.Key.Text);
 
-        // Kustomize sorts keys. Restore the source's order, so that a build without changes renders the same configuration.
+        // Kustomize sorts keys. Restore the order from the source file, so that a manifest produces the same configuration with and without
+        // Kustomize.
         foreach (
             var (key, value) in built.Entries.OrderBy(entry => sources[entry.Key.Text].Select(one => (int?)one.Index).Min() ?? int.MaxValue)
         )
@@ -65,7 +70,10 @@ internal static class SourceMap
         );
     }
 
-    /// <summary>Patches replace lists or shift their items, so an item's source is the candidate that matches it best.</summary>
+    /// <summary>
+    /// Finds the source of a list item by choosing the most similar item in any layer. The index is unreliable, because patches can replace
+    /// a list or shift its items.
+    /// </summary>
     private static List<YamlNode> FindItemLayers(YamlNode item, int index, IReadOnlyList<YamlNode> layers)
     {
         var complete = CountMatches(item, item);
@@ -102,7 +110,10 @@ internal static class SourceMap
             _ => [],
         };
 
-    /// <summary>Counts the scalars of a built node that a source has at the same path. A value with a variable matches any value.</summary>
+    /// <summary>
+    /// Counts the scalars that have the same path and value in the built node and in the source node. A source value that contains a
+    /// variable matches any value.
+    /// </summary>
     private static int CountMatches(YamlNode built, YamlNode? source)
     {
         switch (built, source)
