@@ -72,7 +72,7 @@ internal sealed class ClusterReportDto
     public List<DriftEntryDto>? Drifts { get; set; }
 
     /// <summary>
-    /// Whether this report is outdated because the cluster has not been reconciled since the operator read a newer commit.
+    /// True if this report is outdated. The operator has read a newer commit but has not reconciled the cluster against that commit yet.
     /// </summary>
     public bool? Pending { get; set; }
 
@@ -167,7 +167,8 @@ internal sealed class ClusterReportDto
         };
 
     /// <summary>
-    /// Returns the full report for the API. It adds volatile values and the values that the status branch stores in separate files.
+    /// Returns the full report for the API. Unlike the cluster's status file, the full report includes frequently changing values and the
+    /// data that the status branch stores in separate files.
     /// </summary>
     public static ClusterReportDto Complete(ClusterReport report)
     {
