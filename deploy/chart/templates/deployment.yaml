@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
 spec:
-  # One is active, one is on standby with live state known.
+  # One replica is active. The other replica is on standby and keeps its view of the live state up to date.
   replicas: {{ $.Values.replicas }}
   {{- if not (include "gitops-operator.isElected" $) }}
   # Without a Lease two pods would both act.
@@ -29,9 +29,9 @@ spec:
         kubectl.kubernetes.io/default-container: operator
     spec:
       serviceAccountName: {{ $.Values.fullnameOverride }}
-      # The operator's own container gets it, as the volume kubernetes.
+      # Only the operator container receives the token, through the volume named "kubernetes".
       automountServiceAccountToken: false
-      # A step that is under way ends first; it has 30 s at most.
+      # Leaves time for a running step to finish, which takes at most 30 seconds.
       terminationGracePeriodSeconds: 45
       securityContext:
         runAsNonRoot: true
@@ -100,32 +100,32 @@ spec:
       containers:
         - name: operator
           image: {{ include "gitops-operator.image" $ }}
-          # An image that was loaded into the nodes by hand is one that no registry has.
+          # Supports images that were loaded directly onto the nodes and do not exist in a registry.
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           args: [run, --config, /etc/gitops-operator/config.yaml]
           env:
-            # Its diagnostics would open a socket in /tmp.
+            # Prevents .NET from opening a diagnostics socket in /tmp.
             - name: DOTNET_EnableDiagnostics
               value: "0"
-            # A standby shows the page of the active replica, and tells it of webhooks.
+            # Standby replicas use this address to forward web UI requests and webhooks to the active replica.
             - name: GITOPS_OPERATOR_ADDRESS
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
             {{- if (default dict $.Values.config.prometheus).enabled }}
-            # Who gives the rights wants it to be managed; prometheus.enabled of the configuration wins over this.
+            # Enables Prometheus management. The prometheus.enabled setting in the configuration overrides this variable.
             - name: GITOPS_OPERATOR_PROMETHEUS
               value: "true"
             {{- end }}
             {{- if (default dict $.Values.config.alertmanager).enabled }}
-            # Who gives the rights wants it to be managed; alertmanager.enabled of the configuration wins over this.
+            # Enables Alertmanager management. The alertmanager.enabled setting in the configuration overrides this variable.
             - name: GITOPS_OPERATOR_ALERTMANAGER
               value: "true"
             {{- end }}
           ports:
             - name: metrics
               containerPort: {{ include "gitops-operator.port" $ }}
-            # Probes have a port of their own, which the network policy opens to nobody: however busy the other one is, the kubelet is answered.
+            # Probes use a separate port, so that load on the main port does not delay them. The network policy does not expose this port.
             - name: health
               containerPort: {{ include "gitops-operator.healthPort" $ }}
           securityContext:
@@ -182,7 +182,7 @@ spec:
               readOnly: true
             {{- end }}
       volumes:
-        # The token of the service account, which init containers with programs of others do not get.
+        # The ServiceAccount token. It is not mounted in init containers, which run third-party programs.
         - name: kubernetes
           projected:
             sources:
@@ -201,14 +201,14 @@ spec:
         - name: config
           configMap:
             name: {{ $.Values.fullnameOverride }}-config
-        # Credentials of git servers; a public repository needs none. Rotation needs no restart.
+        # Git credentials, which are optional for public repositories. You can rotate them without a restart.
         - name: git
           secret:
             secretName: {{ $.Values.gitSecret }}
             optional: true
             defaultMode: 0440
-        # Mirrors of the repositories: losing them costs one clone. The operator reads this limit and shares it out among them
-        # (docs/security.md); a large one needs up to 2 GiB (twice limits.maxMirrorBytes).
+        # The repository mirrors. If they are lost, the operator clones the repositories again. The operator divides this size limit among
+        # the mirrors. A large repository needs up to 2 GiB, which is twice limits.maxMirrorBytes. See docs/sizing.md.
         - name: state
           emptyDir:
             sizeLimit: {{ include "gitops-operator.stateSize" $ }}

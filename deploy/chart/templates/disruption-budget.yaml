@@ -1,5 +1,5 @@
 {{- /* Written from deploy/disruption-budget.yaml by a test; see CONTRIBUTING.md. */}}
-# A drain takes one replica at a time.
+# Allows a node drain to evict only one replica at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

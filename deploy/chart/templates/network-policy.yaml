@@ -1,7 +1,8 @@
 {{- /* Written from deploy/network-policy.yaml by a test; see CONTRIBUTING.md. */}}
 {{- if $.Values.networkPolicy.enabled }}
-# In: Prometheus, readers of the page and each other; probes come from the pod's own node, which no policy keeps out.
-# Out: names, the API server, git over https, members of etcd clusters, each other, and nothing else.
+# Ingress is allowed on the main port, for Prometheus, web UI users and other replicas. Probes need no rule, because network policies do not
+# block traffic from a pod's own node.
+# Egress is limited to DNS, the API server, Git over HTTPS, etcd members and other replicas.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -19,13 +20,14 @@ spec:
     - ports:
         - {protocol: TCP, port: metrics}
   egress:
-    # DNS. Policies look at the port of the pods behind a Service, which is 5353 on OpenShift.
+    # DNS. Network policies match the target port of a Service, which is 5353 on OpenShift.
     - ports:
         - {protocol: UDP, port: 53}
         - {protocol: TCP, port: 53}
         - {protocol: UDP, port: 5353}
         - {protocol: TCP, port: 5353}
-    # The API server (443 at its Service, 6443 at its own address on most clusters, 8443 on minikube), git and its forge over https.
+    # The API server, and the Git provider over HTTPS. The API server uses port 443 through its Service. Its own port is 6443 on most
+    # clusters and 8443 on minikube.
     - ports:
         - {protocol: TCP, port: 443}
         - {protocol: TCP, port: 6443}
@@ -33,8 +35,7 @@ spec:
     {{- with $.Values.networkPolicy.egress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
-    # Members of etcd clusters, in any namespace, but only pods that are members. At 2381 they are asked whom they are connected to, where
-    # they take no new member.
+    # etcd members in all namespaces. If etcd rejects a new member, the operator checks peer connections on the metrics port, 2381.
     - to:
         - namespaceSelector: {}
           podSelector:
@@ -43,7 +44,7 @@ spec:
       ports:
         - {protocol: TCP, port: 2379}
         - {protocol: TCP, port: 2381}
-    # A standby shows the page of the active replica, and tells it of webhooks.
+    # Standby replicas forward web UI requests and webhooks to the active replica.
     - to:
         - podSelector:
             matchLabels:

@@ -1,6 +1,6 @@
 {{- /* Written from deploy/rbac.yaml by a test; see CONTRIBUTING.md. */}}
-# What the operator may do, and the step that needs it. Secrets are in etcd-tls/rbac.yaml. It makes no pod but those of snapshots, and changes no role. A test runs the operator
-# under exactly these rules.
+# The operator's base permissions. Access to Secrets is granted separately, for example in etcd-tls/rbac.yaml. The operator cannot modify
+# roles. A test runs the operator with exactly these permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -9,8 +9,8 @@ metadata:
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
 rules:
-  # Observing: live state is watched, so that looking costs no call. All namespaces, since a repository may name any.
-  # The stop switch is a ConfigMap, watched in the operator's own namespace.
+  # The operator watches these objects, so that an observation needs no API requests. It watches all namespaces, because a repository can
+  # use any namespace. It also watches the emergency stop ConfigMap in its own namespace.
   - apiGroups: [""]
     resources: [configmaps, persistentvolumeclaims, pods, services]
     verbs: [list, watch]
@@ -25,65 +25,65 @@ rules:
     resources: [networkpolicies]
     verbs: [list, watch]
 
-  # Observing: whether the node of a member that has been silent for long is there. Without it such a member waits for a person.
+  # The operator checks whether the node of an unresponsive member still exists. Without this rule, such a member needs manual action.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get]
 
-  # Which Kubernetes cluster this is, so that operators of two do not write one status branch. Without it they are not kept apart.
+  # This namespace identifies the Kubernetes cluster, which prevents operators in two clusters from writing to the same status branch.
+  # Without this rule, the operator cannot detect that conflict.
   - apiGroups: [""]
     resources: [namespaces]
     resourceNames: [kube-system]
     verbs: [get]
 
-  # Writing the record of a cluster: made once, then replaced over the very version that was read.
-  # Start seed, start member, seal member, restore member: a member's boot ConfigMap, applied (create, patch).
-  # Delete member: its boot ConfigMap goes with it. Before each: whose is it (get).
+  # The operator stores each cluster's record in a ConfigMap, and updates it with optimistic concurrency. It also applies and deletes each
+  # member's boot ConfigMap. Before a write, it reads the ConfigMap to check the owner.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, create, update, patch, delete]
 
-  # Apply shared: the peers' Service and the clients' Service. Delete shared: those of a cluster that a tombstone deletes.
+  # The operator applies the peer and client Services of each cluster, and deletes them when a tombstone deletes the cluster.
   - apiGroups: [""]
     resources: [services]
     verbs: [get, create, patch, delete]
 
-  # Apply shared: the disruption budget over the voters. Delete shared: that of a cluster that a tombstone deletes.
-  # Apply disruption budget, delete disruption budget: that over the replicas of an Alertmanager.
+  # The operator maintains PodDisruptionBudgets for etcd, Prometheus and Alertmanager, and deletes budgets that are no longer needed.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, create, patch, delete]
 
-  # Apply network policy: who may connect to members. Delete shared: that of a cluster that a tombstone deletes. Both with etcd.networkPolicies.
+  # If etcd.networkPolicies is true, the operator applies a policy that controls which pods can connect to members. It deletes the policy
+  # when a tombstone deletes the cluster.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, create, patch, delete]
 
-  # Start seed, start member, restore member, update member: the member's StatefulSet. Admit voter, withdraw voter: the label in its template.
-  # Delete member: a member that has left the cluster, or whose cluster a tombstone deletes.
+  # The operator creates and updates a StatefulSet for each member. It deletes the StatefulSet when the member leaves the cluster, or when a
+  # tombstone deletes the cluster.
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, create, patch, delete]
 
-  # Admit voter, withdraw voter: the label by which clients find the member.
-  # Take snapshot, end snapshot: the one pod that this operator makes itself, and its end.
-  # Update member: the pod of one of one or two members, or one that does not run, is deleted, and its StatefulSet recreates it.
+  # The operator labels the pods of voting members, so that clients can find them. It creates and deletes temporary pods for tasks such as
+  # snapshots. During an update, it deletes a member's pod directly if the pod is not running or the cluster has fewer than three members.
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, create, patch, delete]
 
-  # Update member: a member that the others can spare is evicted, so that the disruption budget has its say.
+  # During an update, the operator evicts members that the cluster can spare, so that the PodDisruptionBudget is enforced.
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
 
-  # Every step, blocker and wait is reported as an Event about the document's kind and name. Where a member has no pod, the Events of its
-  # StatefulSet say why (a quota, a policy).
+  # The operator reports each step, blocker and wait as an Event for the manifest's kind and name. If a member has no pod, the operator
+  # reads the StatefulSet's Events to find the cause, such as a quota or an admission policy.
   - apiGroups: [""]
     resources: [events]
     verbs: [create, list]
 
-  # Showing each cluster as an object (definitions.yaml): made and kept as git says, with its status; deleted when its cluster is no more.
+  # The operator maintains a custom resource that shows the status of each cluster (see definitions.yaml). It deletes the resource when the
+  # cluster no longer exists.
   - apiGroups: [gitops-operator.dev]
     resources: [etcdclusters]
     verbs: [list, watch, create, patch, delete]
@@ -91,7 +91,7 @@ rules:
     resources: [etcdclusters/status]
     verbs: [patch]
 
-  # Delete claim: the volume of a member that has left, where the document says that it may go. Take snapshot: the volume of snapshots.
+  # The operator creates PVCs for snapshots. It also deletes the PVC of a removed member if the manifest allows that.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, create, patch, delete]
@@ -123,11 +123,11 @@ metadata:
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
 rules:
-  # Leader election: the Lease is made once. A rule for create cannot name the object.
+  # The operator creates the Lease for leader election. RBAC cannot restrict the create permission by name.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create]
-  # Leader election: looking at the Lease, taking, renewing and giving it back. The name ends in the operator's id.
+  # The operator reads, acquires, renews and releases the Lease. The Lease's name ends with the operator ID.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     resourceNames: {{ include "gitops-operator.leases" $ }}

@@ -7,5 +7,5 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
-# Only the pod that asks for the token gets one.
+# A pod receives the token only if it mounts the token explicitly.
 automountServiceAccountToken: false

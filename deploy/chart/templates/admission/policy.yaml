@@ -1,8 +1,10 @@
 {{- /* Written from deploy/admission/policy.yaml by a test; see CONTRIBUTING.md. */}}
 {{- if $.Values.admissionPolicy.enabled }}
-# Roles cannot say "only objects with our label", nor what may be in a pod. These policies do, for the account of the operator alone: whoever has taken its
-# token is held to them as well. Where its namespace is another than gitops-operator-system, it has to be changed here in three places; where
-# prometheus.kubeletService has another name than kubelet, in one.
+# RBAC cannot restrict writes by label or limit the contents of a pod, so these policies do. They apply only to the operator's
+# ServiceAccount, and they still apply if its token is stolen.
+# With Kustomize, edit this file in the following cases:
+# - If the operator's namespace is not gitops-operator-system, replace that name in three expressions.
+# - If the Service in prometheus.kubeletService is not named kubelet, replace that name in the service-name check of isOfKubelets.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -18,7 +20,7 @@ spec:
         apiVersions: [v1]
         operations: [CREATE, UPDATE, DELETE]
         resources: [configmaps, pods, secrets, services]
-      # The template of a claim may be another operator's, whose Prometheus was taken over; such a claim still grows.
+      # PVC updates are not checked. The operator must be able to expand PVCs that it adopted from another operator.
       - apiGroups: [""]
         apiVersions: [v1]
         operations: [CREATE, DELETE]
@@ -46,29 +48,30 @@ spec:
   matchConditions:
     - name: the-operator
       expression: request.userInfo.username == 'system:serviceaccount:{{ $.Release.Namespace }}:{{ $.Values.fullnameOverride }}'
-    # What it remembers of itself: the revisions that were accepted. Its configuration is not among that.
+    # Exempts the ConfigMap in which the operator stores the accepted revisions. The ConfigMap with its configuration is not exempt.
     - name: not-its-own
       expression: >-
         !(request.resource.resource == 'configmaps' && request.namespace == '{{ include "gitops-operator.leaseNamespace" $ }}'
         && request.name == '{{ include "gitops-operator.lease" $ }}-revisions')
   variables:
-    # As it was: a label that is given in the same call makes nothing the operator's.
+    # Updates and deletions use the old object, so a request cannot claim an object by adding the label.
     - name: item
       expression: "request.operation == 'CREATE' ? object : oldObject"
     - name: labels
       expression: "has(variables.item.metadata.labels) ? variables.item.metadata.labels : {}"
-    # Somebody has taken the label away by hand, and the operator puts it back: it has written the object, or a StatefulSet of its own has.
+    # Lets the operator restore an owner label that was removed manually. The object must have a member label, or the operator must be one
+    # of its field managers.
     - name: lostItsLabel
       expression: >-
         request.operation != 'CREATE' && ('gitops-operator.dev/member' in variables.labels
         || (has(oldObject.metadata.managedFields) && oldObject.metadata.managedFields.exists(f, f.manager == 'gitops-operator')))
-    # Not every version of prometheus-operator labels what it makes.
+    # Also checks owner references, because some versions of prometheus-operator do not label their objects.
     - name: isReleased
       expression: >-
         ('app.kubernetes.io/managed-by' in variables.labels && variables.labels['app.kubernetes.io/managed-by'] == 'prometheus-operator')
         || (has(variables.item.metadata.ownerReferences)
         && variables.item.metadata.ownerReferences.exists(o, o.apiVersion.startsWith('monitoring.coreos.com/')))
-    # The Service of kubelets, which the operator may keep, has Endpoints and slices beside it.
+    # Matches the optional kubelet Service and its Endpoints and EndpointSlices.
     - name: isOfKubelets
       expression: >-
         request.resource.resource in ['services', 'endpoints']
@@ -79,7 +82,7 @@ spec:
         && (request.operation == 'DELETE' || (has(object.metadata.labels) && 'kubernetes.io/service-name' in object.metadata.labels
         && object.metadata.labels['kubernetes.io/service-name'] == '{{ (default dict $.Values.config.prometheus).kubeletService | default "kubelet" | base }}'))
   validations:
-    # Of prometheus-operator it takes over what that one has released.
+    # The operator can also write objects that prometheus-operator created, so that it can adopt them.
     - expression: >-
         variables.isOfKubelets || (!(request.resource.resource in ['endpoints', 'endpointslices'])
         && ('gitops-operator.dev/owner' in variables.labels || variables.lostItsLabel || variables.isReleased))
@@ -93,7 +96,7 @@ spec:
     - expression: >-
         request.resource.resource != 'services' || request.operation == 'DELETE' || !has(dyn(object).spec.externalIPs)
       message: Services of the operator have no externalIPs.
-    # Kubernetes would fill it with a token of any service account of the namespace.
+    # Kubernetes would fill such a Secret with the token of any ServiceAccount in the namespace.
     - expression: >-
         request.resource.resource != 'secrets' || request.operation == 'DELETE'
         || !has(dyn(object).type) || dyn(object).type != 'kubernetes.io/service-account-token'
@@ -110,7 +113,7 @@ spec:
   policyName: {{ $.Values.fullnameOverride }}-objects
   validationActions: [Deny]
 ---
-# A pod has what its node, its account and the Secrets of its namespace give it, so that "create pods" would be all of these.
+# Without this policy, the permission to create pods would give access to nodes, and to all ServiceAccounts and Secrets in a namespace.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -122,7 +125,7 @@ spec:
   failurePolicy: Fail
   matchConstraints:
     resourceRules:
-      # Of a pod that is there, only its images can be changed, which the policy above refuses.
+      # Pod updates are not checked here. They could change only the images, and the policy above rejects image changes.
       - apiGroups: [""]
         apiVersions: [v1]
         operations: [CREATE]
@@ -149,7 +152,8 @@ spec:
       expression: >-
         variables.containers.filter(c, has(c.securityContext)).map(c, c.securityContext)
         + (has(variables.pod.securityContext) ? [variables.pod.securityContext] : [])
-    # What pods may have all the same: what allow.privileges of a repository in config.yaml names, such as ['systemPriority'], or ['*'].
+    # The privileges that pods may use. This list must match allow.privileges of the repositories in config.yaml, for example
+    # ['systemPriority'] or ['*'].
     - name: allowedPrivileges
       expression: "{{ include "gitops-operator.privileges" $ }}"
     - name: privileges
@@ -158,20 +162,21 @@ spec:
         ? ['appArmor', 'capabilities', 'hostNamespaces', 'hostPath', 'hostPorts', 'privileged', 'procMount', 'seLinux', 'seccomp', 'sysctls',
         'systemPriority']
         : variables.allowedPrivileges
-    # What the administrator of a namespace lets the operator's pods there have: names, with commas between them.
+    # Namespace annotations list the ServiceAccounts and Secrets that pods may use, separated by commas.
     - name: annotations
       expression: "has(namespaceObject.metadata.annotations) ? namespaceObject.metadata.annotations : {}"
     - name: accounts
       expression: "'gitops-operator.dev/service-accounts' in variables.annotations ? variables.annotations['gitops-operator.dev/service-accounts'] : ''"
     - name: secrets
       expression: "'gitops-operator.dev/secrets' in variables.annotations ? variables.annotations['gitops-operator.dev/secrets'] : ''"
-    # Those that the operator makes for its pods: certificates of etcd's members and its own, with which snapshots are taken, and configurations.
+    # Matches the Secrets that the operator creates: etcd member certificates, its client certificate for snapshots, and the configurations
+    # of Prometheus and Alertmanager.
     - name: ownSecret
       expression: "'^(.+-(tls-[0-9]+|operator-tls)|(prometheus|prom-agent|alertmanager)-.+)$'"
-    # The messages below have commands in them, so they repeat only names that Kubernetes' objects can have.
+    # The messages below contain shell commands, so they include a name only if it matches this pattern.
     - name: name
       expression: "'^[a-z0-9][a-z0-9.-]*$'"
-    # A list for each volume and each container.
+    # The names of the referenced Secrets, as a list of lists for the volumes and containers.
     - name: namedSecrets
       expression: >-
         variables.volumes.map(v, has(v.secret) ? [v.secret.secretName]
@@ -195,7 +200,7 @@ spec:
         'privileged' in variables.privileges
         || variables.containers.all(c, !has(c.securityContext) || !has(c.securityContext.privileged) || !c.securityContext.privileged)
       message: Pods of the operator have no privileged container.
-    # What else Kubernetes' Pod Security Standard "baseline" forbids.
+    # The remaining restrictions of the "baseline" Pod Security Standard.
     - expression: >-
         variables.contexts.all(c,
         ('seccomp' in variables.privileges || !has(c.seccompProfile) || c.seccompProfile.type != 'Unconfined')

@@ -1,6 +1,6 @@
 {{- /* Written from deploy/alertmanager/network-policy.yaml by a test; see CONTRIBUTING.md. */}}
 {{- if and $.Values.networkPolicy.enabled ((default dict $.Values.config.alertmanager).enabled) }}
-# Beside deploy/network-policy.yaml: an Alertmanager is asked to reload, and what it runs.
+# Extends deploy/network-policy.yaml, so that the operator can reload Alertmanager and query its active configuration.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,7 +1,7 @@
 {{- /* Written from deploy/alertmanager/rbac.yaml by a test; see CONTRIBUTING.md. */}}
 {{- if (default dict $.Values.config.alertmanager).enabled }}
-# What managing Alertmanagers needs beside deploy/rbac.yaml. The operator watches only Secrets that bear its own label and reads by name only
-# those that it writes and those that documents name; Kubernetes' roles cannot say that, so whoever has these rights can read every Secret.
+# The permissions for managing Alertmanager, in addition to deploy/rbac.yaml. The operator watches only Secrets that have its label. It
+# reads other Secrets only if a manifest refers to them. RBAC cannot express these limits, so this role can read every Secret.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -10,20 +10,21 @@ metadata:
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
 rules:
-  # Render: the base configuration and credentials that receivers name. Publish, roll back, confirm: the configuration, which may hold
-  # passwords, and the one that was last at work lie in Secrets.
+  # The operator reads the base configuration and the receivers' credentials from Secrets. It stores the current and the last known good
+  # configuration in Secrets, because they can contain passwords.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [list, watch, get, create, patch]
-  # Select: alertmanagerConfigNamespaceSelector goes by the labels of namespaces.
+  # The operator reads namespace labels to evaluate alertmanagerConfigNamespaceSelector.
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list, watch]
-  # Select, where alertmanager.objectsFromCluster is true: what charts have put into the cluster. Nothing is written.
+  # If alertmanager.objectsFromCluster is true, the operator also selects resources from the cluster, such as resources that Helm charts
+  # install. It does not modify them.
   - apiGroups: [monitoring.coreos.com]
     resources: [alertmanagerconfigs]
     verbs: [list, watch]
-  # Take over: whether prometheus-operator still looks after an Alertmanager that it has made. Asked only where there is one.
+  # Before it adopts an existing Alertmanager, the operator checks whether prometheus-operator still manages it.
   - apiGroups: [monitoring.coreos.com]
     resources: [alertmanagers]
     verbs: [get]

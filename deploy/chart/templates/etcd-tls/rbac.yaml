@@ -1,7 +1,7 @@
 {{- /* Written from deploy/etcd-tls/rbac.yaml by a test; see CONTRIBUTING.md. */}}
 {{- if (default dict $.Values.config.etcd).tls }}
-# What etcd clusters with spec.tls need beside rbac.yaml. The operator watches only Secrets that bear its own label, and writes and deletes only
-# those that it has made; Kubernetes' roles cannot say that, so whoever has these rights can read every Secret.
+# The permissions for etcd clusters with spec.tls, in addition to deploy/rbac.yaml. The operator watches only Secrets that have its label,
+# and modifies only Secrets that it created. RBAC cannot express these limits, so this role can read every Secret.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
 rules:
-  # Make authority, issue certificate: each certificate with its key lies in a Secret. Delete member: that of a member that has left.
+  # The operator stores each CA and certificate in a Secret, together with its key. It deletes a member's Secret when it removes the member.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [list, watch, get, create, patch, delete]

@@ -2,7 +2,8 @@
 {{- if and $.Values.config.namespaces ((default dict $.Values.config.prometheus).enabled) }}
 {{- range $namespace := $.Values.config.namespaces }}
 ---
-# The rules of deploy/prometheus/rbac.yaml in one namespace: kubectl -n NAMESPACE apply -f access-prometheus.yaml. Rules on what lies in no namespace grant nothing here.
+# Grants the permissions in deploy/prometheus/rbac.yaml in one namespace. Rules for cluster-scoped resources have no effect here.
+#   kubectl -n NAMESPACE apply -f access-prometheus.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

@@ -2,7 +2,8 @@
 {{- if $.Values.config.namespaces }}
 {{- range $namespace := $.Values.config.namespaces }}
 ---
-# The rules of deploy/rbac.yaml in one namespace: kubectl -n NAMESPACE apply -f access.yaml. Rules on what lies in no namespace grant nothing here.
+# Grants the permissions in deploy/rbac.yaml in one namespace. Rules for cluster-scoped resources have no effect here.
+#   kubectl -n NAMESPACE apply -f access.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

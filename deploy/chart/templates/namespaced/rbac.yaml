@@ -1,6 +1,7 @@
 {{- /* Written from deploy/namespaced/rbac.yaml by a test; see CONTRIBUTING.md. */}}
 {{- if $.Values.config.namespaces }}
-# In the operator's own namespace: the stop switch, a ConfigMap that is named as the Lease is, and what was accepted. The names have the operator's id.
+# Grants access to two ConfigMaps in the operator's namespace. Both names contain the operator ID. The first ConfigMap is the emergency
+# stop, which has the same name as the Lease.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -15,7 +16,7 @@ rules:
     resourceNames: {{ include "gitops-operator.leases" $ }}
     verbs: [list, watch]
 
-  # Which revision of each repository was accepted last.
+  # The second ConfigMap stores the last accepted revision of each repository.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [create]
@@ -41,7 +42,7 @@ subjects:
     name: {{ $.Values.fullnameOverride }}
     namespace: {{ $.Release.Namespace }}
 ---
-# The operator reads from its own pod which image it is: pods that bring backups to a store, or try a new version of etcd, run it too.
+# The operator reads its own pod to find its image. It uses that image for pods that upload backups or test a new etcd version.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

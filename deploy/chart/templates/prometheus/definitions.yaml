@@ -1,7 +1,7 @@
 {{- /* Written from deploy/prometheus/definitions.yaml by a test; see CONTRIBUTING.md. */}}
 {{- if and $.Values.crds.enabled ((default dict $.Values.config.prometheus).enabled) }}
-# Shows each Prometheus that a repository defines as an object of Kubernetes: kubectl get managedprometheuses. As deploy/definitions.yaml: it is there to
-# be read, and everything works without it. A kind of its own, since an object of kind Prometheus would be desired state for prometheus-operator.
+# This optional CRD lets you view each Prometheus with kubectl get managedprometheuses. Like the CRD in deploy/definitions.yaml, it only
+# reports status. It defines a separate kind, because prometheus-operator would treat an object of kind Prometheus as desired state.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -43,32 +43,32 @@ spec:
             metadata: {type: object}
             spec:
               type: object
-              description: The most important of what git says. The rest is in git.
+              description: Main fields of the Prometheus manifest in Git.
               properties:
-                version: {type: string, description: A release of Prometheus.}
+                version: {type: string, description: Prometheus version.}
                 shards: {type: integer}
-                replicas: {type: integer, description: Of each shard.}
+                replicas: {type: integer, description: Number of replicas in each shard.}
                 retention: {type: string}
                 retentionSize: {type: string}
-                paused: {type: boolean, description: The operator observes and changes nothing.}
+                paused: {type: boolean, description: Whether changes are paused. The operator still observes a paused Prometheus.}
             status:
               type: object
               properties:
                 observedGeneration: {type: integer, format: int64}
                 phase:
                   type: string
-                  description: "Converged, Progressing, Blocked, Refused, Suspended or Orphaned; Unmanaged where somebody has made the object by hand, from which no cluster is made."
-                summary: {type: string, description: The state in a few words.}
-                headline: {type: string, description: The name of summary until 0.1.}
-                ready: {type: integer, description: Replicas that are healthy.}
-                version: {type: string, description: What the replicas run; several while an upgrade is under way.}
-                revision: {type: string, description: The last commit that changed its document.}
-                since: {type: string, format: date-time, description: Since when the phase is what it is.}
-                currentStep: {type: string, description: What is being done or waited for.}
-                progress: {type: string, description: "How far the change is that is under way, such as step 2 of 5."}
+                  description: "One of Converged, Progressing, Blocked, Refused, Suspended, Orphaned and Unmanaged. Unmanaged means that the object has no manifest in Git, so the operator creates no cluster for it."
+                summary: {type: string, description: Short description of the current state.}
+                headline: {type: string, description: Alias of summary.}
+                ready: {type: integer, description: Number of healthy replicas.}
+                version: {type: string, description: Version that the replicas run. Lists several versions during an upgrade.}
+                revision: {type: string, description: Most recent commit that changed the Prometheus manifest.}
+                since: {type: string, format: date-time, description: Time at which the current phase began.}
+                currentStep: {type: string, description: Step that the operator is running or waiting for.}
+                progress: {type: string, description: "Progress of the current change, such as step 2 of 5."}
                 lastIncident:
                   type: object
-                  description: The last member that was lost, also after it has recovered.
+                  description: Most recent loss of a replica. The field remains set after the replica recovers.
                   properties:
                     member: {type: string}
                     lost: {type: string, format: date-time}
@@ -77,7 +77,7 @@ spec:
                     outcome: {type: string}
                 blocked:
                   type: object
-                  description: Why the desired state is not applied, and what to do.
+                  description: Rule that prevents the operator from applying the desired state, with the cause and the fix.
                   properties:
                     rule: {type: string}
                     reason: {type: string}
@@ -85,7 +85,7 @@ spec:
                     since: {type: string, format: date-time}
                 refusal:
                   type: object
-                  description: The name of blocked until 0.1.
+                  description: Alias of blocked. Its field wayOut contains the remediation.
                   properties:
                     rule: {type: string}
                     reason: {type: string}
@@ -103,7 +103,7 @@ spec:
                       version: {type: string}
                       healthy: {type: boolean}
                       detail: {type: string}
-                      since: {type: string, format: date-time, description: "Since when it is healthy, or is not."}
+                      since: {type: string, format: date-time, description: "Time at which the replica's health last changed."}
                 conditions:
                   type: array
                   x-kubernetes-list-type: map

@@ -1,8 +1,9 @@
 {{- /* Written from deploy/prometheus/kubelet.yaml by a test; see CONTRIBUTING.md. */}}
 {{- if (default dict $.Values.config.prometheus).kubeletService }}
 {{- $kubelet := splitList "/" (default dict $.Values.config.prometheus).kubeletService }}
-# What prometheus.kubeletService: kube-system/kubelet needs: kubectl apply -f kubelet.yaml. For another namespace, change it in both places. The operator
-# lists nodes for their addresses, and writes one Service with its Endpoints and EndpointSlices.
+# The permissions for setting prometheus.kubeletService to kube-system/kubelet. The operator lists the nodes to get their addresses, and
+# maintains one Service with its Endpoints and EndpointSlices.
+# With Kustomize, run `kubectl apply -f kubelet.yaml`. To use another namespace, first change it in the Role and the RoleBinding.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -40,7 +41,7 @@ metadata:
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
 rules:
-  # A rule for create cannot name the object, and an object that is not there is created by patch.
+  # Server-side apply needs the create permission for a new object, and RBAC cannot restrict that permission by name.
   - apiGroups: [""]
     resources: [services, endpoints]
     verbs: [create]
@@ -52,7 +53,7 @@ rules:
     resources: [endpoints]
     resourceNames: [{{ last $kubelet }}]
     verbs: [patch]
-  # Slices have names of their own. Those that prometheus-operator has left are deleted.
+  # EndpointSlice names vary, so this rule has no resourceNames. The operator also deletes slices that prometheus-operator left behind.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list, create, patch, delete]

@@ -1,6 +1,6 @@
 {{- /* Written from deploy/prometheus/network-policy.yaml by a test; see CONTRIBUTING.md. */}}
 {{- if and $.Values.networkPolicy.enabled ((default dict $.Values.config.prometheus).enabled) }}
-# Beside deploy/network-policy.yaml: a Prometheus is asked to reload, and what it runs.
+# Extends deploy/network-policy.yaml, so that the operator can reload Prometheus and query its active configuration.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

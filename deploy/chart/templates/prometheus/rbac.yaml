@@ -1,7 +1,7 @@
 {{- /* Written from deploy/prometheus/rbac.yaml by a test; see CONTRIBUTING.md. */}}
 {{- if (default dict $.Values.config.prometheus).enabled }}
-# What managing Prometheus needs beside deploy/rbac.yaml. The operator watches only Secrets that bear its own label and reads by name only
-# those that it writes and those that monitors name; Kubernetes' roles cannot say that, so whoever has these rights can read every Secret.
+# The permissions for managing Prometheus, in addition to deploy/rbac.yaml. The operator watches only Secrets that have its label. It reads
+# other Secrets only if a manifest refers to them. RBAC cannot express these limits, so this role can read every Secret.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -10,32 +10,34 @@ metadata:
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
 rules:
-  # Render: credentials and certificates that monitors name. Publish, roll back, confirm: a shard's configuration, which may hold passwords,
-  # and the one that was last at work lie in Secrets.
+  # The operator reads the monitors' credentials and certificates from Secrets. It stores each shard's current and last known good
+  # configuration in Secrets, because they can contain passwords.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [list, watch, get, create, patch]
-  # PrometheusAgents with mode: DaemonSet; the other mode needs StatefulSets, as in deploy/rbac.yaml.
+  # For a PrometheusAgent in DaemonSet mode. deploy/rbac.yaml covers the StatefulSet mode.
   - apiGroups: [apps]
     resources: [daemonsets]
     verbs: [list, watch, get, create, patch, delete]
-  # Select: namespaceSelector goes by the labels of namespaces.
+  # The operator reads namespace labels to evaluate namespace selectors.
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list, watch]
-  # Select, where prometheus.objectsFromCluster is true: what charts have put into the cluster.
+  # If prometheus.objectsFromCluster is true, the operator also selects resources from the cluster, such as resources that Helm charts
+  # install.
   - apiGroups: [monitoring.coreos.com]
     resources: [servicemonitors, podmonitors, probes, prometheusrules, scrapeconfigs]
     verbs: [list, watch]
-  # There the status of each says which Prometheus takes it, or why not. Without this rule it does not.
+  # The operator reports in each resource's status which Prometheus selected or rejected it. Without this rule, the status is not updated.
   - apiGroups: [monitoring.coreos.com]
     resources: [servicemonitors/status, podmonitors/status, probes/status, prometheusrules/status, scrapeconfigs/status]
     verbs: [patch]
-  # Take over: whether prometheus-operator still looks after a Prometheus, or agents, that it has made. Asked only where there are some.
+  # Before it adopts an existing Prometheus or agent, the operator checks whether prometheus-operator still manages it.
   - apiGroups: [monitoring.coreos.com]
     resources: [prometheuses, prometheusagents]
     verbs: [get]
-  # Showing each Prometheus as an object (definitions.yaml): made and kept as git says, with its status; deleted when there is no more of it.
+  # The operator maintains a custom resource that shows the status of each Prometheus (see definitions.yaml). It deletes the resource when
+  # the Prometheus no longer exists.
   - apiGroups: [gitops-operator.dev]
     resources: [managedprometheuses]
     verbs: [list, watch, create, patch, delete]
