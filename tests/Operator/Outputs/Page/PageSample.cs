@@ -38,8 +38,10 @@ internal sealed class PageSample
 
     public void Add(string repository, ClusterReport report) => State.Clusters.Report(repository, report);
 
-    /// <summary>What is wrong with repositories, documents and the status, and two pull requests.</summary>
-    public PageSample WithTroubles()
+    /// <summary>Adds errors in repositories, manifests and the status branch, and two pull requests.</summary>
+    /// <param name="unchangedTitle">The title of the pull request that changes no cluster.</param>
+    /// <param name="invalidTitle">The title of the invalid pull request. The default contains HTML, which the web UI must escape.</param>
+    public PageSample WithTroubles(string unchangedTitle = "Five members for orders", string invalidTitle = "Upgrade <b>billing</b> to 3.6")
     {
         State.NotWritten["platform"] =
             "The branch gitops-status/default cannot be pushed: the token may read and not write. Give it the right to write contents";
@@ -75,11 +77,11 @@ internal sealed class PageSample
         State.PullRequests.Set(
             "platform",
             [
-                new("platform", 128, "Five members for orders", "alice", Review([])),
+                new("platform", 128, unchangedTitle, "alice", Review([])),
                 new(
                     "platform",
                     131,
-                    "Upgrade <b>billing</b> to 3.6",
+                    invalidTitle,
                     "bob",
                     Review([
                         new(

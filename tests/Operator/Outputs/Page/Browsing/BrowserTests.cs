@@ -92,7 +92,7 @@ public sealed class BrowserTests
     public async Task Pictures_of_the_documentation_are_taken()
     {
         await using var browser = await Browser.StartAsync();
-        var sample = new PageSample(healthy: 70).WithTroubles();
+        var sample = new PageSample(healthy: 70);
         sample.Add("platform", sample.Grown(0));
         await using var page = await ServedPage.StartAsync(sample);
         for (var minute = 0; minute < 240; minute++)
@@ -102,6 +102,7 @@ public sealed class BrowserTests
         }
 
         sample.Add("platform", sample.Grown(240));
+        sample.WithTroubles(unchangedTitle: "Add the on-call contacts to the README", invalidTitle: "Upgrade billing to etcd 3.6");
         var folder = Checkout.File(Environment.GetEnvironmentVariable("UPDATE_DOCS") == "1" ? "docs" : "out");
         Directory.CreateDirectory(folder);
         await TakeAsync("/", Desktop, dark: false, "page.png");
