@@ -2,7 +2,10 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>Documents of another project that does the same work: whoever comes from there would wonder that nothing happens.</summary>
-/// <param name="Project">As its users call it.</param>
-/// <param name="WayOver">Where it is written how to come from there, as the end of a sentence.</param>
+/// <summary>
+/// Describes the equivalent kinds of another operator. This operator ignores manifests of these kinds, but reports a warning because users
+/// might expect the manifests to be applied.
+/// </summary>
+/// <param name="Project">The common name of the other project.</param>
+/// <param name="WayOver">The last clause of the warning, which refers to the migration instructions.</param>
 public sealed record RelatedKind(string Group, ImmutableArray<string> Kinds, string Project, string WayOver);

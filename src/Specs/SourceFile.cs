@@ -1,18 +1,19 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>One file as read from the repository, before anything is known about its content.</summary>
-/// <param name="Path">Relative to the repository's root, with forward slashes.</param>
-/// <param name="BlobId">Git's id of the content: the same id means the same bytes, so it keys the parse cache.</param>
+/// <summary>An unparsed file from the repository.</summary>
+/// <param name="Path">The path relative to the repository root, with forward slashes.</param>
+/// <param name="BlobId">The Git blob ID. Equal IDs imply equal content, so the parse cache uses the ID as a key.</param>
 public sealed record SourceFile(string Path, string BlobId, ReadOnlyMemory<byte> Content)
 {
-    /// <summary>Somebody has named this very file, so that it is read whatever its name ends in.</summary>
+    /// <summary>True if the user specified the file explicitly. The file is then read regardless of its extension.</summary>
     public bool IsNamed { get; init; }
 
     /// <summary>
-    /// Null for a file that is read as it is. Kustomize's output has one entry for each manifest, so several entries can share a path.
+    /// Describes how Kustomize, Flux or Argo CD produced the content. Null if the file is read directly. Each manifest in Kustomize's
+    /// output is a separate <c>SourceFile</c>, so several instances can have the same path.
     /// </summary>
     public IManifestRendering? Rendering { get; init; }
 
-    /// <summary>The file in the followed folder that contains or includes this content.</summary>
+    /// <summary>The file in the repository's configured folder that contains or includes this content.</summary>
     public string EntryPath => Rendering?.Origin.Entry.Path ?? Path;
 }

@@ -45,7 +45,7 @@ public sealed partial class EtcdDomain
         };
         if (source.IsProposal && before is not null)
         {
-            // The cluster is observed as what is merged has it.
+            // The import settings in a pull request are not trusted yet, so observe the cluster with the settings from the merged manifest.
             desired = desired with
             {
                 Import = before.Import,
@@ -71,7 +71,8 @@ public sealed partial class EtcdDomain
             return null;
         }
 
-        // What is not known must not wake anybody.
+        // If the cluster's status could not be read from Git, assume that the cluster was suspended. This prevents the operator from
+        // resuming the cluster by accident.
         var wasSuspended = source.StatusUnread is not null || source.Known is { IsSuspended: true };
         var desired = EtcdDesired.FromRecord(cluster, Services.Owner, source.Repository, record, wasSuspended, NewIncarnation());
         if (desired is null)

@@ -25,7 +25,7 @@ public sealed partial class EtcdDomain
         return await WithNamespaceAsync(desired, WithDrifts(desired, seen), cancellationToken);
     }
 
-    /// <summary>Marks the members of which people have asked for a restart.</summary>
+    /// <summary>Marks the members for which a user has requested a restart.</summary>
     private EtcdLive WithRestarts(EtcdDesired desired, EtcdLive live) =>
         live with
         {
@@ -42,7 +42,10 @@ public sealed partial class EtcdDomain
             ],
         };
 
-    /// <summary>Members with TLS answer nobody who has no certificate: that is no silence of theirs.</summary>
+    /// <summary>
+    /// Throws if the cluster uses TLS and the operator cannot access Secrets. Without a client certificate, the operator would mistake
+    /// healthy members for unresponsive ones.
+    /// </summary>
     private void EnsureSecrets(EtcdDesired desired, bool hasTls)
     {
         if (hasTls && Services.SecretsDenied is { } why)
@@ -51,7 +54,7 @@ public sealed partial class EtcdDomain
         }
     }
 
-    /// <summary>Whether a cluster can be founded at all is asked while it is to be.</summary>
+    /// <summary>Sets <c>NamespaceMissing</c> if the cluster has not been created yet and its namespace does not exist.</summary>
     private async Task<EtcdLive> WithNamespaceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
         live is { Record: null, RecordFault: null, Members.IsEmpty: true } && !desired.Spec.Suspend
             ? live with
@@ -60,7 +63,10 @@ public sealed partial class EtcdDomain
             }
             : live;
 
-    /// <summary>What the cluster's own loop saw last costs no call, but for one that is still to be founded.</summary>
+    /// <summary>
+    /// Observes the cluster for a plan. If the reconcile loop has already observed the cluster, this method reuses that observation and
+    /// calls the API server only for a cluster that has not been created yet.
+    /// </summary>
     protected override async Task<EtcdLive> ObserveForPlanAsync(EtcdDesired desired, EtcdLive? seen, CancellationToken cancellationToken) =>
         seen is null
             ? await ObserveAsync(desired, cancellationToken)

@@ -19,7 +19,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd;
 
-/// <summary>etcd clusters: what watches, observes, decides on and changes them, put together.</summary>
+/// <summary>Manages etcd clusters by combining the Kubernetes watches, the observer, the planner and the executor.</summary>
 public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
 {
     private readonly EtcdEndpoints _endpoints;
@@ -117,7 +117,10 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         return base.DisposeAsync();
     }
 
-    /// <summary>The last accepted document stays in force as if it were suspended.</summary>
+    /// <summary>
+    /// Renews the cluster's certificates according to the last accepted manifest. This method treats the cluster as suspended, so the
+    /// operator makes no other change.
+    /// </summary>
     public override async Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
         if (Accepted(cluster, new DocumentSource(Repository: "", Commit: "")) is not { Spec.Tls: not null } accepted)
@@ -154,7 +157,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         Func<EtcdStep, bool> mayRun
     )
     {
-        // A recalled tombstone is that of a deletion that has begun: nothing is to bring the members back.
+        // If the tombstone (deletion request) comes from the cluster record, deletion has already started. No step may then recreate the
+        // members.
         var isDeleted = desired is { IsFromGit: false, Tombstone: not null };
         return EtcdPlanner.DecideMeanwhile(desired, live, EtcdHashes.Rendered.Remembering(), step => !isDeleted && mayRun(step));
     }
@@ -172,12 +176,13 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             () => _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken)
         );
 
-    /// <summary>A voter is down: one more, and the cluster may have no quorum.</summary>
+    /// <summary>Returns whether a voter is unhealthy, in which case another failure could cause a loss of quorum.</summary>
     protected override bool IsUrgent(EtcdLive live) =>
         live.Voters.Any(member => !MemberHealth.IsHealthyVoter(member)) || live.ForeignVoters.Any(member => !member.IsHealthy);
 
     /// <summary>
-    /// While an alarm is raised etcd takes no writes. Another version cures none, and what stops the whole cluster repairs nothing.
+    /// Returns true if a voter is unhealthy or an etcd alarm is active, because etcd rejects writes during an alarm. An alarm does not make
+    /// a version change urgent, because a new version cannot clear the alarm. A step that stops the whole cluster is never urgent.
     /// </summary>
     protected override bool IsUrgent(EtcdLive live, EtcdStep step)
     {

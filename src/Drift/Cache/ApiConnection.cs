@@ -4,8 +4,8 @@ using k8s;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The connection to the API server that the whole process shares. Over HTTP/2, pings detect a dead connection without any call. <see
-/// cref="ApiLiveness"/> tells whether the server behind it answers.
+/// The API server connection that the whole process shares. With HTTP/2, pings detect a dead connection without any API request.
+/// <see cref="ApiLiveness"/> tracks whether the API server itself is responding.
 /// </summary>
 public sealed class ApiConnection : IDisposable
 {
@@ -20,8 +20,8 @@ public sealed class ApiConnection : IDisposable
 
     public ApiReader Reader { get; }
 
-    /// <param name="maxAge">How long the server may be silent before it is noticed.</param>
-    /// <param name="handlers">Handlers that see each call as the caller made it.</param>
+    /// <param name="maxAge">The time within which an unresponsive server must be detected.</param>
+    /// <param name="handlers">The outer HTTP handlers, which receive each request directly from the caller.</param>
     public static ApiConnection Open(
         KubernetesClientConfiguration configuration,
         TimeSpan maxAge,
@@ -29,7 +29,10 @@ public sealed class ApiConnection : IDisposable
         params DelegatingHandler[] handlers
     ) => Open(configuration, maxAge, time, handlers, []);
 
-    /// <param name="beneath">Handlers that see each call as it is sent, without its limits.</param>
+    /// <param name="beneath">
+    /// The inner HTTP handlers, which receive each request just before it is sent. They run after the handler that enforces time and size
+    /// limits.
+    /// </param>
     internal static ApiConnection Open(
         KubernetesClientConfiguration configuration,
         TimeSpan maxAge,
@@ -43,6 +46,8 @@ public sealed class ApiConnection : IDisposable
         var client = new Kubernetes(configuration, [.. handlers, bounded, .. beneath]);
         if ((beneath.LastOrDefault() ?? bounded).InnerHandler is SocketsHttpHandler sockets)
         {
+            // An idle connection is pinged after a third of the maximum age, and the ping times out after another third. A dead connection
+            // therefore closes its watches before the cache becomes stale.
             var part = maxAge / 3;
             sockets.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
             sockets.KeepAlivePingDelay = sockets.KeepAlivePingTimeout = part > MinPingDelay ? part : MinPingDelay;
@@ -53,14 +58,14 @@ public sealed class ApiConnection : IDisposable
                 sockets.SslOptions.CertificateChainPolicy = Trust(authorities);
             }
 
-            // A server allows about a hundred streams for each connection, and each watch occupies one.
+            // A server allows about 100 streams per connection, and each watch uses one stream.
             sockets.EnableMultipleHttp2Connections = true;
         }
 
         return new(client, liveness);
     }
 
-    /// <summary>Trusts only the authorities that the configuration names, as kubectl does, and not those of the machine.</summary>
+    /// <summary>Trusts only the CAs from the client configuration and ignores the system trust store, as kubectl does.</summary>
     private static X509ChainPolicy Trust(X509Certificate2Collection authorities)
     {
         var policy = new X509ChainPolicy

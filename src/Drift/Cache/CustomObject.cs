@@ -5,7 +5,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>An object of a kind that a CustomResourceDefinition defines.</summary>
+/// <summary>A custom resource of any kind, with an untyped spec and status.</summary>
 public sealed class CustomObject : IKubernetesObject<V1ObjectMeta>
 {
     [JsonPropertyName("apiVersion")]
@@ -24,7 +24,6 @@ public sealed class CustomObject : IKubernetesObject<V1ObjectMeta>
     public JsonObject? Status { get; set; }
 }
 
-/// <summary>A list of <see cref="CustomObject"/>.</summary>
 public sealed class CustomObjectList : IKubernetesObject<V1ListMeta>, IItems<CustomObject>
 {
     [JsonPropertyName("apiVersion")]

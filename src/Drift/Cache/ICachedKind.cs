@@ -1,16 +1,19 @@
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>A kind in the cache, independent of the type of its objects.</summary>
+/// <summary>The non-generic members of <c>CachedKind</c>.</summary>
 public interface ICachedKind
 {
     string Kind { get; }
 
-    /// <summary>Completes when all requested objects are known.</summary>
+    /// <summary>Completes when all requested objects have been loaded.</summary>
     Task Synced { get; }
 
-    /// <summary>Age of the oldest part. Null while nobody uses the kind.</summary>
+    /// <summary>
+    /// The age of the cached data, or null if the kind is not in use. If the kind has several watches, the most outdated watch determines
+    /// the age.
+    /// </summary>
     ViewAge? Age { get; }
 
-    /// <summary>Runs until cancelled. Watches while somebody uses the kind.</summary>
+    /// <summary>Watches the kind whenever it is in use, until canceled.</summary>
     internal Task RunAsync(CancellationToken cancellationToken);
 }

@@ -5,10 +5,15 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Combines two watches of one kind: the metadata of all objects, and the complete objects that are ours. Objects of which only metadata is
-/// known are read if needed. The watches are not synchronized, so the newer state of an object counts, or the last one that both could
-/// explain. An object that exists all the time is never missing.
+/// Combines two watches of one kind. One watch provides the metadata of all objects, and the other provides this operator's objects in
+/// full. Other objects are fetched in full when needed. The two watches are not synchronized. If they disagree about an object, this class
+/// uses the newer state, or keeps the previous state until the slower watch catches up. An existing object therefore never appears to be
+/// missing.
 /// </summary>
+/// <remarks>
+/// The watches are compared by resourceVersion. If a user removes the owner label from a managed object, the object leaves the
+/// label-selected watch and is read by name instead.
+/// </remarks>
 public sealed class JoinedSource<T> : IObjectSource
     where T : class, IKubernetesObject<V1ObjectMeta>, new()
 {
@@ -94,7 +99,8 @@ public sealed class JoinedSource<T> : IObjectSource
         var whole = owned?.Objects.GetValueOrDefault(key);
         if (name is null)
         {
-            // The object was created or deleted just now: the metadata is complete up to its version.
+            // Only the full watch can still have the object. If the object is newer than the metadata watch's resource version, it was just
+            // created. Otherwise, it has been deleted.
             _bodies.Forget(key);
             return whole is not null && ObjectVersion.IsNewer(whole.Metadata.ResourceVersion, names.Version) ? whole : null;
         }
@@ -108,7 +114,7 @@ public sealed class JoinedSource<T> : IObjectSource
 
         if (isOurs && owned is not null)
         {
-            // The other watch will deliver it next, or this one its deletion.
+            // Keep the previous state until the full watch delivers the object or the metadata watch reports its deletion.
             return before;
         }
 

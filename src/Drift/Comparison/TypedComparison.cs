@@ -8,8 +8,8 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Compares typed objects without converting them to JSON, which is enough for most. If it finds a difference, <see
-/// cref="ObjectComparison"/> decides.
+/// Compares typed objects quickly, without converting them to JSON. This check is sufficient for most objects. If the check finds a
+/// difference, <see cref="ObjectComparison"/> determines whether the difference is real.
 /// </summary>
 internal static class TypedComparison
 {
@@ -23,7 +23,9 @@ internal static class TypedComparison
 
     private static readonly ConcurrentDictionary<Type, PropertyInfo[]> Properties = new();
 
-    /// <returns>False if anything differs, even if the difference may mean nothing.</returns>
+    /// <returns>
+    /// True if all declared values are identical in the live object. Values that are only semantically equal count as different.
+    /// </returns>
     public static bool IsSame<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta> =>
         IsSame("labels", rendered.Metadata.Labels, live.Metadata.Labels)
@@ -33,7 +35,9 @@ internal static class TypedComparison
             property => NotDeclared.Contains(property.Name) || HasProperty(property, rendered, live)
         );
 
-    /// <summary>Compares a property if it is declared. Most are not, and the live value need not be read.</summary>
+    /// <summary>
+    /// Compares a property only if the rendered object sets it. Most properties are unset, so their live values do not have to be read.
+    /// </summary>
     private static bool HasProperty(PropertyInfo property, object git, object live) =>
         property.GetValue(git) is not { } value || IsSame(property.Name, value, property.GetValue(live));
 

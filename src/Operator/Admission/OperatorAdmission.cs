@@ -5,12 +5,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Admission;
 
 /// <summary>
-/// What holds back steps of any cluster, in order: stopped by hand, out of the maintenance window, enough others under way. What repairs a
-/// cluster waits for no window, and a change that has begun is finished.
+/// Decides whether the operator may run a step on a cluster. The checks run in this order: the stop annotation, the maintenance windows and
+/// the concurrency limit. A repair does not wait for a maintenance window, and neither does a change that has already started.
 /// </summary>
-/// <param name="stopped">Why everything is stopped by hand; null while it is not.</param>
-/// <param name="windowsOf">The windows of the repository that has the cluster; null where none has.</param>
-/// <param name="changes">Notified when what was held back may go on.</param>
+/// <param name="stopped">Returns the reason why a user stopped the operator, or null if the operator is not stopped.</param>
+/// <param name="windowsOf">Returns the maintenance windows of the cluster's repository, or null if no repository owns the cluster.</param>
+/// <param name="changes">The signal to notify when a postponed step may be able to run.</param>
 internal sealed class OperatorAdmission(
     Func<Denied?> stopped,
     DisruptionLimiter limiter,

@@ -6,20 +6,24 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Clusters;
 
-/// <summary>All that is followed, to tell of a live cluster to which of it that belongs.</summary>
+/// <summary>Finds the entry under <c>repositories</c> in the operator's configuration that owns a running cluster.</summary>
 internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scopes)
 {
     private readonly ImmutableArray<RepositoryScope> _scopes = [.. scopes];
     private readonly ConcurrentDictionary<string, ImmutableArray<RepositoryScope>> _byUrl = [];
 
-    /// <summary>Returns the service account that manages a repository's clusters. Null for the operator's own.</summary>
+    /// <summary>Returns the service account that manages a repository's clusters. Null means the operator's own account.</summary>
     public string? ServiceAccountOf(string repository) => _scopes.FirstOrDefault(scope => scope.Name == repository)?.ServiceAccount;
 
     /// <summary>
-    /// The innermost folder that holds the cluster's document, else any of its repository, as where the configured folder is another one
-    /// now. Null where nothing of that repository is followed.
+    /// Returns the configured repository whose folder contains the cluster's manifest. If folders are nested, the innermost folder wins. If
+    /// no folder matches, for example after <c>path</c> was changed, returns the first repository with a matching URL. Returns null if no
+    /// URL matches.
     /// </summary>
-    /// <param name="cluster">An origin names no branch, so two branches are told apart by the namespaces that they allow.</param>
+    /// <param name="cluster">
+    /// The cluster's key. A cluster does not record its Git branch. If several branches of one repository are configured, the entry that
+    /// allows the cluster's namespace wins.
+    /// </param>
     public RepositoryScope? Find(ClusterOrigin origin, ClusterKey? cluster = null)
     {
         var ofRepository = _byUrl.GetOrAdd(origin.Repository, Following);

@@ -3,8 +3,8 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Clusters;
 
-/// <summary>A cluster's document as one revision has it.</summary>
-/// <param name="Source">Where it comes from, and what was known of the cluster then.</param>
+/// <summary>A cluster's manifest at a specific revision.</summary>
+/// <param name="Source">The manifest's repository and commit, and the cluster's status as recorded on the status branch.</param>
 internal sealed record SourcedDocument(ClusterDocument Document, DocumentSource Source)
 {
     public ClusterKey Cluster => Document.Key;

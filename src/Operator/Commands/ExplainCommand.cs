@@ -9,7 +9,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>explain</c>: why a cluster is where it is.</summary>
+/// <summary>Implements <c>explain</c>, which shows why a cluster is in its current state.</summary>
 internal static class ExplainCommand
 {
     public static Command Create(ModuleFactory modules)
@@ -138,8 +138,11 @@ internal static class ExplainCommand
         return explanation.IsUsable ? ExitCode.Success : ExitCode.Blocked;
     }
 
-    /// <summary>What the running operator says; null where it does not, and this program can look itself.</summary>
-    /// <param name="canLook">A configuration says where the documents are.</param>
+    /// <summary>
+    /// Queries the running operator for an explanation of the cluster's state. If the operator has no explanation and <c>canLook</c> is
+    /// true, returns null so that the command observes the cluster directly.
+    /// </summary>
+    /// <param name="canLook">True if a configuration file specifies where to find the manifests.</param>
     private static async Task<string?> AskAsync(
         OperatorShards running,
         ClusterKey cluster,
@@ -158,7 +161,7 @@ internal static class ExplainCommand
                 return $"{StatusText.Format(status, report, colors)}\n{WithoutFindings($"{explanation}", report.Findings ?? [])}";
             }
 
-            // Says which clusters the operator knows.
+            // The operator does not know the cluster, so Select throws an error that lists the known clusters.
             return canLook ? null : new ClusterSelection(cluster, null).Select(status).Single().Cluster;
         }
         catch (CommandException unanswered) when (canLook)
@@ -168,7 +171,10 @@ internal static class ExplainCommand
         }
     }
 
-    /// <summary>Leaves out the warnings of an explanation that the status above it has as findings.</summary>
+    /// <summary>
+    /// Removes duplicate warnings from an explanation. A warning is a duplicate if it appears in the cluster status, which is printed above
+    /// the explanation.
+    /// </summary>
     internal static string WithoutFindings(string explanation, IEnumerable<string> findings)
     {
         var shown = findings.Select(finding => $"! {finding}".TrimEnd('.')).ToHashSet();

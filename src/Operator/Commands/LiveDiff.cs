@@ -7,7 +7,9 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>diff --config</c>: compares the configured repositories with the live clusters from where the command runs.</summary>
+/// <summary>
+/// Implements <c>diff --config</c>, which compares the configured repositories with the live clusters without using the operator's results.
+/// </summary>
 internal static class LiveDiff
 {
     public static async Task<ClusterAnswers> CompareAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
@@ -23,7 +25,8 @@ internal static class LiveDiff
         {
             try
             {
-                // Drift is measured against what was accepted. Only the plan tells whether the newest document is.
+                // Drift is measured against the last manifest that the operator accepted. Only the plan shows whether that manifest is the
+                // newest one in Git.
                 var domain = look.Domains[document.Key.Domain];
                 var plan = (await domain.PlanAsync(document, source, cancellationToken)).Forecast;
                 var drifts = await domain.DriftsAsync(document, source, cancellationToken);
@@ -62,7 +65,10 @@ internal static class LiveDiff
     public static string DescribeRefusal(Blocker refusal) =>
         $"what git says is refused [{refusal.Rule}]: {refusal.Reason}. {refusal.Remediation}";
 
-    /// <summary>Returns whether git's document is carried out. A plan also has steps for drift, or for a member that is down.</summary>
+    /// <summary>
+    /// Returns true if the manifest in Git has been fully applied. The plan may still contain steps in that case, because the operator also
+    /// uses steps to correct drift and repair failed members.
+    /// </summary>
     internal static bool IsFollowed(PlanForecast plan, bool isSpecChanged, bool hasDrift)
     {
         if (plan.Verdict == PlanVerdict.NothingToDo)
@@ -75,10 +81,10 @@ internal static class LiveDiff
             return false;
         }
 
-        // A document is accepted before its restarts, which may wait for a window or be stuck.
+        // The operator accepts a manifest before it restarts the pods. The restarts may still be stuck or waiting for a maintenance window.
         return hasDrift || (plan.Summary.Restart == 0 && plan.Stop is null);
     }
 
-    /// <summary>Returns the reason with its remediation where a person may decide by an approval. Null for other blockers.</summary>
+    /// <summary>Returns the reason for a blocker and its fix if an approval can unblock the cluster. Otherwise, returns null.</summary>
     public static string? DescribeWaysOut(Blocker? stop) => stop?.OffersApproval() == true ? $"{stop.Reason}. {stop.Remediation}" : null;
 }

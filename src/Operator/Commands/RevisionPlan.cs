@@ -16,7 +16,10 @@ using GitOpsOperator.Sync.Git.Network;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>plan --revision</c>: what merging a branch would mean, in the words of the comment on a pull request.</summary>
+/// <summary>
+/// Implements <c>plan --revision</c>, which shows the effect of merging a branch. The output matches the operator's comment on a pull
+/// request.
+/// </summary>
 internal static class RevisionPlan
 {
     public static async Task<RevisionAnswer> RunAsync(
@@ -69,7 +72,7 @@ internal static class RevisionPlan
         }
     }
 
-    /// <summary>Returns the repository that <c>--repository</c> names, or else the only one.</summary>
+    /// <summary>Returns the repository that <c>--repository</c> names. Without that flag, returns the only configured repository.</summary>
     public static RepositoryConfiguration Choose(OperatorConfiguration configuration, string? name) =>
         (name, configuration.Repositories) switch
         {
@@ -83,7 +86,7 @@ internal static class RevisionPlan
                 ]),
         };
 
-    /// <summary>Fetches the followed branch and the proposed revision, and returns the proposed commit.</summary>
+    /// <summary>Fetches the tracked branch and the proposed revision, and returns the proposed commit.</summary>
     private static async Task<string> FetchAsync(GitMirror mirror, string revision, CancellationToken cancellationToken)
     {
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
@@ -95,7 +98,9 @@ internal static class RevisionPlan
         return head ?? throw new IOException(error!.Message);
     }
 
-    /// <summary>Changed documents that the operator leaves alone, since their domain is switched off.</summary>
+    /// <summary>
+    /// Returns warnings for changed manifests that the operator ignores because their workload type, such as Prometheus, is disabled.
+    /// </summary>
     private static ImmutableArray<Finding> FindIgnored(GitMirror mirror, Proposal proposal, OperatorConfiguration configuration)
     {
         if (mirror.ReadFiles(proposal.Head) is not RevisionFiles.Read head)
@@ -108,7 +113,7 @@ internal static class RevisionPlan
         return [.. DisabledDomains.Find([.. changed], configuration.Modules)];
     }
 
-    /// <summary>Stands in for live clusters when the plan must not read any.</summary>
+    /// <summary>A stub for reviews that must not read any live cluster.</summary>
     private sealed class NoClusters : ILiveClusters
     {
         public Task<ImmutableArray<DriftFact>> DriftAsync(

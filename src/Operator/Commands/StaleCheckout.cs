@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// Detects a checkout that lacks the commit that the operator follows. A plan of such a folder appears to undo the missing commits,
-/// although merging the branch would keep them.
+/// Detects a local checkout that is behind the commit that the operator has applied. A plan of that checkout appears to undo the missing
+/// commits, although merging the branch would keep them.
 /// </summary>
 internal static class StaleCheckout
 {
@@ -14,8 +14,8 @@ internal static class StaleCheckout
     private const string Consequence =
         "The plan may show steps that undo newer commits. Pull or rebase first, or use plan --revision to plan the merge.";
 
-    /// <param name="place">Null if the folder belongs to no configured repository.</param>
-    /// <param name="statuses">The status of each shard. Empty if the operator does not answer.</param>
+    /// <param name="place">The folder's location, or null if the folder is not in a configured repository.</param>
+    /// <param name="statuses">The status of each shard. Empty if the operator does not respond.</param>
     public static IEnumerable<string> FindWarnings(
         string path,
         IEnumerable<SourceFile> files,
@@ -28,7 +28,7 @@ internal static class StaleCheckout
             return [];
         }
 
-        // Other entries for the same URL may follow other branches, which do not affect these files.
+        // Check only the configured repositories that read these files. Other entries with the same URL may track other branches.
         var names = files.Select(file => place.FindRepository(file.EntryPath)?.Name).OfType<string>().ToHashSet();
         return statuses
             .SelectMany(status => status.Repositories ?? [])

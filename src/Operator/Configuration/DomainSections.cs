@@ -4,7 +4,10 @@ using YamlDotNet.Serialization.TypeInspectors;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Lets the root of the configuration have a key for each domain's section, which is read into the domain's own options.</summary>
+/// <summary>
+/// Adds a top-level configuration section for each workload type, such as <c>prometheus</c>. The section is deserialized into the options
+/// of that workload's module.
+/// </summary>
 internal sealed class DomainSections(ITypeInspector inner, ModuleFactory modules) : TypeInspectorSkeleton
 {
     public override string GetEnumName(Type enumType, string name) => inner.GetEnumName(enumType, name);
@@ -23,7 +26,10 @@ internal sealed class DomainSections(ITypeInspector inner, ModuleFactory modules
             : own;
     }
 
-    /// <param name="defaults">Of a module that nobody uses: what is read goes into the configuration's own.</param>
+    /// <param name="defaults">
+    /// A separate options object that supplies only the default values. Parsed values are written to the module in the configuration, not
+    /// to this object.
+    /// </param>
     private sealed class Section(DomainOptions defaults) : IPropertyDescriptor
     {
         public string Name => defaults.Section;
@@ -50,7 +56,8 @@ internal sealed class DomainSections(ITypeInspector inner, ModuleFactory modules
         public IObjectDescriptor Read(object target) => new ObjectDescriptor(OptionsIn(target), Type, Type);
 
         /// <summary>
-        /// The options' object stays the same, so that the domain which made it sees what was read. An empty section says nothing.
+        /// Copies the parsed values into the existing options object, because the workload module holds a reference to that object. An
+        /// empty section keeps the defaults.
         /// </summary>
         public void Write(object target, object? value)
         {

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// The time as it was when this was made, and what has gone by since. A schedule that repeats needs no more, and one that goes by the wall
-/// clock stands still for as long as somebody has set that back.
+/// A monotonic clock whose initial value is the current wall-clock time. Recurring jobs use this clock, because they would stall if they
+/// used the wall clock and it was set back.
 /// </summary>
 internal sealed class SteadyTime(TimeProvider real) : TimeProvider
 {

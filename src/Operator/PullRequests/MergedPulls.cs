@@ -5,7 +5,7 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Reports on merged pull requests how far their changes have come.</summary>
+/// <summary>Reports the rollout progress of merged pull requests in their comments.</summary>
 internal sealed class MergedPulls(
     PullRequestSettings settings,
     IForge forge,
@@ -17,16 +17,25 @@ internal sealed class MergedPulls(
     PlanCommentWriter comments
 )
 {
-    /// <summary>Merges that are looked up after a start; older ones keep the comment they have.</summary>
+    /// <summary>
+    /// The maximum number of merged pull requests whose comments the operator continues to update after a restart. The most recent pull
+    /// requests are chosen.
+    /// </summary>
     private const int MaxResumed = 10;
 
-    /// <summary>Whether each merge of before the start was taken up, or has nothing left to tell.</summary>
+    /// <summary>
+    /// True if the operator has finished searching for pull requests that were merged before it started and still need comment updates.
+    /// </summary>
     private bool _resumed;
 
-    /// <summary>The revision at which merges of before the start were last looked up.</summary>
+    /// <summary>
+    /// The revision of the target branch when the operator last searched for pull requests that were merged before it started.
+    /// </summary>
     private string? _resumedAt;
 
-    /// <summary>After a start, takes up the merges whose comment does not tell their end yet.</summary>
+    /// <summary>
+    /// After a restart, finds the merged pull requests whose comments do not show a final result yet, and starts tracking them again.
+    /// </summary>
     public async Task ResumeAsync(string target, CancellationToken cancellationToken)
     {
         if (_resumed || _resumedAt == target)
@@ -43,7 +52,7 @@ internal sealed class MergedPulls(
         {
             if (mirror.ParentOf(pull.MergeCommit!) is not { } before)
             {
-                // Merged a moment ago: the copy gets the commit with the next poll.
+                // The local Git mirror does not have the merge commit yet. The next poll fetches the commit.
                 isAnyMissing = true;
                 continue;
             }
@@ -63,7 +72,7 @@ internal sealed class MergedPulls(
                         Comment = comment,
                         Digest = digest,
 
-                        // Edited by somebody, it is no longer what was reviewed.
+                        // If a user edited the comment, its text no longer represents the review.
                         Reviewed = digest is null ? null : ProgressMarkdown.ReviewedIn(PlanComment.TextOf(comment.Body)),
                         Merged = pull,
                         Proposal = made,
@@ -77,7 +86,7 @@ internal sealed class MergedPulls(
         _resumedAt = target;
     }
 
-    /// <summary>Updates the comment of a pull request that is no longer open, and forgets it when nothing is left to report.</summary>
+    /// <summary>Updates the comment of a closed or merged pull request. Stops tracking the pull request after the final update.</summary>
     public async Task FollowUpAsync(int number, PullRequestMemory known, CancellationToken cancellationToken)
     {
         if (known.Merged is null && known.Proposal is not null)
@@ -85,7 +94,8 @@ internal sealed class MergedPulls(
             var now = await forge.FindAsync(number, cancellationToken);
             if (now is { State: PullRequestState.Open } && now.Target == settings.Branch)
             {
-                // Opened again, being merged, or missed by a list that changed while it was read.
+                // The pull request is still open although it was missing from the list of open pull requests. It may have been reopened or
+                // be in the middle of a merge, or the list may have changed during paging.
                 return;
             }
 
@@ -104,7 +114,8 @@ internal sealed class MergedPulls(
             proposal = isReviewed ? proposals.AsMerged(known.WithHeld ?? proposal, commit) : CompareMerge(before, commit);
             if (proposal.IsOverBudget)
             {
-                // It lists no changes, which would read as done. It is compared again after a pause.
+                // If the changes exceed the memory budget, the list of changes is empty and the rollout would appear complete. Throw to
+                // retry after a backoff.
                 throw new IOException(proposal.Blocker!.By.Reason);
             }
 
@@ -115,7 +126,8 @@ internal sealed class MergedPulls(
 
         if (!known.IsAsMerged && !isReviewed)
         {
-            // Something else was merged than was reviewed. What it changes is known once the commit is fetched.
+            // The commit that was merged is not the commit that the operator reviewed. The merged changes are unknown until the merge
+            // commit is fetched.
             return;
         }
 

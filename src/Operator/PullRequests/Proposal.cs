@@ -4,8 +4,11 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>What merging a head into the target would change in the documents; nothing of it depends on live state.</summary>
-/// <param name="Target">The revision that it was merged with.</param>
+/// <summary>
+/// The manifest changes that would result from merging a pull request's head commit into the target branch. These changes do not depend on
+/// the state of the live clusters.
+/// </summary>
+/// <param name="Target">The revision of the target branch that was used for the merge.</param>
 internal sealed record Proposal(
     string Target,
     string Head,
@@ -16,13 +19,15 @@ internal sealed record Proposal(
     ReviewBlocker? Blocker
 )
 {
-    /// <summary>Digests that any document approves after the merge.</summary>
+    /// <summary>The digests in the approval annotations of all manifests after the merge.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
 
-    /// <summary>Estimated memory that keeping it takes.</summary>
+    /// <summary>The estimated memory use of the proposal, in bytes.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>Whether it was refused for want of room, which there may be later.</summary>
+    /// <summary>
+    /// True if the changes could not be read within the repository's memory or CPU time budget. A later attempt may succeed.
+    /// </summary>
     public bool IsOverBudget { get; private init; }
 
     public static Proposal OverBudget(string target, string head, string message) =>
@@ -34,8 +39,10 @@ internal sealed record Proposal(
     public static Proposal Unusable(string target, string head, ReviewBlocker blocker) => new(target, head, 0, [], [], 0, blocker);
 }
 
-/// <param name="Path">File that defines the cluster after the merge; before it, where the document goes.</param>
-/// <param name="Document">Null where the document goes.</param>
+/// <param name="Path">
+/// The file that defines the cluster after the merge. If the merge removes the manifest, this is its previous file.
+/// </param>
+/// <param name="Document">The manifest after the merge, or null if the merge removes it.</param>
 internal sealed record ProposedChange(
     ClusterKey Cluster,
     string Path,
@@ -44,6 +51,6 @@ internal sealed record ProposedChange(
     ClusterDocument? Document
 )
 {
-    /// <summary>The document before the merge. Null if that has none that can be used.</summary>
+    /// <summary>The manifest before the merge, or null if the target has no valid manifest for the cluster.</summary>
     public ClusterDocument? Former { get; init; }
 }

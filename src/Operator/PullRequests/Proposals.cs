@@ -8,20 +8,27 @@ using GitOpsOperator.Sync.Git.Mirror;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// Reads proposals out of the mirror: merges them in memory and tells how the documents differ. Nothing of a head is executed.
+/// Computes the manifest changes of a pull request by merging its commits in memory and comparing the result with the target branch. Code
+/// from a pull request is never executed.
 /// </summary>
-/// <param name="memory">Null if it shares memory with no other repository, as in a command.</param>
+/// <param name="memory">The memory budget for reviews. Null in a CLI command, where no other repository shares the memory.</param>
 internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> kinds, DocumentPolicy policy, ProposalMemory? memory = null)
 {
     private readonly DocumentReader _reader = new(kinds, policy: policy);
 
     private TargetRevisions Targets => field ??= new(mirror, _reader, memory);
 
-    /// <summary>Records the bytes of the proposals that are kept, beside which the next one needs room.</summary>
+    /// <summary>
+    /// Records the total size of the cached changes of all pull requests. This size reduces the memory that is available for the next pull
+    /// request.
+    /// </summary>
     public void CountKept(long bytes) => memory?.Count(bytes);
 
-    /// <summary>Returns the proposal with its size if there is room to keep it, or else one that is over the budget.</summary>
-    /// <param name="isTrusted">Whether its author may write to the repository.</param>
+    /// <summary>
+    /// Returns the proposal with its estimated memory use. If the proposal exceeds the memory budget, the result has <c>IsOverBudget</c>
+    /// set.
+    /// </summary>
+    /// <param name="isTrusted">True if the author has write access to the repository.</param>
     public Proposal Admit(Proposal proposal, bool isTrusted)
     {
         try
@@ -74,7 +81,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private Proposal CompareWithinBudget(string target, string head, string tree)
     {
-        // First, so that the head is charged only for the files that it changes.
+        // Read the target branch first, so that only the files that the pull request changes count against its memory budget.
         Targets.Read(target);
         try
         {
@@ -128,7 +135,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         findings = findings.AddRange(Lost(places, after, findings, new(read), truncations.AfterMerge, before));
         var introduced = Targets.Read(target).Existing.FindIntroduced(findings, read.Files);
 
-        // An unreadable file that the target has already only postpones that a cluster is let go.
+        // Report a removed cluster even if the target branch already has an unreadable file. Such a file only delays the moment when the
+        // operator stops managing the cluster.
         var deciding = findings.RemoveAll(finding => finding.Subject is null && !introduced.Contains(finding));
         return new(
             target,
@@ -145,16 +153,19 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         };
     }
 
-    /// <summary>The documents of a revision that can be used, by cluster.</summary>
+    /// <summary>Returns the valid manifests of a revision, keyed by cluster.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public IReadOnlyDictionary<ClusterKey, ClusterDocument> At(string revision) =>
         Target(revision).Documents.ToDictionary(document => document.Key);
 
-    /// <summary>Returns whether a revision has neither a document of the cluster nor an error that may hide one.</summary>
+    /// <summary>Returns whether a revision has no manifest for the cluster and no error that could hide a manifest.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public bool IsWithdrawn(string revision, ClusterKey cluster) => Target(revision).IsWithdrawn(cluster);
 
-    /// <summary>Returns a proposal with all that its merge changes since an earlier revision, which the clusters still follow.</summary>
+    /// <summary>
+    /// Adds the commits that are on the target branch but not applied yet to a pull request's changes. <c>inForce</c> is the revision that
+    /// the clusters still run.
+    /// </summary>
     /// <exception cref="IOException">A revision is missing, or the mirror is damaged.</exception>
     public Proposal Since(string inForce, Proposal proposal)
     {
@@ -173,7 +184,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return proposal with { Changes = ProposedChanges.Between(before, after, FindPlaces(before)) };
     }
 
-    /// <summary>Returns those of a merge's errors that a later revision still has, as it has them.</summary>
+    /// <summary>Returns the errors that remain at the given revision in the manifests that a merged pull request made invalid.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public ImmutableArray<Finding> ErrorsLeft(Proposal merged, string revision)
     {
@@ -199,7 +210,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     private static bool IsOfSameDocument(Finding one, Finding other) =>
         one.Subject == other.Subject && (one.Subject is not null || one.Location.Path == other.Location.Path);
 
-    /// <summary>Returns a proposal that was merged, with the documents as the merge commit has them.</summary>
+    /// <summary>Updates the changes of a merged pull request to use the manifests from the actual merge commit.</summary>
     /// <exception cref="IOException">The commit is missing, or the mirror is damaged.</exception>
     public Proposal AsMerged(Proposal proposal, string mergeCommit)
     {
@@ -215,7 +226,10 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         };
     }
 
-    /// <summary>Clusters that would be kept after the merge, with an error, because their files are empty, invalid or truncated.</summary>
+    /// <summary>
+    /// Returns an error for each cluster whose file would be empty, invalid or truncated after the merge. The operator would keep managing
+    /// these clusters.
+    /// </summary>
     private IEnumerable<Finding> Lost(
         Dictionary<ClusterKey, string> places,
         DesiredState after,
@@ -236,7 +250,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             cluster => before?.Documents.FirstOrDefault(document => document.Key == cluster)?.Origin
         );
 
-    /// <summary>Returns the file of each cluster that is defined, also of those whose documents have an error.</summary>
+    /// <summary>Returns the file that defines each cluster, including clusters whose manifests are invalid.</summary>
     private Dictionary<ClusterKey, string> FindPlaces(DesiredState state)
     {
         var places = state.Documents.ToDictionary(document => document.Key, document => document.Location.Path);

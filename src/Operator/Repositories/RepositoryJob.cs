@@ -2,7 +2,10 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Runs one pass of one repository. Passes of the same repository never overlap: each has its own job key.</summary>
+/// <summary>
+/// Polls one repository and applies its newest revision. Each repository has its own job key, so two runs for the same repository never
+/// overlap.
+/// </summary>
 [DisallowConcurrentExecution]
 internal sealed class RepositoryJob(RepositoryRegistry repositories) : IJob
 {

@@ -13,8 +13,9 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Has the clusters of one repository follow a revision: those that are its to define, that could be read, and whose turn it is. The others
-/// stay as they were accepted, and a finding says why.
+/// Applies a revision to the clusters of one repository. A cluster receives its new manifest if the repository owns the cluster, the
+/// manifest is valid, and the cluster's rollout wave has started. Every other cluster keeps its last accepted manifest, and the operator
+/// reports the reason.
 /// </summary>
 internal sealed class RevisionHandover(
     string repository,
@@ -30,22 +31,27 @@ internal sealed class RevisionHandover(
     private readonly RepositoryScope _scope = new(repository, mirror.Options.Url, mirror.Options.Path, []);
     private readonly AdmittedDocuments _admitted = new(repository, records);
 
-    /// <summary>Clusters that it defines and did not get at the last revision, each with why.</summary>
+    /// <summary>The clusters that the last revision defines but that this repository could not claim, each with the reason.</summary>
     private IReadOnlyDictionary<ClusterKey, string> _notTaken = ImmutableDictionary<ClusterKey, string>.Empty;
 
-    /// <summary>How far its waves are; null while every cluster is as git says.</summary>
+    /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public RolloutReport? Rollout => rollout?.Report;
 
-    /// <summary>Whether another repository has let go of a cluster that this one defines, or it is another reason now.</summary>
+    /// <summary>
+    /// True if a conflict with another repository over a cluster has changed or been resolved. The last revision must then be applied
+    /// again.
+    /// </summary>
     public bool HasUnreadClusters =>
         _notTaken.Count > 0 && clusters.Owners is var owners && _notTaken.Any(entry => WhyNot(owners, entry.Key) != entry.Value);
 
     /// <param name="read">The files of the revision.</param>
-    /// <param name="said">What they say.</param>
-    /// <param name="documents">Of the same repository.</param>
-    /// <param name="previousMode">The mode in which the clusters were last read, if the <c>render</c> setting has changed since.</param>
-    /// <returns>What is wrong with the revision, and with having it followed.</returns>
-    /// <exception cref="IOException">It cannot be remembered which clusters begin: none does.</exception>
+    /// <param name="said">The manifests and findings from those files.</param>
+    /// <param name="documents">The manifest reader of the same repository.</param>
+    /// <param name="previousMode">
+    /// The mode in which the clusters were last read, or null if the <c>render</c> setting has not changed.
+    /// </param>
+    /// <returns>The findings from validating and applying the revision.</returns>
+    /// <exception cref="IOException">The rollout state cannot be persisted. No cluster starts the change.</exception>
     public async Task<ImmutableArray<Finding>> ApplyAsync(
         string revision,
         RevisionFiles.Read read,
@@ -64,8 +70,9 @@ internal sealed class RevisionHandover(
         var managed = clusters.ListByRepository(repository);
         findings = findings.AddRange(Lost(revision, read, said, managed, documents, findings));
 
-        // What could not be read may define clusters that are not named here; none may be released because of it. A link or a submodule
-        // keeps only those that were defined at or below it, which are among the findings by now.
+        // An unreadable file may contain the manifest of any cluster, so the operator keeps managing all clusters while such a file exists.
+        // A symlink or submodule protects only the clusters that were defined at or below its path. Errors have already been reported for
+        // those clusters.
         var isWhole = !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
         var named = desired.Select(document => document.Cluster).ToHashSet();
         var running = clusters.RunningFrom(repository).Select(entry => entry.Key).ToHashSet();
@@ -76,7 +83,7 @@ internal sealed class RevisionHandover(
             kept.Remove(cluster);
         }
 
-        // New clusters are no part of a rollout, and neither are monitors and rules.
+        // Only existing clusters take part in a rollout, so exclude invalid manifests of new clusters, monitors and rules.
         ImmutableArray<ClusterKey> unusable = [.. kept.Keys.Where(WasAccepted)];
         if (isWhole)
         {
@@ -139,7 +146,8 @@ internal sealed class RevisionHandover(
         ImmutableArray<string> approvals = [.. said.Documents.SelectMany(document => document.Document.Approvals)];
         foreach (var (cluster, why) in kept)
         {
-            // Keeping a cluster makes it this repository's, which naming one of another team's namespace or kind must not do.
+            // KeepAccepted makes this repository the cluster's owner. An invalid manifest must not let the repository claim a cluster whose
+            // namespace or kind is not allowed.
             var source = documents.SourceOf(cluster, revision, approvals) with
             {
                 Held = why,
@@ -159,13 +167,17 @@ internal sealed class RevisionHandover(
         return findings.RemoveAll(finding => finding.Subject is { } subject && clusters.IsOfAnotherShard(subject));
     }
 
-    /// <summary>Writes down what could not be when the last revision was applied, as while the operator is stopped.</summary>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <summary>
+    /// Retries writing the last applied revision to the ConfigMap. The first write may have been skipped, for example because a user had
+    /// stopped the operator.
+    /// </summary>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public Task RememberAsync(CancellationToken cancellationToken) => _admitted.RetryAsync(cancellationToken);
 
     /// <summary>
-    /// Why a cluster is not this repository's to define, now; null where it is. Of two that define a new one, the first of the
-    /// configuration has it: so at the start the others wait until that has been asked.
+    /// Returns the reason why this repository cannot own a cluster now, or null if there is no conflict. If two repositories define the
+    /// same new cluster, the repository that is listed first in the configuration wins. At startup, a repository therefore claims new
+    /// clusters only after all repositories listed before it have been polled.
     /// </summary>
     private string? WhyNot(ClusterOwners owners, ClusterKey cluster) =>
         owners.IsNew(cluster)
@@ -173,7 +185,7 @@ internal sealed class RevisionHandover(
             ? $"{cluster} is new, and the repository '{first.Name}', which may define it as well, was not asked yet; it is taken then"
             : owners.FindOwnershipConflict(cluster, repository);
 
-    /// <param name="defined">The clusters that documents define, with those whose documents have an error.</param>
+    /// <param name="defined">The clusters that the revision defines, including clusters with invalid manifests.</param>
     private IEnumerable<Finding> Renamed(ImmutableArray<SourcedDocument> desired, HashSet<ClusterKey> defined)
     {
         var running = clusters.RunningFrom(repository).ToDictionary();
@@ -183,7 +195,7 @@ internal sealed class RevisionHandover(
             select RenamedClusters.Warn(document.Document, former.Value);
     }
 
-    /// <param name="managed">Its clusters, each with its file where that is known.</param>
+    /// <param name="managed">The repository's clusters, each with its file, or null if the file is unknown.</param>
     private IEnumerable<Finding> Lost(
         string revision,
         RevisionFiles.Read read,
@@ -215,17 +227,18 @@ internal sealed class RevisionHandover(
             ),
         ];
 
-        // A cluster whose document this process has read stays under management anyway while any file cannot be read.
+        // Check only the clusters whose manifests this process has never read. The other clusters already remain managed while any file is
+        // unreadable.
         var unseen = places.Keys.Where(cluster => managed.GetValueOrDefault(cluster) is null && !IsLetGo(cluster));
         return lost.Concat(LostDefinitions.FindMoved(unseen, defined, findings.AddRange(lost)));
 
         bool IsLetGo(ClusterKey cluster) => !managed.ContainsKey(cluster) && !documents.WasManaged(cluster);
     }
 
-    /// <summary>Returns the clusters that the revision lets go, each with the file that defined it.</summary>
-    /// <param name="admitted">The documents that last passed the limit.</param>
-    /// <param name="managed">The clusters of this shard, each with its file where that is known.</param>
-    /// <param name="defined">Those that the revision defines, also where their documents have an error.</param>
+    /// <summary>Returns the clusters that the revision no longer defines, each with the file that contained its manifest.</summary>
+    /// <param name="admitted">The manifests that last passed the bulk change limit.</param>
+    /// <param name="managed">This shard's clusters, each with its file, or null if the file is unknown.</param>
+    /// <param name="defined">The clusters that the revision defines, including clusters with invalid manifests.</param>
     private static Dictionary<ClusterKey, string?> FindLeft(
         IReadOnlyDictionary<ClusterKey, ClusterDocument> admitted,
         IReadOnlyDictionary<ClusterKey, string?> managed,
@@ -237,9 +250,11 @@ internal sealed class RevisionHandover(
             .Where(entry => !defined.Contains(entry.Key))
             .ToDictionary();
 
-    /// <summary>One for each cluster that would change or be let go, where these are more than one commit may have.</summary>
-    /// <param name="admitted">The documents that last passed the limit.</param>
-    /// <param name="left">Those that no document defines any more, each with its file.</param>
+    /// <summary>
+    /// If the revision changes or removes more clusters than the bulk change limit allows, returns an error for each of those clusters.
+    /// </summary>
+    /// <param name="admitted">The manifests that last passed the limit.</param>
+    /// <param name="left">The clusters that the revision no longer defines, each with its former file.</param>
     private ImmutableArray<Finding> TooMany(
         ImmutableArray<SourcedDocument> desired,
         IReadOnlyDictionary<ClusterKey, ClusterDocument> admitted,
@@ -248,7 +263,8 @@ internal sealed class RevisionHandover(
         bool usesWaves
     )
     {
-        // Waves already stop a mistake from reaching all clusters. They compare commits, so they do not see a change of the render mode.
+        // With rollout waves, changed clusters do not count toward the limit, because waves already prevent a mistake from reaching all
+        // clusters. A change of render mode still counts, because waves detect only differences between commits.
         var changed = !usesWaves
             ? desired.Where(document => IsChange(document, admitted)).Select(document => document.Document).ToList()
             : [];
@@ -269,7 +285,8 @@ internal sealed class RevisionHandover(
     {
         if (document.Document.IsSwitchedOff)
         {
-            // Nothing of the cluster is changed then. In an emergency that may be wanted of all of them.
+            // Do not count a manifest that disables reconciliation. It does not modify the cluster, and in an emergency a user may need to
+            // disable reconciliation for all clusters.
             return false;
         }
 
@@ -278,13 +295,16 @@ internal sealed class RevisionHandover(
             return document.Document.DiffersFrom(last);
         }
 
-        // The cluster followed this very document before the operator was started, as its status in git says. That may differ for ever from
-        // what was accepted, such as one that a rule refuses.
+        // The status branch shows whether the cluster already received this manifest before the restart. Such a manifest is not a new
+        // change. It may still differ from the accepted manifest if a safety rule refused it.
         var isFollowed = document.Source.Known?.Revision == document.Source.Commit;
         return !isFollowed && clusters.IsChange(document.Document);
     }
 
-    /// <summary>What a cluster follows while it waits for its wave; null where no revision is known that has it.</summary>
+    /// <summary>
+    /// Returns the older manifest that a cluster keeps using until its rollout wave starts. Returns null if no known revision contains that
+    /// manifest.
+    /// </summary>
     private static SourcedDocument? InForce(SourcedDocument newest, HeldCluster waiting)
     {
         if (waiting.Document is not var (document, source))
@@ -293,7 +313,7 @@ internal sealed class RevisionHandover(
         }
 
         return new(
-            // What people say about the live cluster, such as an approval, waits for no wave.
+            // Take approvals and similar instructions from the newest manifest, because they must not wait for the rollout wave.
             document.WithAnswersOf(newest.Document),
             newest.Source with
             {

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>
-/// A kind of reason why nothing is done. docs/operations.md is generated from the doc comments of these: the summary explains the reason,
-/// the remarks say what to do.
+/// A rule that can block a change. The table of rules in the user manual is generated from the doc comment of each rule. In that comment,
+/// the summary explains the cause and the remarks explain the fix.
 /// </summary>
-/// <param name="Id">Stable id in kebab-case, used in statuses, events and metrics.</param>
+/// <param name="Id">The stable ID in kebab-case, which appears in statuses, events and metrics.</param>
 public sealed record BlockerRule(string Id);

@@ -2,11 +2,11 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Deciding;
 
-/// <summary>The desired state of one cluster, of any domain.</summary>
+/// <summary>The desired state of one etcd, Prometheus or Alertmanager cluster.</summary>
 public interface IDesired
 {
     ClusterKey Cluster { get; }
 
-    /// <summary>The last commit that changed the document.</summary>
+    /// <summary>The last commit that changed the manifest.</summary>
     string Commit { get; }
 }

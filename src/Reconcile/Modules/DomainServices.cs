@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>The services that the program provides to every domain.</summary>
+/// <summary>The services that the code for etcd, Prometheus and Alertmanager shares.</summary>
 public sealed record DomainServices(
     IKubernetes Kubernetes,
     KubernetesCache Cache,
@@ -21,7 +21,7 @@ public sealed record DomainServices(
     ILoggerFactory Loggers
 )
 {
-    /// <summary>How long a member may be silent before it counts as lost and may be replaced. Default: 60 s.</summary>
+    /// <summary>How long a member may be unresponsive before it is considered lost and may be replaced. Default: 60 s.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>How long a cluster has to be unchanged before its next disruptive step. Default: 10 s.</summary>
@@ -30,27 +30,31 @@ public sealed record DomainServices(
     /// <summary>Decides whether a step may run now.</summary>
     public IAdmission Admission { get; init; } = OpenAdmission.Instance;
 
-    /// <summary>Tells which pods people want restarted.</summary>
+    /// <summary>The pod restarts that users have requested.</summary>
     public RestartRequests Restarts { get; init; } = new(() => null, Time);
 
     /// <summary>Limits how many clusters execute a step at the same time.</summary>
     public StepConcurrencyLimiter Turns { get; init; } = new(StepConcurrencyLimiter.Usual);
 
-    /// <summary>Connects to members from outside the cluster's network. Null if they are reached directly.</summary>
+    /// <summary>Connects to members from outside the Kubernetes network. Null if the operator connects to members directly.</summary>
     public PodConnections? Connections { get; init; }
 
     /// <summary>
-    /// Namespace of the operator's own pods. Empty if its shards may be in any. Null if it runs in none, or this program is not the
-    /// operator.
+    /// The namespace of the operator's own pods. Empty if the operator's shards may run in any namespace. Null if the operator does not run
+    /// in a pod, or if this process is not the operator.
     /// </summary>
     public string? Namespace { get; init; }
 
-    /// <summary>Why this program may read no Secret, as a sentence without a full stop. Null if it may.</summary>
+    /// <summary>
+    /// The reason why this process cannot read Secrets, as a sentence without a period. Null if the process has permission to read Secrets.
+    /// </summary>
     public string? SecretsDenied { get; init; }
 
-    /// <summary>Records each pass. Null if recording is off.</summary>
+    /// <summary>Records each reconcile pass in a file. Null if recording is off.</summary>
     public PassRecorder? Recorder { get; init; }
 
-    /// <summary>Receives the events of all clusters, from any thread. It must neither block nor throw.</summary>
+    /// <summary>
+    /// Receives the events of all clusters. The callback can be called from any thread, and must neither block nor throw.
+    /// </summary>
     public Action<ClusterEvent> Notify { get; init; } = _ => { };
 }

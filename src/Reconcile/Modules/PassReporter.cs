@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Turns the passes of one cluster into its status, log lines and Events.</summary>
+/// <summary>Reports the reconcile passes of one cluster in the cluster's status, in the log and as Kubernetes Events.</summary>
 internal sealed class PassReporter<TDesired, TLive, TStep>(
     ClusterDomain<TDesired, TLive, TStep> domain,
     ClusterKey cluster,
@@ -25,7 +25,9 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
 {
     private readonly DecisionReporter<TStep> _decisions = new(cluster, status.Add, logger);
 
-    /// <summary>Logs what the pass has decided, notes it in the history, and returns the report to publish.</summary>
+    /// <summary>
+    /// Logs the decision of a reconcile pass, adds the decision to the cluster's history and returns the report to publish.
+    /// </summary>
     public ClusterReport Report(Pass<TDesired, TLive, TStep> pass)
     {
         _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.NotYet, pass.Target.Desired.Commit);
@@ -57,19 +59,22 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         }
         catch (Exception unreported)
         {
-            // Nothing would continue the loop after an exception from here.
+            // An exception that escaped from here would terminate the cluster's loop.
             logger.LogError(unreported, "{Cluster}: the status cannot say that the pass has failed", cluster);
         }
     }
 
-    /// <summary>Returns why the newest document is not in force, and what is not done meanwhile. Null if it is in force.</summary>
+    /// <summary>
+    /// Returns the reason why the newest manifest is not active, or null if that manifest is active. The reason also lists the repairs that
+    /// the repository's policy forbids while the cluster uses its last accepted manifest.
+    /// </summary>
     private Blocker? ExplainNewer(Pass<TDesired, TLive, TStep> pass) =>
         pass.Target is { Newer: { } newer, Policy: { } policy }
         && domain.JudgeRecalled(policy, pass.Target.Desired, pass.Live) is { } violations
             ? ReconcileBlockers.WithForbiddenRepairs(newer, violations)
             : pass.Target.Newer;
 
-    /// <summary>Returns what is left to be done once the postponed step may run.</summary>
+    /// <summary>Returns the steps that are planned for when the postponed step is allowed to run.</summary>
     private ImmutableArray<string> Remaining(Pass<TDesired, TLive, TStep> pass, TStep postponed) =>
         domain.Report(pass.Target.Desired, pass.Live, new Decision<TStep>.Act(postponed), note: null).Remaining;
 
@@ -81,7 +86,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             : entries;
     }
 
-    /// <summary>Notes how long steps take, and which members they take down.</summary>
+    /// <summary>Records the duration of each step, and which members the step disrupts.</summary>
     private void NoteStep(Pass<TDesired, TLive, TStep> pass, ClusterReport report)
     {
         switch (pass.Decision)
@@ -111,7 +116,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
 
     private void LogFailure(Exception error, PassSchedule schedule)
     {
-        // The message of an expected error says everything; a stack trace would only hide it.
+        // Log expected errors without a stack trace, which would only distract from the message.
         var isExpected =
             error
                 is KubernetesCallException

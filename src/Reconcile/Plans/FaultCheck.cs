@@ -2,10 +2,12 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>The consequences of one fault at any moment of a plan, computed on the planner's model.</summary>
-/// <param name="Verdict">The result as a sentence without a full stop.</param>
-/// <param name="Details">What was computed, how it ends, and what the model does not cover, each as a sentence without a full stop.</param>
-/// <param name="States">The number of states with one fault.</param>
-/// <param name="Served">The number of these states in which clients are served.</param>
-/// <param name="Complete">Whether all states were reached. False if the limit was reached before.</param>
+/// <summary>The result of a simulation that injects a single fault at each point of a plan.</summary>
+/// <param name="Verdict">The result, as a sentence without a period.</param>
+/// <param name="Details">
+/// Descriptions of the simulated faults, their outcomes and the limitations of the simulation, as sentences without periods.
+/// </param>
+/// <param name="States">The number of simulated cluster states that contain one fault.</param>
+/// <param name="Served">The number of these states in which the cluster serves clients.</param>
+/// <param name="Complete">True if all states were explored. False if the search stopped at its limit.</param>
 public sealed record FaultCheck(string Verdict, ImmutableArray<string> Details, int States, int Served, bool Complete);

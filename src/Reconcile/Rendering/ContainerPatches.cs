@@ -6,9 +6,9 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Rendering;
 
 /// <summary>
-/// Applies <c>spec.containers</c> as prometheus-operator does: a container with the name of a rendered one is merged into it (<see
-/// cref="StrategicMerge"/>), any other is added. One without an image changes a container that only prometheus-operator has, and is left
-/// out.
+/// Applies <c>spec.containers</c> in the same way as prometheus-operator. If an entry has the name of a generated container, the entry is
+/// merged into that container (see <see cref="StrategicMerge"/>). Any other entry is added as a new container if it has an image. The
+/// remaining entries are skipped, because they patch containers that only prometheus-operator creates.
 /// </summary>
 public static class ContainerPatches
 {

@@ -3,10 +3,12 @@ using System.Globalization;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>Says until when a cluster that is left alone can go on by itself.</summary>
+/// <summary>
+/// Reports the earliest expiry time among a cluster's certificates. Without the operator, the cluster can run only until that time.
+/// </summary>
 public static class CertificateValidity
 {
-    /// <returns>None if the cluster has no certificates.</returns>
+    /// <returns>The <c>CertificatesValid</c> condition, or an empty array if the cluster has no certificates.</returns>
     public static ImmutableArray<Condition> ConditionsOf(ImmutableArray<CertificateReport> certificates)
     {
         if (certificates.IsEmpty)

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>A document that a cluster is partly made from.</summary>
-/// <param name="Place">Beginning of the document as <c>path:line</c>, or that it is in the cluster.</param>
-/// <param name="State">Whether it is in use, or why not.</param>
+/// <summary>The status of one resource that a cluster selects, such as a monitor or rule.</summary>
+/// <param name="Place">The start of the manifest as <c>path:line</c>, or a note that the resource comes from Kubernetes.</param>
+/// <param name="State">A message that confirms that the resource is active, or explains why the resource is inactive.</param>
 public sealed record PartReport(string Name, string Place, bool IsAtWork, string State);

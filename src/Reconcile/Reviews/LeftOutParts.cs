@@ -3,13 +3,16 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>
-/// Tells which monitors, rules and AlertmanagerConfigs a cluster goes on without because of a change. They are given as
-/// <see cref="Reporting.ClusterReport.LeftOut"/> has them.
+/// Determines which monitors, rules and AlertmanagerConfigs the operator skips as a result of a change. The entries use the format of
+/// <see cref="Reporting.ClusterReport.LeftOut"/>.
 /// </summary>
 public static class LeftOutParts
 {
-    /// <summary>Returns those that a change adds, and those that it edits and leaves with a fault.</summary>
-    /// <param name="before">What the cluster goes on without if nothing is changed.</param>
+    /// <summary>
+    /// Returns the resources that the operator would skip because of a change. The result also includes skipped resources that the change
+    /// edits but does not fix.
+    /// </summary>
+    /// <param name="before">The resources that are skipped without the change.</param>
     public static ImmutableArray<string> Introduced(
         ImmutableArray<FieldChange> changes,
         IEnumerable<string> before,
@@ -20,7 +23,7 @@ public static class LeftOutParts
         return [.. after.Where(fault => !known.Contains(WithoutPlace(fault))).Union(Changed(changes, after))];
     }
 
-    /// <summary>Returns those that a change edits.</summary>
+    /// <summary>Returns the skipped resources that the change edits.</summary>
     public static ImmutableArray<string> Changed(ImmutableArray<FieldChange> changes, ImmutableArray<string> leftOut)
     {
         var parts = changes.Where(field => field.Becomes is not null).Select(field => field.Part).OfType<string>().ToHashSet();
@@ -35,6 +38,9 @@ public static class LeftOutParts
         ];
     }
 
-    /// <summary>The line moves with every edit above it.</summary>
+    /// <summary>
+    /// Removes the file location from the message about a skipped resource, because unrelated edits earlier in the file change the line
+    /// number.
+    /// </summary>
     private static string WithoutPlace(string fault) => fault[(fault.IndexOf(": ", StringComparison.Ordinal) + 1)..];
 }

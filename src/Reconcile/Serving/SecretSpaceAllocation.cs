@@ -1,22 +1,25 @@
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>What one author adds to a Secret that holds the files of many.</summary>
-/// <param name="Bytes">Of a file that several need, its share.</param>
-/// <param name="BytesAtWork">The same in the files that were last at work.</param>
+/// <summary>The space that one selected resource, such as a monitor, uses in a shared configuration Secret.</summary>
+/// <param name="Bytes">The contribution's size in bytes. The size of a shared file is divided among the resources that use it.</param>
+/// <param name="BytesAtWork">The contribution's size in the last known good configuration, in bytes.</param>
 public sealed record Contribution(string Name, long Bytes, long BytesAtWork)
 {
-    /// <summary>Whether room is saved where it stays as it was last at work.</summary>
+    /// <summary>True if the resource needs more space in the Secret than its last known good version did.</summary>
     public bool HasGrown => Bytes > BytesAtWork;
 }
 
-/// <summary>Decides who gives way where a Secret has no room for all.</summary>
+/// <summary>
+/// Chooses which selected resources, such as monitors, to hold back when the configuration Secret would exceed its size limit.
+/// </summary>
 public static class SecretSpaceAllocation
 {
     /// <summary>
-    /// Returns who gives way to save so many bytes, or to come closer to that. That is who has grown most since the files were last at
-    /// work, so that nobody loses anything for what another one adds.
+    /// Chooses the selected resources to hold back in order to save <c>excess</c> bytes, or as many bytes as possible. The resources that
+    /// have grown the most compared with the last known good configuration are chosen first. The growth of one resource therefore does not
+    /// displace other resources.
     /// </summary>
-    /// <returns>Empty if something else is too large.</returns>
+    /// <returns>An empty list if even removing all resources would not save enough space.</returns>
     public static IReadOnlyList<Contribution> ChooseToGiveWay(IReadOnlyCollection<Contribution> all, long excess)
     {
         if (all.Sum(one => one.Bytes) < excess)

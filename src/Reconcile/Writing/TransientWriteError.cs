@@ -2,12 +2,13 @@ using System.Net;
 
 namespace GitOpsOperator.Reconcile.Writing;
 
-/// <summary>Recognizes errors of writes that occur although nothing is wrong.</summary>
+/// <summary>Recognizes write errors that are expected during normal operation.</summary>
 public static class TransientWriteError
 {
     /// <summary>
-    /// Returns whether the cluster only has to be observed again: another writer came first (409), the server or a disruption budget asks
-    /// to wait (429), the object belongs to another owner by now, or this replica is not the leader any more.
+    /// Returns true if the operator can handle the error by observing the cluster again. Such errors are a write conflict (409), an object
+    /// that now has another owner, and lost leadership. They also include status 429, which means that the API server throttled the request
+    /// or a disruption budget denied it.
     /// </summary>
     public static bool IsNotYet(Exception error) =>
         error

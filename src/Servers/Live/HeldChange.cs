@@ -3,19 +3,27 @@ using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>A reviewed change that is held back, as it is kept in the cluster.</summary>
-/// <param name="Change">Hash of the servers' own document. An earlier release has added a slash and the digest of the files.</param>
+/// <summary>
+/// A change that the operator has put on hold because its current plan is worse than the reviewed plan. The operator stores this
+/// information in Kubernetes.
+/// </summary>
+/// <param name="Change">
+/// The hash of the Prometheus or Alertmanager manifest. Older operator releases append a slash and the configuration digest.
+/// </param>
 public sealed record HeldChange(string Change, ReviewedPlan Reviewed)
 {
     public const string Annotation = "gitops-operator.dev/held-change";
 
-    /// <summary>The last commit that had changed the document. Null if an earlier release has written it down.</summary>
+    /// <summary>The last commit that changed the manifest, or null if an older operator release wrote this record.</summary>
     public string? Commit { get; init; }
 
-    /// <summary>Returns whether git still says what is held back. Whoever commits the document again has seen why it waits.</summary>
+    /// <summary>
+    /// Returns true if the manifest in Git is still the version that was put on hold. A new commit to the manifest releases the hold,
+    /// because the commit's author is assumed to have seen the reason for the hold.
+    /// </summary>
     public bool IsOf(string desiredHash, string commit) => Change.Split('/')[0] == desiredHash && (Commit is null || Commit == commit);
 
-    /// <summary>Nothing readable is nothing held back.</summary>
+    /// <summary>Parses the annotation. Returns null if the value is missing or invalid.</summary>
     public static HeldChange? Read(string? text)
     {
         try

@@ -6,17 +6,17 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 
 namespace GitOpsOperator.Servers.Planning;
 
-/// <summary>What somebody has changed of the live objects: reverted, or left in mode <c>report</c>.</summary>
+/// <summary>Rules that revert manual changes to live objects, unless the repository is in <c>report</c> mode.</summary>
 internal static class DriftRules
 {
     private static readonly string[] FileKinds = ["ConfigMap/", "Secret/"];
 
-    /// <summary>What processes read is put back whatever the pods wait for.</summary>
+    /// <summary>Reverts edits to the configuration files, even while a pod rollout is pending.</summary>
     public static Act? RevertFiles(ServerComparison context) => Revert(context, IsFile);
 
     public static Act? Revert(ServerComparison context) => Revert(context, fact => !IsFile(fact));
 
-    /// <summary>Everything that git says was in force, and the mode lets nothing else be changed.</summary>
+    /// <summary>Returns whether the repository is in <c>report</c> mode and the desired state has already been fully applied.</summary>
     public static bool IsReportOnly(ServerComparison context) =>
         context.Desired.RepositoryMode == DriftMode.Report
         && context.IsReached
@@ -24,8 +24,9 @@ internal static class DriftRules
         && context.Live.Confirmed?.Digest == files.Digest;
 
     /// <summary>
-    /// Returns whether a step answers nobody's edit: it only writes something down, or takes back files that were published for git and
-    /// never confirmed. A reload comes only while all files are as they were written.
+    /// Returns true if a step completes a change that the operator started, and false if the step corrects a manual edit. The result is
+    /// true for steps that record state, and for steps that replace a published configuration that never became last known good. It is also
+    /// true for a reload, because the operator reloads a server only if no file was edited.
     /// </summary>
     public static bool EndsOwnChange(ServerComparison context, ServerStep step) =>
         step switch

@@ -6,8 +6,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// What loses data is done only if the document approves just that. An approval that was taken up holds until the change is through, since
-/// half of it changes what exists; then it is written off, and counts no more.
+/// Rules that block a change that would lose data, unless the manifest approves that exact change. Applying part of a change alters the
+/// live state that the user approved. An accepted approval therefore remains valid until the whole change completes. The operator then
+/// marks the approval as used, so that it cannot be reused.
 /// </summary>
 internal static class LossRules
 {

@@ -7,12 +7,15 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 
 namespace GitOpsOperator.Servers.Planning;
 
-/// <summary>Pods: one replica of a shard at a time is taken down, and only while the others do its work.</summary>
+/// <summary>
+/// Rules that restart pods. The operator restarts one replica of a shard at a time, and only while the other replicas can do the work of
+/// the restarted replica.
+/// </summary>
 public static class ReplicaRules
 {
     /// <summary>
-    /// One that ended at start because of files that have been written anew since is not left to its back-off, and what it says next is of
-    /// these.
+    /// Restarts a pod that crashed because of its configuration, if the operator has rewritten the configuration after the pod was created.
+    /// The restart skips the kubelet's backoff, and ensures that the next startup error refers to the new configuration.
     /// </summary>
     internal static Act? StartAgain(ServerComparison context) =>
         context
@@ -55,15 +58,16 @@ public static class ReplicaRules
         new($"somebody to delete pod {context.Replica(shard, next)}, which is outdated: spec.updateStrategy.type is OnDelete");
 
     /// <summary>
-    /// One that does not serve costs nothing, and one that Services do not lead to costs little. Then the highest ordinal comes first, as
-    /// Kubernetes would. Those that get their first volume are restarted from the lowest ordinal: Kubernetes' controller stops at the first
-    /// pod whose volumes are others than the StatefulSet's, and makes none beyond it.
+    /// Chooses the next replica to restart. Replicas that are down come first, followed by unready replicas, because restarting them is
+    /// least disruptive. Among equal replicas, the highest ordinal comes first, as in Kubernetes. Replicas that are getting their first PVC
+    /// are an exception and restart from the lowest ordinal. The reason is that the StatefulSet controller stops creating pods when it
+    /// reaches a pod whose volumes differ from the template.
     /// </summary>
     private static ReplicaLive Next(ShardLive shard, IReadOnlyCollection<ReplicaLive> outdated) =>
         outdated.Where(replica => shard.Set!.StopsAt(replica)).MinBy(replica => replica.Ordinal)
         ?? outdated.OrderBy(ServerComparison.StateOf).ThenBy(ServerComparison.IsReady).ThenByDescending(replica => replica.Ordinal).First();
 
-    /// <summary>A replica that serves is taken down only while every other one of its shard can do its work.</summary>
+    /// <summary>Delays the restart of a serving replica until every other replica of the shard can do the work of that replica.</summary>
     private static Decision<ServerStep>? WaitForOthers(ServerComparison context, ShardLive shard, ReplicaLive next)
     {
         var before = $"before {context.Replica(shard, next)} is restarted";
@@ -76,7 +80,7 @@ public static class ReplicaRules
         var expected = shard.Set!.Replicas - 1 - shard.Replicas.Count(context.IsPassedOver);
         if (shard.Set.StopsAt(next) && (others.Count > 0 || context.Live.Approval.InForce))
         {
-            // Those beyond it that are missing are made once it has its volume.
+            // The controller creates missing replicas with higher ordinals only after this replica has its PVC.
             expected = Math.Min(expected, next.Ordinal + others.Count(other => other.Ordinal > next.Ordinal));
         }
 
@@ -87,7 +91,7 @@ public static class ReplicaRules
             );
         }
 
-        // It comes back with the files that are published, which may give its work to another shard.
+        // A restarted pod loads the published configuration, which may assign the pod's current targets to another shard.
         return context.FilesToLoad is { } files && shard.Index < context.ShardsIn(files) && !context.CanLoad(shard, next, files)
             ? Unanswered(context, context.Readers, before)
                 ?? new Progress($"another shard to find the targets of {context.Replica(shard, next)} before that is restarted")
@@ -98,8 +102,9 @@ public static class ReplicaRules
         Because(others.Find(other => !CanStandIn(context, shard, other))?.NotReadyReason);
 
     /// <summary>
-    /// Returns whether a replica can do the work of those that go. A pod of the template that git asks for also has to be ready: if it does
-    /// not become so, the others stay as they are. That an outdated one is not may be just what the change or the restart mends.
+    /// Returns true if a replica can do the work of replicas that are restarted or removed. If the replica's pod is up to date, the pod
+    /// must also be ready, so that a broken pod template stops the rollout. An outdated pod does not have to be ready, because the rollout
+    /// or restart may fix the pod's problem.
     /// </summary>
     internal static bool CanStandIn(ServerComparison context, ShardLive shard, ReplicaLive other)
     {
@@ -108,10 +113,11 @@ public static class ReplicaRules
     }
 
     /// <summary>
-    /// A replica that its kubelet finds ready most likely serves everybody else. It is waited for, and after a while somebody has to open
-    /// the way to it. Returns null if every replica answers, or is down.
+    /// Waits for a replica that is ready but does not respond to the operator. Such a replica probably still serves other clients. If the
+    /// replica remains unreachable, returns a blocker that instructs the user to restore network access. Returns null if every replica is
+    /// either responsive or down.
     /// </summary>
-    /// <param name="before">What waits for it.</param>
+    /// <param name="before">A clause for the status message that describes the delayed action.</param>
     public static Decision<ServerStep>? Unanswered(
         ServerComparison context,
         IEnumerable<(ShardLive Shard, ReplicaLive Replica)> replicas,
@@ -129,7 +135,7 @@ public static class ReplicaRules
             : new Progress($"{context.Replica(shard, silent)} to answer {before}");
     }
 
-    /// <summary>Says how to open the way to a replica that is ready and does not answer.</summary>
+    /// <summary>Returns a blocker that explains how to restore access to a ready but unresponsive replica.</summary>
     internal static Blocked Unreachable(ServerComparison context, ShardLive shard, ReplicaLive silent) =>
         new(
             OtherOperator.Unreachable(
@@ -142,7 +148,8 @@ public static class ReplicaRules
 
     internal static Decision<ServerStep>? Replicas(ServerComparison context)
     {
-        // A new shard whose first configuration was refused has none to go back to; that it was refused says all of it.
+        // Skip new shards whose first configuration was rejected. These shards have no configuration to roll back to, and the rejection is
+        // already reported.
         var known = context.Live.Confirmed is { } confirmed ? context.ShardsIn(confirmed) : 0;
         foreach (var shard in context.Running.Where(shard => !context.IsRejected || shard.Index < known))
         {
@@ -163,7 +170,7 @@ public static class ReplicaRules
         return null;
     }
 
-    /// <summary>Returns what is missing until a replica does its work with the published files. Null if nothing is.</summary>
+    /// <summary>Returns the reason to wait for a replica, or null if the replica is ready and runs the published configuration.</summary>
     private static Decision<ServerStep>? Awaited(ServerComparison context, ShardLive shard, int ordinal)
     {
         var replica = shard.Replicas.FirstOrDefault(candidate => candidate.Ordinal == ordinal);

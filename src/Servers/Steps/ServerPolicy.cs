@@ -2,10 +2,16 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Servers.Steps;
 
-/// <summary>Judges the steps of servers whose document was recalled from the cluster by the policy of its repository.</summary>
+/// <summary>
+/// Checks steps against the repository's policy when the operator uses the last accepted manifest from Kubernetes instead of the manifest
+/// in Git.
+/// </summary>
 public static class ServerPolicy
 {
-    /// <summary>Returns why the step is forbidden. Null if it may run, as do those that give running servers their configuration.</summary>
+    /// <summary>
+    /// Returns the policy violation that forbids a step, or null if the step is allowed. A violation that concerns only pods does not
+    /// forbid configuration updates for running servers.
+    /// </summary>
     public static Finding? FindViolation(PolicyViolations violations, ServerStep step) =>
         violations.Cluster ?? (LeadsToPod(step) ? violations.Pods : null);
 

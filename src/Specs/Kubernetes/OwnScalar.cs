@@ -5,12 +5,14 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Checks a single value in a field of this operator's own by its line in the table.</summary>
+/// <summary>
+/// Validates a scalar value against its <c>FieldDefinition</c>. This class handles only fields that this operator defines.
+/// </summary>
 internal static class OwnScalar
 {
     /// <summary>
-    /// Writes the value; null where it is absent or cannot be used. A text that is not taken is reported and written all the same, so that
-    /// rules about several fields see that it is there.
+    /// Writes the field's value as JSON, or writes null if the value is absent or unusable. An invalid string is reported and also written,
+    /// so that rules that involve several fields can detect that the field is set.
     /// </summary>
     public static void Write(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
     {

@@ -3,10 +3,10 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>What Kubernetes refuses of selectors, and of what says where pods may run.</summary>
+/// <summary>Validates selectors and scheduling constraints as the API server does.</summary>
 internal static class SchedulingFaults
 {
-    /// <returns>Null where the type is none of these.</returns>
+    /// <returns>The validation errors, or null if this class does not handle the type.</returns>
     public static IEnumerable<StructureFault>? Find(string type, YamlMapping structure, string path) =>
         type switch
         {
@@ -25,7 +25,10 @@ internal static class SchedulingFaults
             _ => null,
         };
 
-    /// <summary>The API server judges these selectors; those of monitors and rules are the operator's own business.</summary>
+    /// <summary>
+    /// Returns true if the API server validates the selector at this path. The selectors for monitors and rules never reach the API server,
+    /// because the operator evaluates them.
+    /// </summary>
     private static bool IsOfKubernetes(string path) =>
         path.Contains("ffinity", StringComparison.Ordinal)
         || path.Contains("ephemeral.volumeClaimTemplate", StringComparison.Ordinal)
@@ -117,7 +120,7 @@ internal static class SchedulingFaults
             : [];
     }
 
-    /// <summary>Checks that the exceptions of an address range lie within it.</summary>
+    /// <summary>Checks that each <c>except</c> range of an IP block is inside the block's CIDR range.</summary>
     private static IEnumerable<StructureFault> OfExceptions(YamlMapping block)
     {
         if (block["cidr"].TextOf() is not { } cidr || !KubernetesText.TryReadRange(cidr, out var address, out var bits))

@@ -3,10 +3,10 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Checks structures as the API server does (<c>pkg/apis/core/validation</c>), where a table of fields cannot say it.</summary>
+/// <summary>Implements the API server's checks (<c>pkg/apis/core/validation</c>) that a field table cannot express.</summary>
 internal static class StructureFaults
 {
-    /// <param name="type">Of the structure in the table.</param>
+    /// <param name="type">The name of the structure's type in the field table.</param>
     public static IEnumerable<StructureFault> Find(string type, YamlMapping structure, string path) =>
         type switch
         {
@@ -22,10 +22,13 @@ internal static class StructureFaults
             _ => SchedulingFaults.Find(type, structure, path) ?? VolumeFaults.Find(type, structure, path),
         };
 
-    /// <summary>Returns the text of a scalar. Returns null for other nodes and for YAML's null, which the reader drops.</summary>
+    /// <summary>
+    /// Returns the text of a scalar. Returns null for any other node. A YAML null also returns null, because <c>SpecReader</c> drops null
+    /// values.
+    /// </summary>
     public static string? TextOf(this YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : null;
 
-    /// <summary>Returns the entries that reach Kubernetes, which are all entries whose value is not null.</summary>
+    /// <summary>Returns the entries whose value is not null. Only these entries are sent to Kubernetes.</summary>
     public static IEnumerable<YamlEntry> GetSetEntries(this YamlNode? node) =>
         ((node as YamlMapping)?.Entries ?? []).Where(entry => entry.Value is not YamlScalar { Type: ScalarType.Null });
 
@@ -40,7 +43,7 @@ internal static class StructureFaults
             );
 
     /// <summary>Reports a field whose text is invalid. Absent and empty fields are not reported.</summary>
-    /// <param name="noun">What the field contains, such as <c>path</c>.</param>
+    /// <param name="noun">The noun for the field's content in the message, such as <c>path</c>.</param>
     public static IEnumerable<StructureFault> OfText(
         YamlMapping structure,
         string field,
@@ -58,7 +61,9 @@ internal static class StructureFaults
         && CoreSchema.IntegerOf(text) is var number
         && (number < least || number > most);
 
-    /// <summary>Reports empty strings in optional fields where Kubernetes distinguishes them from an absent value.</summary>
+    /// <summary>
+    /// Reports empty strings in the given optional fields. For these fields, Kubernetes does not treat an empty string as absent.
+    /// </summary>
     public static IEnumerable<StructureFault> OfEmptyOptions(YamlMapping source, params string[] fields) =>
         fields
             .Where(field => source[field].TextOf() is "")

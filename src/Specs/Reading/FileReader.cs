@@ -3,36 +3,43 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>What one file says, apart from all others: the same bytes at the same path always say the same.</summary>
+/// <summary>The manifests and findings of one file. The result depends only on the file's path and content.</summary>
 public sealed record FileContent(ImmutableArray<ReadDocument> Documents, ImmutableArray<Finding> Findings)
 {
-    /// <summary>Estimated memory of it.</summary>
+    /// <summary>The estimated memory use of the manifests and findings.</summary>
     public long Bytes { get; init; }
 }
 
-/// <param name="Key">The cluster it is about; null where that could not be told.</param>
-/// <param name="Valid">Null where it has an error.</param>
+/// <param name="Key">The cluster that the manifest refers to, or null if the cluster could not be identified.</param>
+/// <param name="Valid">The parsed manifest, or null if it has an error.</param>
 public sealed record ReadDocument(ClusterKey? Key, SourceLocation Location, ClusterDocument? Valid)
 {
-    /// <summary>As <see cref="DocumentKind.IsRequest"/> says: another document may have the same key.</summary>
+    /// <summary>
+    /// True if the manifest only requests an action (see <see cref="DocumentKind.IsRequest"/>). Such a manifest can have the same key as
+    /// the manifest that defines the cluster.
+    /// </summary>
     public bool IsRequest { get; init; }
 }
 
 public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits limits)
 {
-    /// <summary>As https://github.com/git-lfs/git-lfs/blob/main/docs/spec.md begins it.</summary>
+    /// <summary>The start of a Git LFS pointer file (https://github.com/git-lfs/git-lfs/blob/main/docs/spec.md).</summary>
     private const string LargeFilePointer = "version https://git-lfs.github.com/spec/";
 
-    /// <summary>As git-crypt begins what it has encrypted.</summary>
+    /// <summary>The start of a file that git-crypt has encrypted.</summary>
     private static ReadOnlySpan<byte> Encrypted => "\0GITCRYPT\0"u8;
 
-    /// <summary>Documents of others may be as large as they like.</summary>
+    /// <summary>
+    /// The IDs of the rules that limit a document's size. Violations of these rules are not reported for the documents of other tools.
+    /// </summary>
     private static readonly string[] Limits = [DocumentRules.TooDeep.Id, DocumentRules.TooManyNodes.Id];
 
     private readonly DocumentRecognizer _recognizer = new(kinds);
     private readonly ManifestFilter _filter = new(kinds);
 
-    /// <param name="spend">Gets the bytes that are kept of each document, and throws to end the reading.</param>
+    /// <param name="spend">
+    /// A callback that receives the number of bytes kept in memory for each document. The callback can throw to abort the read.
+    /// </param>
     public FileContent Read(SourceFile file, Action<long>? spend = null)
     {
         if (file.Path.EnumerateRunes().Any(rune => !Shown.IsVisible(rune)))
@@ -132,7 +139,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
                 }
             }
 
-            // Of a document that cannot be used only the findings stay.
+            // An invalid manifest is discarded, so only its findings use memory.
             var isKept = documents.Skip(firstDocument).Any(document => document.Valid is not null);
             var kept = (isKept ? size : 0) + findings.Skip(firstFinding).Sum(MemoryEstimate.ForFinding);
             spend?.Invoke(kept);
@@ -156,7 +163,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             ? [new(FindingSeverity.Warning, (root["kind"] ?? root).Location, "kind", notice.Message, notice.Rule.Id)]
             : [];
 
-    /// <summary>Broken, and yet no reason to hold anything back: it names nothing of ours.</summary>
+    /// <summary>Downgrades a syntax error in another tool's document to a warning, so that it does not block any cluster.</summary>
     private static Finding NotOurs(Finding first) =>
         first with
         {

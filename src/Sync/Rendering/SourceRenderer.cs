@@ -7,7 +7,10 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>Renders one folder with the settings of its source. It does not follow the Flux and Argo CD manifests that it finds.</summary>
+/// <summary>
+/// Renders one folder with the settings of a <c>ManifestSource</c>. If the folder contains Flux or Argo CD manifests, this class returns
+/// them but does not render the folders that they refer to.
+/// </summary>
 internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, BuildRelevance relevance, KustomizeBuilder builder)
 {
     private const string ArgoSkipMarker = "+argocd:skip-file-rendering";
@@ -15,7 +18,10 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     private readonly KustomizationLoader _loader = new(tree);
     private readonly Dictionary<string, RenderedSource> _rendered = new(StringComparer.Ordinal);
 
-    /// <summary>Adds ConfigMaps and Secrets to look for. Returns true if any name is new, so that folders must be rendered again.</summary>
+    /// <summary>
+    /// Registers the names of ConfigMaps and Secrets to search for. Returns true if any name is new, in which case folders must be rendered
+    /// again.
+    /// </summary>
     public bool WantVariableSources(IReadOnlySet<string> names)
     {
         if (names.IsSubsetOf(relevance.VariableSourceNames))
@@ -32,7 +38,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     public Kustomization? TryLoad(string folder) => _loader.TryLoad(folder);
 
     /// <summary>
-    /// A failure is returned instead of thrown, because it only counts if the source is still followed after the last walk.
+    /// Renders a source. A failure is returned instead of thrown, because the repository is walked several times, and the final walk may no
+    /// longer need this source.
     /// </summary>
     public RenderedSource Render(ManifestSource source)
     {
@@ -54,8 +61,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         return rendered;
     }
 
-    /// <summary>Finds the manifests of Flux and Argo CD in a file that is read as it is.</summary>
-    /// <exception cref="BuildException">Such a manifest is malformed, so some of its settings would be lost.</exception>
+    /// <summary>Finds the Flux and Argo CD manifests in a plain file.</summary>
+    /// <exception cref="BuildException">One of these manifests is malformed, so some of its settings would be lost.</exception>
     public List<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
     {
         var text = Encoding.UTF8.GetString(file.Content.Span).TrimStart('\uFEFF');
@@ -102,7 +109,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         var files = ReadFiles(scan, source, rendered).ToList();
         if (!source.IsPlain)
         {
-            // Flux fails on a file that is not a manifest. Here the reader judges such a file, as it does in any other folder.
+            // Flux fails on a file that is not a manifest. The operator excludes such a file from the build and validates it like any plain
+            // file.
             var manifests = files.FindAll(file => file.Content.Span.IndexOf("apiVersion"u8) >= 0);
             files = [.. files.Except(manifests)];
             AddBuild(_loader.Generate(source, manifests.Select(file => file.Path).Concat(scan.BuildFolders)), source, rendered);

@@ -4,8 +4,9 @@ using GitOpsOperator.Domains.Alertmanager.Spec;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// The release from which on Alertmanager knows a setting: an older one refuses the whole configuration, and with it the receivers of all
-/// teams. From the tags of its configuration (config/notifiers.go) in each minor release from 0.22 on.
+/// Lists the first Alertmanager version that supports each setting. If the configuration contains an unsupported setting, Alertmanager
+/// rejects the entire configuration, including the receivers of all other teams. The data comes from the struct tags in config/notifiers.go
+/// of each minor release from 0.22 onward.
 /// </summary>
 internal static class VersionGates
 {
@@ -69,7 +70,10 @@ internal static class VersionGates
         ["WebhookConfig.timeout"] = 28,
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>Null where every release that is managed knows it, or where that is not certain.</summary>
+    /// <summary>
+    /// Returns the first Alertmanager version that supports a field. Returns null if the field exists in every version that the operator
+    /// supports, or if the first version is unknown.
+    /// </summary>
     public static AlertmanagerVersion? FirstOf(string type, string field) =>
         FirstMinor.TryGetValue($"{type}.{field}", out var minor) ? new(0, minor, 0) : null;
 }

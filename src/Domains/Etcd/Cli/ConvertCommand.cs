@@ -7,10 +7,13 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
-/// <summary><c>convert</c>: another operator's documents, written in this operator's fields.</summary>
+/// <summary>The <c>convert</c> command, which translates another operator's manifests to this operator's format.</summary>
 internal static class ConvertCommand
 {
-    /// <summary>More than the reader takes, so that it says itself what is too much.</summary>
+    /// <summary>
+    /// The maximum input file size in bytes. This limit is higher than the manifest reader's limit, so the error for an oversized file
+    /// normally comes from the reader.
+    /// </summary>
     private const int MaxFile = 16 * 1024 * 1024;
 
     public static Command Create(ImmutableArray<DocumentKind> kindsOfOthers)
@@ -21,7 +24,7 @@ internal static class ConvertCommand
             """
             Convert another operator's etcd documents to this operator's format, and print them. Both mean the same: a cluster that
             this operator created from the originals is unchanged when you replace them. Neither form takes over a cluster that the other
-            operator still runs; docs/migrating.md describes how to migrate it.
+            operator still runs; docs/etcd/migration.md describes how to migrate it.
 
             Fields without a counterpart are reported as by validate. A document with an error is not printed.
             """,

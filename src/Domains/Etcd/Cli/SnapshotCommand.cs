@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
-/// <summary><c>snapshot</c>: has the operator take a snapshot of a cluster now.</summary>
+/// <summary>The <c>snapshot</c> command, which requests an immediate snapshot from the running operator.</summary>
 internal static class SnapshotCommand
 {
     public static Command Create(ProgramAccess program)
@@ -38,7 +38,7 @@ internal static class SnapshotCommand
             "snapshot",
             """
             Ask the running operator to take a snapshot of an etcd cluster now. It is taken from a healthy member, verified with etcd's
-            own tools, and stored on the claim NAME-snapshots, which keeps the last two. Nothing else is changed.
+            own tools, and stored on the PVC NAME-snapshots, which keeps backup.keep snapshots (default 2). Nothing else is changed.
 
             The command fails if the cluster does not exist, if no operator acts on the request in time, or if the snapshot fails;
             the message says which.
@@ -75,7 +75,7 @@ internal static class SnapshotCommand
         return command;
     }
 
-    /// <param name="namespace">Null where nobody has named one beside the cluster.</param>
+    /// <param name="namespace">The value of <c>--namespace</c>, or null if the option is not set.</param>
     internal static ClusterKey? KeyOf(string named, string? @namespace = null) =>
         ClusterKey.TryParse(named, out var key, @namespace) && key.Domain == "etcd" ? key : null;
 
@@ -112,7 +112,7 @@ internal static class SnapshotCommand
         );
     }
 
-    /// <summary>What the operator answered; null where it did not in time.</summary>
+    /// <summary>Submits the snapshot request and waits for the operator's result. Returns null on timeout.</summary>
     private static async Task<AnsweredSnapshot?> AskAndWaitAsync(
         ApiConnection connection,
         ClusterKey cluster,
@@ -176,7 +176,7 @@ internal static class SnapshotCommand
         }
     }
 
-    /// <summary>The newest request counts: one that was left behind is replaced.</summary>
+    /// <summary>Applies the ConfigMap that requests a snapshot, replacing any earlier request.</summary>
     private static Task<V1ConfigMap> AskAsync(Kubernetes client, V1ConfigMap request, CancellationToken cancellationToken) =>
         client.CoreV1.PatchNamespacedConfigMapAsync(
             new V1Patch(request, V1Patch.PatchType.ApplyPatch),
@@ -191,13 +191,13 @@ internal static class SnapshotCommand
     {
         try
         {
-            // Also when the command was interrupted: nobody waits for the answer any more.
+            // Use a separate timeout, so that the request is withdrawn even if the command was interrupted.
             using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(5));
             await client.CoreV1.DeleteNamespacedConfigMapAsync(name, @namespace, cancellationToken: limit.Token);
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException or OperationCanceledException)
         {
-            // It stays, names a file that was answered or soon will be, and the next request replaces it.
+            // A leftover request is harmless. The operator handles it only once, and the next request replaces it.
         }
     }
 }

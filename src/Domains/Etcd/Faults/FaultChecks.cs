@@ -10,22 +10,26 @@ using GitOpsOperator.Reconcile.Recording;
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>
-/// Says of plans what one fault at any moment would mean. Clusters that are alike and have the same plan are walked once; so is a pull
-/// request that is looked at again.
+/// Determines how a single fault at any point would affect a plan. Results are cached, so equivalent clusters and repeated reviews of a
+/// pull request share one model check.
 /// </summary>
 internal sealed class FaultChecks(TimeProvider time)
 {
-    /// <summary>Some times what a change of the size or version of seven members needs.</summary>
+    /// <summary>
+    /// The maximum number of states that one check explores. Resizing or upgrading a seven-member cluster needs only a fraction of this
+    /// number.
+    /// </summary>
     internal const int MaxStates = 10_000;
 
     /// <summary>
-    /// For a machine that is overloaded. What a plan says must not depend on how busy it is, so <see cref="MaxStates"/> ends a long walk
-    /// well before this.
+    /// The time limit for one check. Results must not depend on machine load, so <see cref="MaxStates"/> normally ends a long check much
+    /// earlier. Only an overloaded machine reaches this limit.
     /// </summary>
     internal static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// The time that all plans together may spend in one minute, so that a review of very many different clusters does not wait.
+    /// The total time per minute that all checks may use. The budget prevents delays in the review of a pull request that changes many
+    /// different clusters.
     /// </summary>
     internal static readonly TimeSpan MaxTimeInMinute = TimeSpan.FromSeconds(5);
 
@@ -36,10 +40,13 @@ internal sealed class FaultChecks(TimeProvider time)
     private long _minute = time.GetTimestamp();
     private TimeSpan _spent;
 
-    /// <summary>How many plans were walked.</summary>
+    /// <summary>The number of plans that have been checked, excluding cache hits.</summary>
     public int Walks { get; private set; }
 
-    /// <summary>The plan with what was found; as it is where there is nothing to walk, or no time now.</summary>
+    /// <summary>
+    /// Returns the plan with the results of the check. Returns the plan unchanged if the check does not apply or the time budget is
+    /// exhausted.
+    /// </summary>
     public PlanForecast Check(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
     {
         if (plan.MajorSteps.FirstOrDefault() is null || desired.Tombstone is not null || !EtcdModel.HasQuorum(live))
@@ -53,7 +60,7 @@ internal sealed class FaultChecks(TimeProvider time)
         }
     }
 
-    /// <returns>Null where there is no time for it now.</returns>
+    /// <returns>The results, or null if the time budget is exhausted.</returns>
     private FaultFindings? Find(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
     {
         var likeness = Likeness(desired, live, plan);
@@ -93,7 +100,7 @@ internal sealed class FaultChecks(TimeProvider time)
         return _findings[likeness] = findings;
     }
 
-    /// <summary>What two clusters have in common that one walk is enough for: the document, how each member is, and every step.</summary>
+    /// <summary>Returns the cache key, which covers the manifest, the state of each member and the steps of the plan.</summary>
     private static string Likeness(EtcdDesired desired, EtcdLive live, PlanForecast plan)
     {
         var members = live.Members.Select(member =>

@@ -3,37 +3,46 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>An etcd mutation announced in the record before it is sent.</summary>
+/// <summary>A planned change to etcd. The operator writes the change to the cluster's record ConfigMap before performing it.</summary>
 [JsonDerivedType(typeof(Bootstrap), "bootstrap")]
 [JsonDerivedType(typeof(Add), "add")]
 [JsonDerivedType(typeof(Remove), "remove")]
 [JsonDerivedType(typeof(Update), "update")]
 public abstract record EtcdIntent(int Index)
 {
-    /// <summary>The seed may be started with an empty volume and state <c>new</c>. Gone once the cluster id is latched.</summary>
+    /// <summary>
+    /// Allows the cluster's first member to start with an empty volume and the initial cluster state <c>new</c>. The operator clears this
+    /// intent once it has recorded the etcd cluster ID.
+    /// </summary>
     public sealed record Bootstrap(int Index) : EtcdIntent(Index)
     {
         /// <summary>
-        /// UID of the claim of a seed that never started and is made anew; null where there is none. Nothing else of the cluster may have
-        /// been on it.
+        /// The UID of the first member's PVC, if that member never started and is being recreated. Null otherwise. This UID must never
+        /// identify a PVC that has held other etcd data.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? EmptyClaim { get; init; }
 
-        /// <summary>The snapshot that the seed begins with; null where it begins empty.</summary>
+        /// <summary>The snapshot from which the first member starts, or null if the member starts empty.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public EtcdRestore? From { get; init; }
 
-        /// <summary>The snapshot is on the seed's volume, and it never starts without it.</summary>
+        /// <summary>
+        /// True if the snapshot has been restored to the first member's volume. The member never starts before the restore is complete.
+        /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsRestored { get; init; }
 
-        /// <summary>The seed has run where this operator could not ask it. Its volume may hold data and stays.</summary>
+        /// <summary>
+        /// True if the first member ran at a time when the operator could not query it. The member's volume may contain data and is
+        /// therefore kept.
+        /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool HasRun { get; init; }
 
         /// <summary>
-        /// It is the first of a new life of a cluster that had data: a person has approved what it begins with, and no document changes it.
+        /// True if this is the first member of a cluster that replaces a cluster with data. A user has approved the source of the initial
+        /// data, so later manifests cannot change that source.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsSuccessor { get; init; }
@@ -42,29 +51,34 @@ public abstract record EtcdIntent(int Index)
     /// <summary>The member joins as a learner and is promoted.</summary>
     public sealed record Add(int Index) : EtcdIntent(Index);
 
-    /// <summary>The member leaves; once out of etcd's list its objects and volume go.</summary>
-    /// <param name="MemberId">etcd's id of the member; removal of another member at the same peer URL is never meant.</param>
+    /// <summary>
+    /// The member is removed. The operator deletes the member's Kubernetes objects and volume after the member has left the etcd member
+    /// list.
+    /// </summary>
+    /// <param name="MemberId">The member's etcd ID, which prevents the removal of a different member with the same peer URL.</param>
     public sealed record Remove(int Index, ulong MemberId, RemovalReason Reason) : EtcdIntent(Index)
     {
         /// <summary>
-        /// A person has approved that the member is replaced though its node may come back: so its pod, which no kubelet ends, is given up.
+        /// Whether a user has approved replacing the member even though its node may return. The operator then stops waiting for a kubelet
+        /// to terminate the pod.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool GivenUp { get; init; }
     }
 
     /// <summary>
-    /// The member's pod is recreated as desired and comes back with its data. That it was we who took the member down is what tells a
-    /// version that does not start, which is a reason to stop, from a member that is lost, which is a reason to replace it.
+    /// The member's pod is recreated with the desired spec and keeps its data. This intent records that the operator caused the downtime.
+    /// If the member does not return, the operator stops the rollout and does not replace the member.
     /// </summary>
     /// <param name="From">
-    /// The version that the member ran before; null where it did not say. Until it answers again its data is of that one.
+    /// The etcd version that the member ran before the restart, or null if the member reported no version. The member's data is assumed to
+    /// have this version until the member responds again.
     /// </param>
     public sealed record Update(int Index, EtcdVersion? From = null) : EtcdIntent(Index)
     {
         /// <summary>
-        /// UID of the pod that goes though it is as desired, so that the member and the others connect anew; null where what is desired
-        /// is the reason.
+        /// The UID of an up-to-date pod that is restarted only to reestablish its peer connections. Null if the restart applies a spec
+        /// change.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Pod { get; init; }
@@ -73,21 +87,23 @@ public abstract record EtcdIntent(int Index)
 
 public enum RemovalReason
 {
-    /// <summary>The desired size is smaller.</summary>
+    /// <summary>The cluster is being scaled down.</summary>
     Shrink,
 
     /// <summary>The member's data is gone.</summary>
     Wiped,
 
-    /// <summary>The member has been unreachable beyond the grace period, or never joined.</summary>
+    /// <summary>The member has been unreachable for longer than the grace period, or has never joined the cluster.</summary>
     Lost,
 
-    /// <summary>etcd no longer lists it though no step of ours removed it; only its objects are left.</summary>
+    /// <summary>
+    /// The member has left the etcd member list, although the operator did not remove it. Only the member's Kubernetes objects remain.
+    /// </summary>
     Departed,
 
-    /// <summary>It follows another history of the cluster than the one that a person has chosen to keep.</summary>
+    /// <summary>The cluster's data has diverged, and a user has chosen to discard this member's side.</summary>
     Discarded,
 
-    /// <summary>etcd has found its data to differ from that of the others, which agree.</summary>
+    /// <summary>etcd has detected that the member's data differs from the data on which the other members agree.</summary>
     Corrupt,
 }

@@ -5,169 +5,192 @@ using GitOpsOperator.Reconcile.Reviews;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The memory that a cluster needs beside its live objects, kept in one ConfigMap and written by compare-and-swap before a mutation
-/// of etcd. It is a cache of intent, not a source of truth.
+/// The cluster record, which holds the persistent state that the operator cannot read from a cluster's live objects. The record is stored
+/// in one ConfigMap. The operator writes it with compare-and-swap before each change to etcd. The record only caches the operator's intent
+/// and is not a source of truth.
 /// </summary>
 public sealed record EtcdRecord
 {
-    /// <summary>So many new members in a row are tried at once; after that, the next one only after a pause.</summary>
+    /// <summary>The number of consecutive failed joins after which the operator backs off before adding another member.</summary>
     internal const int JoinsBeforePause = 3;
 
-    /// <summary>Failed joins are counted up to here.</summary>
+    /// <summary>The upper limit of the failed join counter.</summary>
     internal const int MaxFailedJoins = 1_000;
 
-    /// <summary>So many voters in a row are restarted for the sake of their connections; after that, people are asked.</summary>
+    /// <summary>
+    /// The maximum number of consecutive times that the operator restarts a voter to restore peer connections. After that, a user must
+    /// intervene.
+    /// </summary>
     internal const int MaxReconnects = 3;
 
     public required string OwnerId { get; init; }
 
-    /// <summary>Unique to this life of the cluster; also etcd's initial-cluster-token, so that two lives never mix.</summary>
+    /// <summary>
+    /// The unique ID of this cluster. A recreated or restored cluster with the same name gets a new ID. The ID is also etcd's
+    /// initial-cluster-token, which prevents members of the old and new clusters from mixing.
+    /// </summary>
     public required string Incarnation { get; init; }
 
-    /// <summary>etcd's cluster id, latched once the seed has answered; any other id seen later stops the operator.</summary>
+    /// <summary>
+    /// The etcd cluster ID, recorded when the cluster's first member responds for the first time. If the operator later observes a
+    /// different ID, it stops changing the cluster.
+    /// </summary>
     public ulong? ClusterId { get; init; }
 
-    /// <summary>Index of the next member to be created; indexes are never used twice.</summary>
+    /// <summary>The index of the next member to create. Indexes are never reused.</summary>
     public required int NextIndex { get; init; }
 
     /// <summary>
-    /// Voters that the cluster had when the last of them joined, or left as desired: fewer than that, and some are lost and not replaced.
+    /// The number of voters after the last join or intentional scale-down. A lower actual count means that lost members have not been
+    /// replaced yet.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Voters { get; init; }
 
-    /// <summary>The desired state last accepted from git.</summary>
+    /// <summary>The desired state that was last accepted from Git.</summary>
     public AcceptedSpec? Accepted { get; init; }
 
-    /// <summary>Members that wait for <see cref="Accepted"/>, and what they run until then; null where none does.</summary>
+    /// <summary>The members that have not been updated to <see cref="Accepted"/> yet, or null if no member is waiting.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WaitingMembers? Waiting { get; init; }
 
     /// <summary>
-    /// Accepted in mode <c>report</c> and not carried out yet. Once it is, that mode changes nothing more, so this is what tells a change
-    /// of git, which is carried out, from a change of the live cluster, which is only reported.
+    /// True if a manifest was accepted in <c>report</c> mode and is not fully applied yet. The operator uses this flag to distinguish Git
+    /// changes from drift. In this mode, it applies Git changes but only reports drift.
     /// </summary>
     public bool Unreached { get; init; }
 
     /// <summary>
-    /// Members were restarted or removed as the accepted document says, and others are still to be: that is finished, also after a
-    /// maintenance window.
+    /// True if a rollout is in progress, in which the operator restarts or removes members to apply the accepted manifest. A rollout that
+    /// has started continues even after the maintenance window closes.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasBegun { get; init; }
 
-    /// <summary>This operator has switched etcd's authentication on, or was about to.</summary>
+    /// <summary>True if the operator has enabled etcd authentication, or was about to enable it when this record was written.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasAuth { get; init; }
 
-    /// <summary>A change that was reviewed and is not accepted, since its plan has become worse; null where there is none.</summary>
+    /// <summary>
+    /// A reviewed change that is on hold because its plan is now riskier than the plan that reviewers saw. Null if no change is on hold.
+    /// </summary>
     public HeldChange? Held { get; init; }
 
-    /// <summary>What was about to be done when the record was last written.</summary>
+    /// <summary>The change that the operator was about to perform when it last wrote the record.</summary>
     public EtcdIntent? Intent { get; init; }
 
-    /// <summary>Another version or a hibernation was accepted, and no recent snapshot has been taken before it.</summary>
+    /// <summary>Whether an accepted version change or hibernation still needs a recent snapshot before it can begin.</summary>
     public bool SnapshotDue { get; init; }
 
-    /// <summary>The snapshot that was kept last.</summary>
+    /// <summary>The most recently stored snapshot.</summary>
     public KeptSnapshot? Snapshot { get; init; }
 
-    /// <summary>Those that were kept before it and are still there, the newest first; null where there are none.</summary>
+    /// <summary>The remaining snapshots that precede <c>Snapshot</c>, newest first. Null if there are no such snapshots.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EarlierSnapshots? Earlier { get; init; }
 
-    /// <summary>What became of the snapshot that somebody asked for last; null where nobody did.</summary>
+    /// <summary>The result of the last snapshot request, or null if no snapshot has been requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AnsweredSnapshot? Answered { get; init; }
 
-    /// <summary>What became of the snapshot that was last due by the schedule; null before the first.</summary>
+    /// <summary>The result of the last scheduled snapshot, or null before the first scheduled snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScheduledSnapshot? Scheduled { get; init; }
 
-    /// <summary>
-    /// Git says that nothing may be changed. Null in a record that an operator has written which did not note it.
-    /// </summary>
+    /// <summary>Whether the manifest suspends all changes. Null if an older operator wrote the record without this field.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Suspended { get; init; }
 
     /// <summary>
-    /// The members whose addresses for each other are encrypted, as etcd lists them. It tells how members are reached that are stopped,
-    /// asleep or deleted with their volumes kept. Null where that was not noted.
+    /// The members whose peer URLs use TLS according to the etcd member list, or null if this was not recorded. The operator needs this
+    /// information when members are stopped or hibernating, or were deleted with their volumes retained.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberIndexes? Encrypted { get; init; }
 
-    /// <summary>The members are stopped since git says so, or about to be.</summary>
+    /// <summary>Whether the members are stopped for hibernation or are about to be stopped.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Hibernates { get; init; }
 
-    /// <summary>The time of the schedule that members were last maintained at; null before the first.</summary>
+    /// <summary>The scheduled time of the last completed maintenance, or null before the first maintenance.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Maintained { get; init; }
 
     /// <summary>
-    /// Index of a member that was about to be defragmented. Until that is over it may answer nobody, though nothing is wrong with it. Null
-    /// where there is none.
+    /// The index of the member that is being defragmented, or null if no defragmentation is pending. A healthy member can be unresponsive
+    /// during defragmentation.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Defragmenting { get; init; }
 
     /// <summary>
-    /// Members that were defragmented, or could not be, since the last maintenance was done: each gets its turn once. Null where none was.
+    /// The members that the operator has tried to defragment since the last completed maintenance. Each member gets one attempt. Null if
+    /// there has been no attempt.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberIndexes? Defragmented { get; init; }
 
-    /// <summary>What was about to be deleted by a tombstone, and by now is or soon will be; null where the cluster is to live.</summary>
+    /// <summary>
+    /// The members and volumes that the operator has deleted, or is about to delete, because of a tombstone annotation. Null if the cluster
+    /// is not being deleted.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DeletedCluster? Deleted { get; init; }
 
-    /// <summary>Whom a person has chosen to discard, of a cluster with two histories; null where there is one.</summary>
+    /// <summary>
+    /// The side of a diverged (split-brain) cluster that a user has chosen to discard. Null if no data is being discarded.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DiscardedHistory? Discarded { get; init; }
 
-    /// <summary>Volumes of members that were replaced, kept until the members in their places vote; null where there are none.</summary>
+    /// <summary>
+    /// The volumes of replaced members. Each volume is kept until the replacement member becomes a voter. Null if no volumes are retained.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RetainedVolumes? Retained { get; init; }
 
-    /// <summary>The life of the cluster that takes the place of this one; null where none is to.</summary>
+    /// <summary>The restored cluster that will replace this cluster, or null if no replacement is pending.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SuccessorCluster? Successor { get; init; }
 
-    /// <summary>Volumes of the lives of the cluster before this one. Only people delete them; null where there are none.</summary>
+    /// <summary>
+    /// The volumes of earlier clusters with this name, or null if there are no such volumes. The operator never deletes these volumes.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RetainedVolumes? Former { get; init; }
 
     /// <summary>
-    /// The release that the cluster goes back from to an older minor; null where it does not, and once all members have.
+    /// The release from which the cluster is being downgraded to an older minor release. Null if no downgrade is in progress.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FormerRelease? DowngradedFrom { get; init; }
 
-    /// <summary>The cluster that this one takes over, until the last of its own members has left; null where there is none.</summary>
+    /// <summary>The cluster that is being imported. Null if there is no import or all original members have left.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImportedCluster? Import { get; init; }
 
-    /// <summary>How far the cluster had come when the record was written; null where no leader was seen yet.</summary>
+    /// <summary>The cluster's Raft log position when the record was written, or null if no leader has been observed yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LogPosition? Reached { get; init; }
 
     /// <summary>
-    /// New members in a row that never joined and were removed again; 0 after one that did join or a newly accepted document.
-    /// It spaces the attempts: without it a bad image would be tried without a pause, each time under a new index.
+    /// The number of consecutive new members that failed to join and were removed. A successful join or a newly accepted manifest resets
+    /// the count. The count determines the backoff before the next attempt. Without a backoff, the operator would retry a broken image
+    /// continuously and use up a member index each time.
     /// </summary>
     public int FailedJoins { get; init; }
 
     /// <summary>
-    /// Voters in a row that were restarted since none took a new member for want of a connection to another; 0 after a member that did
-    /// join or a newly accepted document. It bounds them: where the network is cut, no restart helps.
+    /// The number of consecutive times that the operator restarted a voter because a missing peer connection blocked a new member. A
+    /// successful join or a newly accepted manifest resets the count. The operator limits these restarts, because they cannot fix a network
+    /// partition.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Reconnects { get; init; }
 
     /// <summary>
-    /// Returns whether taking a document over would change nothing of the cluster: it says what was accepted last, or that the cluster is
-    /// to be as it is, suspended, asleep or deleted.
+    /// Returns true if accepting the manifest would not change the cluster. That is the case if the manifest's spec equals the accepted
+    /// spec or suspends the cluster. It is also the case if the manifest requests a hibernation or deletion that is already recorded.
     /// </summary>
     internal bool IsCarriedOut(EtcdClusterDocument document) =>
         document.Spec.Suspend
@@ -177,41 +200,49 @@ public sealed record EtcdRecord
 }
 
 /// <summary>
-/// A new life of a cluster, made from a snapshot while the one before still stands: nothing of that is stopped before the data of the new
-/// one has been restored, and its volumes are kept.
+/// A new cluster that is restored from a snapshot to replace an existing cluster. The operator stops the old members only after the restore
+/// is complete, and it keeps their volumes.
 /// </summary>
-/// <param name="Incarnation">As <see cref="EtcdRecord.Incarnation"/>, once it has taken over.</param>
-/// <param name="Seed">Index of its first member.</param>
-/// <param name="Approval">What a person has approved. Taken back before the data is restored, it has all been for nothing.</param>
-/// <param name="Accepted">The document that it is made by.</param>
+/// <param name="Incarnation">The value of <see cref="EtcdRecord.Incarnation"/> after the switch to the new cluster.</param>
+/// <param name="Seed">The index of the new cluster's first member.</param>
+/// <param name="Approval">
+/// The digest of the change that a user approved. If the user withdraws the approval before the data is restored, the restore is canceled.
+/// </param>
+/// <param name="Accepted">The manifest from which the new cluster is created.</param>
 public sealed record SuccessorCluster(string Incarnation, int Seed, string Approval, AcceptedSpec Accepted)
 {
-    /// <summary>The snapshot that it begins with; null until that of <see cref="Survivor"/> is taken.</summary>
+    /// <summary>The snapshot from which the new cluster starts. Null until the snapshot of <see cref="Survivor"/> has been taken.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRestore? From { get; init; }
 
-    /// <summary>Index of the member whose data it goes on with; null where that is of a snapshot that was there before.</summary>
+    /// <summary>The index of the surviving member that provides the data, or null if an existing snapshot is used.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Survivor { get; init; }
 
-    /// <summary>It takes over since a majority is lost, and not where that is back.</summary>
+    /// <summary>
+    /// True if the new cluster is created to recover from quorum loss. The recovery is canceled if the old cluster regains quorum.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyWithoutQuorum { get; init; }
 
-    /// <summary>Its data is there, so that the life before it may end.</summary>
+    /// <summary>True if the new cluster's data has been restored, so that the old cluster can be stopped.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestored { get; init; }
 }
 
 /// <summary>
-/// How far a leader's log is known to be replicated. Neither number ever goes back in one history of a cluster: a leader that is further
-/// back runs on an older copy of the data (https://raft.github.io/raft.pdf, 5.4 and figure 2).
+/// The position up to which a leader's Raft log is known to be replicated. The term and the index never decrease during normal operation. A
+/// leader with a lower position than the recorded one is therefore running on an older copy of the data (https://raft.github.io/raft.pdf,
+/// section 5.4 and figure 2).
 /// </summary>
-/// <param name="Term">raft's term.</param>
-/// <param name="Index">raft's commit index.</param>
+/// <param name="Term">The Raft term.</param>
+/// <param name="Index">The Raft commit index.</param>
 public sealed record LogPosition(ulong Term, ulong Index)
 {
-    /// <summary>Returns the position of the leader whose member list is trusted. Null if no leader is seen.</summary>
+    /// <summary>
+    /// Returns the log position of the leader, or null if no leader is observed. A leader is ignored if its etcd member list differs from
+    /// the authoritative list.
+    /// </summary>
     public static LogPosition? FromCluster(EtcdLive live) =>
         live
             .Voters.Where(member => live.OtherLists.All(other => other.Index != member.Index))
@@ -226,27 +257,35 @@ public sealed record LogPosition(ulong Term, ulong Index)
     public bool IsBehind(LogPosition other) => Term < other.Term || Index < other.Index;
 }
 
-/// <param name="Indexes">In ascending order.</param>
+/// <param name="Indexes">The member indexes in ascending order.</param>
 public sealed record MemberIndexes(IReadOnlyList<int> Indexes)
 {
     public bool Equals(MemberIndexes? other) => other is not null && Indexes.SequenceEqual(other.Indexes);
 
-    /// <summary>Returns the same with another member.</summary>
+    /// <summary>Returns a copy that includes the specified index.</summary>
     public MemberIndexes With(int index) => new([.. Indexes.Append(index).Distinct().Order()]);
 
     public override int GetHashCode() => Indexes.Count;
 }
 
-/// <summary>What git says and is held back, with what was shown of it.</summary>
+/// <summary>A change from Git that is on hold, together with the plan that reviewers saw.</summary>
 public sealed record HeldChange(EtcdSpec Spec, ReviewedPlan Reviewed)
 {
-    /// <summary>The last commit that changed the document then. Null if an earlier release has written the record.</summary>
+    /// <summary>
+    /// The manifest's most recent commit at the time when the hold began. Null if an older operator wrote the cluster record.
+    /// </summary>
     public string? Commit { get; init; }
 }
 
-/// <summary>An accepted spec and its origin. <paramref name="Commit"/> is the last commit that changed the document.</summary>
+/// <summary>
+/// A spec that the operator has accepted for rollout, with its location in Git. <paramref name="Commit"/> is the last commit that changed
+/// the manifest.
+/// </summary>
 public sealed record AcceptedSpec(string Commit, string Path, int Line, string BlobId, EtcdSpec Spec)
 {
-    /// <summary>Returns the document as far as it is accepted. Unless that is all of it, git has it under no blob's id.</summary>
+    /// <summary>
+    /// Returns a copy that contains only the accepted portion of the manifest. A partially accepted spec does not match any Git blob, so
+    /// its blob ID is empty.
+    /// </summary>
     public AcceptedSpec InPart(EtcdSpec spec) => spec == Spec ? this : this with { BlobId = "", Spec = spec };
 }

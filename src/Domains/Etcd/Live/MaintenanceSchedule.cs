@@ -1,14 +1,18 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Makes the time a fact: members may be maintained now, or not.</summary>
+/// <summary>Determines whether scheduled maintenance is due, so that the planner does not need a clock.</summary>
 internal static class MaintenanceSchedule
 {
-    /// <summary>So long after its beginning it is begun at the latest: people chose the time for being a quiet one.</summary>
+    /// <summary>
+    /// The maximum delay between the scheduled time and the start of maintenance. The delay is limited because users schedule maintenance
+    /// for quiet periods.
+    /// </summary>
     private static readonly TimeSpan Window = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// Returns the newest time of the schedule that has come; null where none has within the window, or what was due then is done. A time
-    /// that was noted by a clock that was ahead does not count.
+    /// Returns the scheduled time of the maintenance that is due, or null if no maintenance is due. If several scheduled times fall within
+    /// <c>Window</c>, the latest is returned. If the recorded time of the last maintenance is in the future, the clock was ahead and that
+    /// time is ignored.
     /// </summary>
     public static DateTimeOffset? Due(EtcdRecord? record, DateTimeOffset now)
     {

@@ -3,12 +3,15 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Volumes of members that are no more. What a member that was replaced has stored is given up only once the member in its place votes, so
-/// that a replacement that does not come about has cost nothing; what an earlier life of the cluster has stored, only people give up.
+/// Identifies the volumes of removed members. A replaced member's volume is deleted only after the replacement becomes a voter, so a failed
+/// replacement loses no data. The operator never deletes the volumes of an earlier cluster with the same name.
 /// </summary>
 internal static class RetainedClaims
 {
-    /// <summary>What is only a volume that the record speaks of is no member any more.</summary>
+    /// <summary>
+    /// Finds the members of which only a retained PVC remains. Moves them from <c>Members</c> to <c>RetainedVolumes</c> or
+    /// <c>FormerVolumes</c>.
+    /// </summary>
     public static EtcdLive SetApart(EtcdLive live)
     {
         var (retained, left) = Find(live, live.Record?.Retained, live.RetainedVolumes);
@@ -23,7 +26,9 @@ internal static class RetainedClaims
             };
     }
 
-    /// <summary>Those volumes of the record that are there, and the members without them.</summary>
+    /// <summary>
+    /// Returns the volumes from the cluster record that still exist, and the members that are not represented by those volumes.
+    /// </summary>
     private static (ImmutableArray<RetainedVolumeLive> Volumes, ImmutableArray<MemberLive> Members) Find(
         EtcdLive live,
         RetainedVolumes? named,

@@ -1,12 +1,12 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Measures how long a cluster's membership, leader and health have not changed.</summary>
+/// <summary>Measures the time since a cluster's membership, leader or health last changed.</summary>
 internal sealed class SettleTimer
 {
     private string? _fingerprint;
     private long _unchangedSince;
 
-    /// <returns>What is left of the settle time; null where it is over.</returns>
+    /// <returns>The time until the cluster counts as stable, or null if the cluster is already stable.</returns>
     public TimeSpan? SettlesIn(EtcdLive live, TimeSpan settle, TimeProvider time)
     {
         var now = time.GetTimestamp();
@@ -20,7 +20,9 @@ internal sealed class SettleTimer
         return settle - time.GetElapsedTime(_unchangedSince, now) is { Ticks: > 0 } left ? left : null;
     }
 
-    /// <summary>Membership, leader and health. Sizes and indexes of the log change all the time and mean nothing here.</summary>
+    /// <summary>
+    /// Summarizes membership, leadership and health. Database sizes and log indexes are excluded, because they change constantly.
+    /// </summary>
     private static string Fingerprint(EtcdLive live)
     {
         var entries = live.Membership?.Entries.OrderBy(entry => entry.Id).Select(entry => $"{entry.Id:x}{(entry.IsLearner ? "L" : "V")}");

@@ -1,10 +1,16 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The members that still run the document before the accepted one. Each gets the accepted one with its own restart. A StatefulSet that is
-/// made again before that is made from <paramref name="Run"/>, so that nothing gets past the snapshot and the trial before a restart.
+/// The members that still run the previous manifest during a rollout. Each member switches to the accepted manifest when the rollout
+/// restarts that member. If a member's StatefulSet is recreated before that restart, the StatefulSet uses <paramref name="Run"/>. The
+/// change therefore cannot bypass the snapshot and the test that precede a restart.
 /// </summary>
-/// <param name="Run">The document that they run.</param>
+/// <param name="Run">The manifest that the waiting members run.</param>
+/// <remarks>
+/// Drift of a waiting member is measured against the manifest that the member still runs. If Kubernetes rejects a StatefulSet recreated
+/// from that manifest, the operator uses the accepted manifest with the member's previous version. A new version therefore never starts
+/// before its snapshot and trial.
+/// </remarks>
 public sealed record WaitingMembers(AcceptedSpec Run, IReadOnlyList<int> Indexes)
 {
     public bool Equals(WaitingMembers? other) => other is not null && Run == other.Run && Indexes.SequenceEqual(other.Indexes);

@@ -9,8 +9,9 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// What CoreOS' etcd-operator is asked beside its clusters. Here it is a part of the cluster's own document, with credentials of another
-/// form, so that each is a finding with what to write there.
+/// The base class for the backup and restore kinds of the CoreOS etcd-operator. This operator configures backups and restores in the
+/// cluster's manifest and uses a different credential format. Each CoreOS resource therefore produces an error or warning that describes
+/// the equivalent settings.
 /// </summary>
 internal abstract class CoreOsRequestKind : DocumentKind
 {
@@ -28,12 +29,15 @@ internal abstract class CoreOsRequestKind : DocumentKind
 
     public override bool IsRequest => true;
 
-    /// <summary>The path in the bucket, and the fields of <c>s3</c> here, the same for storing and fetching.</summary>
+    /// <summary>
+    /// Returns the snapshot's path in the bucket, and the <c>s3</c> fields that describe the same bucket in this operator's format. Backups
+    /// and restores use the same fields.
+    /// </summary>
     protected static (string Path, string Fields) ReadStore(Fields spec)
     {
         if (spec.Nested("s3", StoreAllowed) is not { } store)
         {
-            // Other stores are reached here by S3's protocol, if they speak it.
+            // This operator supports other object stores only through their S3-compatible API.
             return ("FILE", "bucket: BUCKET, endpoint: URL, credentialsSecret: NAME");
         }
 
@@ -47,7 +51,7 @@ internal abstract class CoreOsRequestKind : DocumentKind
     }
 }
 
-/// <summary><c>EtcdBackup</c>: one snapshot, or one in each interval.</summary>
+/// <summary>Reads <c>EtcdBackup</c>, which requests a single snapshot or periodic snapshots.</summary>
 internal sealed class CoreOsBackupKind : CoreOsRequestKind
 {
     private const string PolicyAllowed = "give {backupIntervalInSecond: 3600, maxBackups: 7}";
@@ -88,7 +92,10 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
         return null;
     }
 
-    /// <summary>The closest that comes no less often, since a schedule knows no intervals that span hours or days unevenly.</summary>
+    /// <summary>
+    /// Returns the cron schedule that is closest to the interval without firing less often. Cron can express only intervals that divide an
+    /// hour or a day evenly.
+    /// </summary>
     private static string Schedule(BigInteger seconds)
     {
         if (seconds < 3600)
@@ -103,12 +110,12 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
 }
 
 /// <summary>
-/// <c>EtcdRestore</c>: the cluster of its name begins with a snapshot. Until that is said in the cluster's own document the cluster is not
-/// made, since it would begin empty.
+/// Reads <c>EtcdRestore</c>, which restores the cluster of the same name from a snapshot. This operator does not create that cluster until
+/// a user moves the restore settings to the cluster's manifest. Otherwise, the cluster would start empty.
 /// </summary>
 internal sealed class CoreOsRestoreKind : CoreOsRequestKind
 {
-    /// <summary>A finding is one about the cluster of that name.</summary>
+    /// <summary>Returns <c>etcd</c>, so that a validation error for this resource applies to the etcd cluster with the same name.</summary>
     public override string Domain => "etcd";
 
     public override string Name => "EtcdRestore";

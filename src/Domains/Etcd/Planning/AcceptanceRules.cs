@@ -9,9 +9,10 @@ using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Decides when a newer document takes the place of the accepted one: before any rule acts for the accepted one, waits for it or is blocked
-/// by it. So a commit can correct whatever the one before it asked for. Only what could cost data waits until it can be judged: another
-/// version, and storage that is not just larger. Everything else of the document is accepted meanwhile.
+/// Decides when a newer manifest replaces the accepted manifest, which is the manifest that the operator is applying. Acceptance runs
+/// before the rules that use the accepted manifest, so a new commit can always correct the previous commit. Version changes can lose data,
+/// and so can storage changes other than an expansion. The operator defers these changes until it can validate them, and accepts the rest
+/// of the manifest in the meantime.
 /// </summary>
 internal static class AcceptanceRules
 {
@@ -23,7 +24,7 @@ internal static class AcceptanceRules
             || !context.Desired.IsFromGit
             || IsQuorumAwaited(context)
             || IsHistoryInDoubt(context)
-            // Nothing of a document is accepted of which a part is refused: its size would be applied, and its version not.
+            // Reject the whole manifest if any field is rejected. Otherwise the operator could apply the size but not the version.
             || VersionChangeRules.ChangeRefused(context) is not null
         )
         {
@@ -41,7 +42,9 @@ internal static class AcceptanceRules
             : Accept(context with { Desired = context.Desired with { Source = taken } }, isWhole: taken == context.Desired.Source);
     }
 
-    /// <summary>Returns what waits of the newest document, as the end of a sentence; empty where nothing does.</summary>
+    /// <summary>
+    /// Returns a message suffix that lists the deferred fields of the newest manifest, or an empty string if no field is deferred.
+    /// </summary>
     public static string Waiting(EtcdPlanningContext context)
     {
         if (context.Record.Accepted == context.Desired.Source || VersionChangeRules.ChangeRefused(context) is not null)
@@ -60,8 +63,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// While most members are on their way they come back with what they ran: after an outage, or after hibernation, nothing else is
-    /// changed at the same time. Where what they ran is refused, or cannot be given to them, only a newer document brings them back.
+    /// Returns whether the operator must wait for quorum before accepting a newer manifest. After an outage or hibernation, members restart
+    /// with their previous configuration, and the operator makes no other change at the same time. If the previous configuration is
+    /// rejected or cannot be applied, the operator does not wait, because only a newer manifest can recover the members.
     /// </summary>
     private static bool IsQuorumAwaited(EtcdPlanningContext context) =>
         (context.Live.Membership is null || context.HealthyCount < Quorum.Majority(context.VoterCount))
@@ -71,7 +75,8 @@ internal static class AcceptanceRules
         && (!context.Live.Members.Any(MemberHealth.IsSilentForLong) || ObjectRules.RestoreMember(context) is not null);
 
     /// <summary>
-    /// Members contradict each other, or are behind what the record knows: a person decides first which data is the cluster's.
+    /// Returns whether the members report conflicting etcd member lists, or are behind the Raft log position in the cluster record. In both
+    /// cases, a user must first decide which data to keep.
     /// </summary>
     private static bool IsHistoryInDoubt(EtcdPlanningContext context) =>
         context.Live.Membership is not null
@@ -80,7 +85,7 @@ internal static class AcceptanceRules
             || (context.Record.Reached is { } reached && context.Position?.IsBehind(reached) == true)
         );
 
-    /// <summary>Returns the newer document as far as it can be accepted now.</summary>
+    /// <summary>Returns the newest manifest, limited to the changes that can be accepted now.</summary>
     public static AcceptedSpec Taken(EtcdPlanningContext context)
     {
         var asked = context.Desired.Spec;
@@ -92,7 +97,7 @@ internal static class AcceptanceRules
 
         if (context.Record.Import is not null)
         {
-            // Members of the other cluster connect in plain text, and stay until ours can do without them.
+            // The original members of an imported cluster use plain text. TLS and authentication cannot change until those members leave.
             spec = spec with
             {
                 Tls = context.Accepted.Spec.Tls,
@@ -104,9 +109,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Whether the document's version may be accepted now. Another one than members ran needs a snapshot and a trial on a copy of the data,
-    /// and the oldest member decides whether it may be gone to: so every member has to answer, and none may be in the middle of a change,
-    /// nor belong to a cluster that is being taken over. The way back is open at any time.
+    /// Returns whether the etcd version in the manifest can be accepted now. A new version must first be tested on a snapshot of the data,
+    /// and the lowest running version determines whether the change is allowed. Every member must therefore respond, and no member change
+    /// or import may be in progress. Reverting a version change is allowed at any time.
     /// </summary>
     private static bool IsVersionDue(EtcdPlanningContext context)
     {
@@ -122,8 +127,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// The version that members are restarted with until another one is due. Where a member does not come back with the accepted one, or
-    /// has been silent since before anybody ran it, that is what members ran before.
+    /// Returns the etcd version that restarted members run while a new version is deferred. Normally, this is the accepted version. If a
+    /// member fails to restart on the accepted version or was already down before the rollout, the result is the version that the member
+    /// ran before.
     /// </summary>
     private static EtcdVersion VersionMeanwhile(EtcdPlanningContext context)
     {
@@ -141,8 +147,8 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns the newest document with the version that members are restarted with meanwhile. What belongs to the newer version waits with
-    /// it: an image that is named by its tag or digest, and flags that the version meanwhile does not take.
+    /// Returns the newest spec with its etcd version replaced by the given interim version. An image that is pinned by tag or digest is
+    /// deferred together with the newer version. So are flags that the interim version does not support.
     /// </summary>
     public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
     {
@@ -167,7 +173,10 @@ internal static class AcceptanceRules
             };
     }
 
-    /// <summary>Returns the document that a version came with: the accepted one, or the one that members have run until now.</summary>
+    /// <summary>
+    /// Returns the spec that specifies the given etcd version. This is either the accepted spec, or the previous spec that some members
+    /// still run.
+    /// </summary>
     private static EtcdSpec DocumentOf(EtcdPlanningContext context, EtcdVersion version)
     {
         var accepted = context.Accepted.Spec;
@@ -176,8 +185,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Larger volumes may be what members need to start. Any other change takes new members: the room for the data is judged first, and a
-    /// voter that does not run is brought back on the volume that it has.
+    /// Returns whether the manifest's storage settings can be accepted now. An expansion is always accepted, because members may need the
+    /// space to start. Any other storage change replaces members. Before such a change, the operator checks that the data fits and restarts
+    /// stopped voters on their existing volumes.
     /// </summary>
     private static bool IsStorageDue(EtcdPlanningContext context)
     {
@@ -191,7 +201,10 @@ internal static class AcceptanceRules
     private static bool IsLarger(EtcdStorage.Persistent was, EtcdStorage.Persistent asked) =>
         was.StorageClassName == asked.StorageClassName && was.Size < asked.Size;
 
-    /// <summary>What members are restarted with until another storage is due: a claim's template never changes.</summary>
+    /// <summary>
+    /// Returns the storage settings that restarted members use while a storage change is deferred. Stopped members keep their current
+    /// settings, because the PVC template of a StatefulSet is immutable.
+    /// </summary>
     private static EtcdStorage StorageMeanwhile(EtcdPlanningContext context)
     {
         var templates = context.Stopped.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass));
@@ -200,10 +213,15 @@ internal static class AcceptanceRules
             : context.Accepted.Spec.Storage;
     }
 
-    /// <summary>Nothing that was announced has begun, so that it can be dropped and decided anew.</summary>
+    /// <summary>
+    /// Returns whether no member change is in progress. A recorded change that can be dropped and planned again does not count.
+    /// </summary>
     private static bool IsAtRest(EtcdPlanningContext context) => IntentLeft(context) is null;
 
-    /// <summary>What goes on under the newer document: what was announced and has not begun does not.</summary>
+    /// <summary>
+    /// Returns the recorded member change that must continue after the newer manifest is accepted. Returns null if no change is recorded or
+    /// the change can be dropped.
+    /// </summary>
     private static EtcdIntent? IntentLeft(EtcdPlanningContext context) =>
         context.Intent switch
         {
@@ -221,7 +239,7 @@ internal static class AcceptanceRules
             {
                 Accepted = context.Desired.Source,
                 Held = null,
-                // A newcomer that never joined is counted until it is gone, since its volume goes with it.
+                // Keep one failed join on record during a removal, because the volume of a member that failed to join must be deleted too.
                 FailedJoins = intent is EtcdIntent.Remove ? Math.Min(context.Record.FailedJoins, 1) : 0,
                 Reconnects = 0,
                 Unreached = DriftRules.IsUnreached(context),
@@ -236,7 +254,8 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Whether a member is as the newer document has it. If none is, restarting them is another change, which waits for its own time.
+    /// Returns whether any voter already matches the newer manifest. If no voter does, the restarts are a new change that waits for its own
+    /// maintenance window.
     /// </summary>
     private static bool IsRunByAny(EtcdPlanningContext context) =>
         context.Voters.Any(member =>
@@ -244,8 +263,9 @@ internal static class AcceptanceRules
         );
 
     /// <summary>
-    /// No member has run the version yet, and none is on its way back to it. Ephemeral storage promises nothing, so nothing is asked of the
-    /// cluster's storage classes.
+    /// Returns whether a snapshot must be taken before the rollout. A version change requires a snapshot, unless all members already run
+    /// the new version or a restart is in progress. Ephemeral storage has no durability guarantee, so a cluster with ephemeral storage
+    /// takes no snapshot and needs no storage class.
     /// </summary>
     private static bool IsSnapshotDue(EtcdPlanningContext context, EtcdIntent? intent)
     {

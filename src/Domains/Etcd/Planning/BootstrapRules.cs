@@ -11,8 +11,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A cluster begins as one seed; all others join it as learners. <c>new</c> is allowed only until the seed's cluster id is latched: a
-/// seed that kept it would, its volume lost, found an empty cluster under the same id.
+/// Bootstraps a cluster from its first member, the seed. All other members join as learners. The seed uses the initial cluster state
+/// <c>new</c> only until the cluster ID is recorded. If the seed kept that state and lost its volume, it would create an empty cluster with
+/// the same ID.
 /// </summary>
 internal static class BootstrapRules
 {
@@ -28,7 +29,7 @@ internal static class BootstrapRules
 
     public static Decision<EtcdStep> Founding(EtcdPlanningContext context, string why)
     {
-        // Volumes of earlier lives keep their names.
+        // Skip the member indexes of earlier clusters with this name, because their retained PVCs still use those indexes.
         var seed = context.Live.Record is { Former: not null } record ? record.NextIndex : SeedIndex;
         var founding = Founded(
             context,
@@ -42,8 +43,10 @@ internal static class BootstrapRules
             : new Act(new EtcdStep.WriteRecord(founding, $"{why} with {context.Name(seed)} as its seed"));
     }
 
-    /// <summary>What is true of the cluster in each of its lives stays: which snapshots there are.</summary>
-    /// <param name="former">Volumes of the lives before this one.</param>
+    /// <summary>
+    /// Creates the cluster record for a new or restored cluster. The list of snapshots is copied from the previous record.
+    /// </summary>
+    /// <param name="former">The retained volumes of earlier clusters with the same name.</param>
     public static EtcdRecord Founded(
         EtcdPlanningContext context,
         AcceptedSpec accepted,
@@ -90,7 +93,8 @@ internal static class BootstrapRules
         var next =
             (HasBegun(seed, founding) ? RestartSeed(context, seed) : BeginAnew(context, seed, founding))
             ?? (
-                // An old record may say so of a seed that serves clients by now: what runs is never restored over.
+                // Never restore over a running member. A stale cluster record may show a pending restore although the member serves
+                // clients.
                 founding is not { From: { } from, IsRestored: false }
                 || (seed.Claim is not null && HasBegun(seed, founding))
                     ? null
@@ -114,7 +118,7 @@ internal static class BootstrapRules
             ?? RestoreRules.Over(context)
             ?? Begin(context, seed, founding);
 
-        // A newer document might be the cure, so it is said why it is not in force.
+        // A newer manifest might fix the problem, so also report why that manifest is rejected.
         return next is Blocked blocked && founding.IsSuccessor && VersionChangeRules.ChangeRefused(context) is { By: var newer }
             ? new Refused(newer with { Reason = $"{blocked.By.Reason}; {newer.Reason}" })
             : next;
@@ -161,8 +165,9 @@ internal static class BootstrapRules
         };
 
     /// <summary>
-    /// It answers somebody, or is sealed, which only a seed is that has founded its cluster or holds a snapshot: then it may hold data,
-    /// whatever an old record says.
+    /// Returns whether the cluster's first member may hold data, even if a stale cluster record indicates otherwise. The member may hold
+    /// data if it responds to the operator or the kubelet, or if its boot ConfigMap is sealed. The operator seals that ConfigMap only after
+    /// the member has formed its cluster or received a snapshot.
     /// </summary>
     private static bool HasBegun(MemberLive seed, EtcdIntent.Bootstrap founding) =>
         !IsToBeRestoredAnew(seed, founding)
@@ -174,16 +179,16 @@ internal static class BootstrapRules
         );
 
     /// <summary>
-    /// Its volume holds the snapshot as an older document had it, and nothing else, since no client is sent to a seed before its cluster is
-    /// founded. That it answers by now changes nothing.
+    /// Returns whether the first member's volume holds only a snapshot that was restored for an older manifest. Clients cannot reach the
+    /// member before the bootstrap completes, so the volume has no newer writes even if the member responds.
     /// </summary>
     private static bool IsToBeRestoredAnew(MemberLive seed, EtcdIntent.Bootstrap founding) =>
         founding is { From: not null, IsRestored: false, EmptyClaim: { } former } && seed.Claim?.Uid == former;
 
     /// <summary>
-    /// Accepts a newer document before anything else is done for the first one. Until a cluster id is latched nothing can be lost, and what
-    /// keeps the cluster from being founded may be a slip in that first document: a Secret that does not exist, or an image. Where it
-    /// goes on with data of a life before, what would be refused of a cluster that runs is refused here, too.
+    /// Accepts a newer manifest during bootstrap, before any further bootstrap step runs. The previous manifest may contain the error that
+    /// prevents the bootstrap, such as a missing Secret or image. No data can be lost until the cluster ID is recorded. If the new cluster
+    /// replaces an earlier cluster through a restore, the manifest must pass the same checks as for a running cluster.
     /// </summary>
     public static Decision<EtcdStep>? AcceptBeforeFounding(EtcdPlanningContext context)
     {
@@ -214,7 +219,8 @@ internal static class BootstrapRules
                 : null;
         }
 
-        // Where the field asks for nothing new the seed keeps the snapshot that it was given: it may be none of the document's.
+        // Keep the snapshot that is being restored, unless spec.restore names a new one. The manifest may never have named the current
+        // snapshot.
         var from =
             context.Desired.Spec.Restore is { } asked
             && (asked.IsSameDataAs(founding.From) || !asked.IsSameDataAs(context.Record.Accepted?.Spec.Restore))
@@ -223,7 +229,7 @@ internal static class BootstrapRules
         var isOutdated = OutdatedMember.Is(context.Desired.Under(context.Desired.Source, context.Live), seed, context.Hashes);
         var isKept = founding.IsRestored && from?.IsSameDataAs(founding.From) == true && (!isOutdated || SuitsRestored(context));
 
-        // A seed that was started with its snapshot may answer before it is stopped.
+        // A first member that has already started on the restored data may still respond before the operator stops it.
         var isMadeAnew = !isKept && (isOutdated || (founding.IsRestored && seed is { StatefulSet: not null } or { Pod: not null }));
         return Write(
             context,
@@ -243,8 +249,8 @@ internal static class BootstrapRules
     }
 
     /// <summary>
-    /// Whether a volume that a snapshot was restored to is as the newer document has it, so that only the pod is made anew: restoring takes
-    /// long where there is much data.
+    /// Returns whether the restored volume is compatible with the newer manifest, so that only the pod has to be recreated. This avoids a
+    /// second restore, which is slow for a large snapshot.
     /// </summary>
     private static bool SuitsRestored(EtcdPlanningContext context)
     {
@@ -254,8 +260,9 @@ internal static class BootstrapRules
     }
 
     /// <summary>
-    /// What is left of the intent once the cluster is deleted; null where it was founded. Without it nothing could begin again. The
-    /// volume of a seed that never started is made anew then, since it may be what kept it from that.
+    /// Returns the unfinished bootstrap to keep in the cluster record during a deletion, so that the bootstrap can resume later. Returns
+    /// null if the bootstrap has completed. If the first member never started, its volume is marked for recreation, because the volume may
+    /// have caused the failure.
     /// </summary>
     public static EtcdIntent.Bootstrap? NotFounded(EtcdPlanningContext context)
     {
@@ -276,19 +283,23 @@ internal static class BootstrapRules
         context.Member(founding.Index) ?? new MemberLive(founding.Index);
 
     /// <summary>
-    /// It may have founded its cluster, and does not answer this operator, which has not sealed it yet: what it was made from may be why.
+    /// Returns whether the cluster's first member has been unresponsive for a long time and its boot ConfigMap is unsealed. The member may
+    /// have formed its cluster with settings that prevent the operator from reaching it.
     /// </summary>
     private static bool IsShut(MemberLive seed) => MemberHealth.IsSilentForLong(seed) && seed.Boot is not { Sealed: true };
 
-    /// <summary>Deletes the objects of such a seed once another document is accepted. It starts anew with what its volume holds.</summary>
+    /// <summary>
+    /// Deletes the StatefulSet and boot ConfigMap of an unreachable first member after a newer manifest is accepted. The member is then
+    /// recreated with its existing volume.
+    /// </summary>
     private static Decision<EtcdStep>? RestartSeed(EtcdPlanningContext context, MemberLive seed) =>
         IsShut(seed) && context.IsOutdated(seed)
             ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "is of a seed that is restarted")
             : null;
 
     /// <summary>
-    /// Deletes a seed that was made from an older document, with its empty volume: what kept it from starting may stand in either. Null
-    /// where there is none.
+    /// Deletes the cluster's first member and its empty volume if they were created from an older manifest. The old settings or the volume
+    /// may have prevented the member from starting. Returns null if no deletion is needed.
     /// </summary>
     private static Decision<EtcdStep>? BeginAnew(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding) =>
         context.IsOutdated(seed)

@@ -8,12 +8,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A cluster is deleted by a tombstone in git that names just this life of it: clients first, then the members one by one, volumes only
-/// where git says so, too. The record stays, since it tells what went, and what the volumes that are kept belong to.
+/// Deletes a cluster if its manifest has a tombstone annotation with the cluster's current UID. The operator removes client access first
+/// and then deletes the members one at a time. Volumes are deleted only if the manifest requests their deletion. The cluster record is
+/// kept, because it lists the deleted objects and identifies the owner of the retained volumes.
 /// </summary>
 internal static class DeletionRules
 {
-    /// <summary>Nothing is made of a document that is a tombstone already.</summary>
+    /// <summary>Prevents the creation of a cluster whose manifest already has a tombstone.</summary>
     public static Converged? NeverMade(EtcdPlanningContext context) =>
         context.Live.Record is null && context.Desired.Tombstone is not null ? new() : null;
 
@@ -102,8 +103,8 @@ internal static class DeletionRules
         ];
 
     /// <summary>
-    /// Clients first, then pods that serve a copy of the data, then the members one by one, at last what gives them their names; null where
-    /// nothing is left.
+    /// Returns the next deletion step, or null if the deletion is complete. The client Service and the PodDisruptionBudget are deleted
+    /// first, followed by any snapshot or restore pod. The members are then deleted one at a time. The peer Service is deleted last.
     /// </summary>
     private static Decision<EtcdStep>? DeleteAll(EtcdPlanningContext context, MemberLive[] members, bool withVolumes)
     {
@@ -122,8 +123,9 @@ internal static class DeletionRules
     }
 
     /// <summary>
-    /// The tombstone has been taken away: what has kept its volume comes back with its data; of what has not, a new cluster is made. So it
-    /// is where nothing was founded and an older record does not say so.
+    /// Brings back a deleted cluster after its tombstone is removed from the manifest. If the volumes were kept, the cluster restarts with
+    /// its data. Otherwise a new cluster is created. A new cluster is also created if the bootstrap never completed and the cluster record
+    /// lacks the details to resume it.
     /// </summary>
     private static Decision<EtcdStep> Live(EtcdPlanningContext context)
     {
@@ -132,7 +134,7 @@ internal static class DeletionRules
             return BootstrapRules.Founding(context, "the cluster that was here is deleted, and a new one begins");
         }
 
-        // A document of which a part is refused brings nothing back: nothing of it is applied.
+        // If any field of the manifest is rejected, the whole manifest is ignored and the cluster remains deleted.
         return VersionChangeRules.ChangeRefused(context)
             ?? Write(
                 context,

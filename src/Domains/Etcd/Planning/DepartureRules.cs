@@ -9,14 +9,16 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A member that etcd no longer lists. That the list lacks it proves nothing by itself: a member that was forced to be alone lists nobody
-/// else. What is left of it goes only once a quorum of all members known here gives the same list, or a person has approved it.
+/// Handles a member that is missing from the etcd member list. One member's list does not prove a removal, because a member that was forced
+/// to form its own cluster lists only itself. The operator deletes the missing member's objects only after a quorum of all known members
+/// reports the same list, or after a user approves the deletion.
 /// </summary>
 internal static class DepartureRules
 {
     /// <summary>
-    /// Asked at each pass before anything that follows from the list: while it may be another history's, no member is added, restarted or
-    /// removed on its word either.
+    /// Waits or blocks until the removal of every member that is missing from the etcd member list is confirmed. This rule runs before all
+    /// rules that rely on that list. An unconfirmed list could come from a diverged copy of the cluster, so it must not cause any addition,
+    /// restart or removal.
     /// </summary>
     public static Decision<EtcdStep>? DepartureUnconfirmed(EtcdPlanningContext context) =>
         context
@@ -44,12 +46,13 @@ internal static class DepartureRules
             : null;
 
     /// <param name="announced">
-    /// The record announced the removal of just this member, so its own vote does not count: two could never become one.
+    /// True if the cluster record shows that the operator is removing this member. The member then does not count toward the quorum.
+    /// Without this exception, a cluster could never shrink from two members to one.
     /// </param>
-    /// <returns>What it waits for or is held back by; null where it is certain that the member has left.</returns>
+    /// <returns>A wait, a blocker or a step that discards diverged data. Null if the member has certainly left the cluster.</returns>
     private static Decision<EtcdStep>? Unconfirmed(EtcdPlanningContext context, MemberLive gone, bool announced)
     {
-        // Of one whose StatefulSet, pod and volume somebody has deleted nothing is left that could go.
+        // If the StatefulSet, pod and volume are already deleted, there is no data left to protect.
         if (gone is { Claim: null, Pod: null, StatefulSet: null })
         {
             return null;
@@ -102,7 +105,8 @@ internal static class DepartureRules
     }
 
     /// <summary>
-    /// Returns whether the members that answer have less data than was seen before. Then they are wrong, and the others have not left.
+    /// Returns whether the responding members are behind the Raft log position in the cluster record. If so, their etcd member list is
+    /// wrong, and the members that are missing from it have not left the cluster.
     /// </summary>
     private static bool IsBehind(EtcdPlanningContext context) =>
         context.Record.Reached is { } reached && Furthest(context) is { } furthest && furthest.IsBehind(reached);
@@ -150,7 +154,9 @@ internal static class DepartureRules
     private static bool IsDepartureApproved(EtcdPlanningContext context, MemberLive gone) =>
         context.Desired.Approvals.Contains(DepartureDigest(context, gone));
 
-    /// <summary>It holds for this volume alone, and goes with it.</summary>
+    /// <summary>
+    /// Returns the approval digest for deleting the member's objects. The approval is valid only for the member's current volume.
+    /// </summary>
     private static string DepartureDigest(EtcdPlanningContext context, MemberLive gone) =>
         ApprovalDigest.Compute(
             context.Desired.Cluster,

@@ -7,17 +7,18 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A person's choice between two histories of a cluster: an approval in git that names whom to keep and whose volumes go. The record only
-/// remembers what it meant; it counts until a document takes the approval back. Pure.
+/// Evaluates a user's choice between two diverged Raft histories of a cluster. The choice is an approval in Git that identifies the members
+/// to keep and the volumes to delete. The cluster record stores the details, and the choice applies until the approval is removed from the
+/// manifest. All methods are pure.
 /// </summary>
 internal static class HistoryChoice
 {
-    /// <summary>
-    /// One history that could be kept: what is listed there, by whom, and who would go, since they follow another one.
-    /// </summary>
+    /// <summary>One of the diverged Raft histories that a user can choose to keep.</summary>
+    /// <param name="Followers">The members that share this history.</param>
+    /// <param name="Others">The IDs in this history's etcd member list, and the members that are discarded if this history is kept.</param>
     internal sealed record Side(ImmutableArray<MemberLive> Followers, DiscardedHistory Others);
 
-    /// <summary>The histories that are seen, each as the one that is kept; the one with most members first.</summary>
+    /// <summary>Groups the members by the Raft history that they share, largest group first.</summary>
     public static ImmutableArray<Side> Sides(EtcdLive live)
     {
         var given = live
@@ -27,8 +28,8 @@ internal static class HistoryChoice
     }
 
     /// <summary>
-    /// The history of those that do not answer while others, which have forced themselves to be alone, do: nobody knows what it lists, and
-    /// the others go.
+    /// Returns the option to keep the data of the unresponsive members and discard the responding members. This option is needed if the
+    /// responding members were forced to form their own cluster. The etcd member list of the unresponsive members is unknown.
     /// </summary>
     public static Side OfTheSilent(EtcdLive live)
     {
@@ -37,7 +38,7 @@ internal static class HistoryChoice
         return new(silent, new([], [.. alone.Select(Volume)]));
     }
 
-    /// <summary>What a person puts into the document to discard that history.</summary>
+    /// <summary>Returns the digest that a user adds to the manifest to approve discarding the given history.</summary>
     public static string Digest(ClusterKey cluster, string incarnation, DiscardedHistory others) =>
         ApprovalDigest.Compute(
             cluster,
@@ -51,8 +52,8 @@ internal static class HistoryChoice
         );
 
     /// <summary>
-    /// The history that is being discarded; null where none is, or where its approval is not in git any more. Where the document cannot be
-    /// used nothing says that it is not: who was stopped stays so.
+    /// Returns the Raft history that a user chose to discard. Returns null if no history was chosen or the approval has been removed from
+    /// Git. If the manifest is unusable, the choice still applies and the discarded members remain stopped.
     /// </summary>
     public static DiscardedHistory? InForce(EtcdDesired desired, EtcdRecord? record) =>
         record?.Discarded is { } discarded
@@ -63,7 +64,9 @@ internal static class HistoryChoice
     public static bool IsDiscarded(EtcdDesired desired, EtcdRecord? record, MemberLive member) =>
         InForce(desired, record) is { } discarded && discarded.Members.Any(volume => volume.IsOf(member));
 
-    /// <summary>What is seen without the word of those that are discarded: they count as silent, and what they list is not asked.</summary>
+    /// <summary>
+    /// Returns a copy of the live state in which the discarded members are unresponsive. Their etcd member lists are ignored.
+    /// </summary>
     public static EtcdLive Apply(EtcdDesired desired, EtcdLive live)
     {
         var discarded = live.Members.Where(member => IsDiscarded(desired, live.Record, member)).Select(member => member.Index).ToHashSet();
@@ -101,7 +104,9 @@ internal static class HistoryChoice
         return new(followers, new([.. list.Entries.Select(entry => entry.Id).Order()], [.. others.Select(Volume)]));
     }
 
-    /// <summary>Whom a member lists; null where it serves no reads or did not say.</summary>
+    /// <summary>
+    /// Returns the etcd member list that a member reports. Returns null if the member serves no linearizable reads or returned no list.
+    /// </summary>
     private static MembershipLive? ListOf(EtcdLive live, MemberLive member)
     {
         if (MemberHealth.Status(member) is not { LinearizableRead: true })

@@ -9,12 +9,16 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// One cluster id, two histories: a member that was forced to be a cluster of its own, or runs on an older copy of its volume, lists whom
-/// it knows and serves reads as its peers do. Which history clients have written to is not to be seen from here, so a person decides.
+/// Handles members that share one cluster ID but have diverged Raft histories. A member diverges if it was forced to form its own cluster
+/// or runs on an older copy of its volume. Such a member still returns an etcd member list and serves reads. The operator cannot determine
+/// which history clients have written to, so a user must decide.
 /// </summary>
 internal static class HistoryRules
 {
-    /// <summary>The position is written for its own sake only once it is so much, and twice as far, beyond the one that is known.</summary>
+    /// <summary>
+    /// Limits how often the cluster record is written only to update the Raft log position. Such a write happens once the current index
+    /// exceeds <c>2 * (recorded index + PositionStep)</c>.
+    /// </summary>
     private const ulong PositionStep = 1_000;
 
     public static Decision<EtcdStep>? TwoHistories(EtcdPlanningContext context)
@@ -39,7 +43,8 @@ internal static class HistoryRules
 
         var contradicting = context.Live.Members.Where(m => unlisted.Contains(m) || others.Any(other => other.Index == m.Index)).ToArray();
 
-        // A member that has just left answers for a moment longer, and a list that changes is read by one before the other.
+        // Wait for the cluster to stabilize. A removed member keeps responding briefly, and members see a membership change at slightly
+        // different times.
         if (!context.Live.Settled)
         {
             return new Progress($"{context.NamesOf(contradicting)} and the other members to agree on who is a member");
@@ -69,7 +74,7 @@ internal static class HistoryRules
     private static Remedy Keep(EtcdPlanningContext context, HistoryChoice.Side side) =>
         $"{Annotation(context, side)} keeps that of {context.NamesOf(side.Followers)}{Loss(context, side)}";
 
-    /// <summary>What a person puts into the document to keep that side.</summary>
+    /// <summary>Returns the annotation that a user adds to the manifest to keep the given Raft history.</summary>
     public static Cure Annotation(EtcdPlanningContext context, HistoryChoice.Side side) =>
         new Cure.Approve(DigestOf(context, side)) { Members = [.. side.Others.Members.Select(volume => context.Name(volume.Index))] };
 
@@ -86,7 +91,7 @@ internal static class HistoryRules
             {
                 Discarded = side.Others,
 
-                // The history that is kept may be the one that is further back.
+                // Reset the log position, because the kept history may be behind the discarded history.
                 Reached = null,
                 Intent =
                     context.IntentIsUntouched || side.Others.Members.Any(volume => volume.Index == context.Intent?.Index)
@@ -97,8 +102,9 @@ internal static class HistoryRules
         );
 
     /// <summary>
-    /// Whoever is discarded is stopped first: one that was forced tells its peers that they are no members. Its volume goes once those
-    /// that are kept agree that it has left.
+    /// Removes the members whose Raft history a user chose to discard. These members are stopped first, because a member that was forced to
+    /// form its own cluster would notify its peers that they were removed. A discarded member's volume is deleted once the remaining
+    /// members agree that the member has left.
     /// </summary>
     public static Decision<EtcdStep>? DiscardHistory(EtcdPlanningContext context)
     {
@@ -127,7 +133,7 @@ internal static class HistoryRules
             return null;
         }
 
-        // etcd takes one change at a time, so whoever joins does that first.
+        // etcd allows one membership change at a time, so let the learner finish joining first.
         if (context.Learners.Any(m => !left.Contains(m)))
         {
             return null;
@@ -165,7 +171,7 @@ internal static class HistoryRules
             : ObjectRules.DeleteObjects(context, left[0], withClaim: true, "follows the history that is discarded");
     }
 
-    /// <summary>All agree, and on less than was there before.</summary>
+    /// <summary>Blocks if the members agree with each other but are behind the Raft log position in the cluster record.</summary>
     public static Decision<EtcdStep>? OlderHistory(EtcdPlanningContext context)
     {
         if (context.Record.Reached is not { } reached || context.Position is not { } now || !now.IsBehind(reached))
@@ -217,8 +223,8 @@ internal static class HistoryRules
     }
 
     /// <summary>
-    /// How far the cluster has come is written along with whatever else the record has to say; where nothing has been to say for long,
-    /// for its own sake.
+    /// Writes the cluster record only to update the Raft log position. Every write of the record includes the position, so this rule is
+    /// needed only after a long period without other writes.
     /// </summary>
     public static Decision<EtcdStep>? PositionBehind(EtcdPlanningContext context) =>
         context.Intent is null
@@ -231,11 +237,14 @@ internal static class HistoryRules
     private static string DigestOf(EtcdPlanningContext context, HistoryChoice.Side side) =>
         HistoryChoice.Digest(context.Desired.Cluster, context.Record.Incarnation, side.Others);
 
-    /// <summary>The record says that just this member leaves, so that it still answers is no contradiction.</summary>
+    /// <summary>
+    /// Returns whether the cluster record shows that the operator is removing this member. A response from such a member does not mean that
+    /// the cluster has diverged.
+    /// </summary>
     private static bool IsAnnounced(EtcdPlanningContext context, ulong memberId) =>
         context.Intent is EtcdIntent.Remove remove && remove.MemberId == memberId;
 
-    /// <summary>Whom a member follows, how far it is and whom it lists: what there is to decide by.</summary>
+    /// <summary>Describes a member's leader, log position and member list, so that a user can choose a history.</summary>
     private static string Testimony(EtcdPlanningContext context, MemberLive member, MembershipLive membership)
     {
         var status = MemberHealth.Status(member)!;

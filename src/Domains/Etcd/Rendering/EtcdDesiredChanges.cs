@@ -4,10 +4,10 @@ using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>Compares the newest document with the one that is in force.</summary>
+/// <summary>Compares the latest manifest with the accepted manifest.</summary>
 internal static class EtcdDesiredChanges
 {
-    /// <summary>What git has said since what is in force was accepted.</summary>
+    /// <summary>Returns the differences between the latest manifest in Git and the manifest that the operator last accepted.</summary>
     public static IEnumerable<DriftFact> Find(EtcdDesired desired, AcceptedSpec accepted)
     {
         var was = accepted.Spec;

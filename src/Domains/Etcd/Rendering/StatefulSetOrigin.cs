@@ -3,8 +3,9 @@ using GitOpsOperator.Domains.Etcd.Live;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// Finds what a member's StatefulSet was made from: the accepted document, or until its turn the one before. What somebody has changed of
-/// the object is told by that, and reverted to it, so that nothing of git's own change comes early.
+/// Finds the manifest from which a member's StatefulSet was rendered. During a rollout, a member that has not been updated yet still uses
+/// the previous manifest. The operator detects and reverts drift against the member's own manifest, so that a revert never applies a Git
+/// change ahead of the rollout.
 /// </summary>
 internal static class StatefulSetOrigin
 {
@@ -15,14 +16,15 @@ internal static class StatefulSetOrigin
             return inForce;
         }
 
-        // Its volumes can never be changed, so they are nobody's change either.
+        // Volume claim templates are immutable, so a difference in them is never drift.
         var accepted = inForce.WithVolumesOf(set);
         if (live.Record?.Waiting is not { } waiting || hashes.Desired(accepted, member.Index) == set.DesiredHash)
         {
             return accepted;
         }
 
-        // The second is what a member gets that joins before the accepted version was tried.
+        // The second candidate is the accepted manifest with the previous etcd release. A member uses that combination if it joined before
+        // the new release was tested.
         EtcdDesired[] former = [inForce.BeforeItsTurn(live, waiting, member.Index).WithVolumesOf(set), accepted.WithReleaseOf(waiting)];
         return Array.Find(former, document => hashes.Desired(document, member.Index) == set.DesiredHash) ?? accepted;
     }

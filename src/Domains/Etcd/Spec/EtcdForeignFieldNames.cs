@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// What fields of other etcd operators, and of charts, are called here: whoever comes from there writes them first. The names are those of
-/// CoreOS' and etcd-io's operators, etcd-druid, cozystack's and Bitnami's chart.
+/// Suggests the equivalent field when a manifest uses a field name from another etcd operator or a Helm chart. The hints cover the CoreOS,
+/// etcd-io and Cozystack operators, etcd-druid and the Bitnami chart.
 /// </summary>
 internal static class EtcdForeignFieldNames
 {
@@ -65,7 +65,7 @@ internal static class EtcdForeignFieldNames
         ["provider"] = Tls,
         ["issuerRef"] =
             "cert-manager puts certificates, or an authority, into Secrets, which certificates: {…} or issuer: {secret: …} names "
-            + "(docs/tls.md)",
+            + "(docs/etcd/tls.md)",
         ["certificates"] = "certificates from elsewhere are tls.certificates: {memberSecret: …, clientSecret: …}",
         ["peerSecret"] = "peers and clients of a member see one certificate, that of memberSecret",
         ["serverSecret"] = "peers and clients of a member see one certificate, that of memberSecret",
@@ -110,6 +110,6 @@ internal static class EtcdForeignFieldNames
         ["podDisruptionBudgetTemplate"] = "a disruption budget is not supported here: the operator keeps one that follows the voters",
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Null for a word that is nobody's.</summary>
+    /// <summary>Returns the hint for a third-party field name, or null if the name is unknown.</summary>
     public static string? FindFieldHint(string field) => Words.GetValueOrDefault(field);
 }

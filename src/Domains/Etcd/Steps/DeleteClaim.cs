@@ -6,7 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Delete the claim of a member that etcd no longer lists, or of a cluster that is deleted, and whose pod has ended.
+    /// Deletes a member's PVC after the member's pod has terminated. This step runs if the member has been removed from etcd or the cluster
+    /// is being deleted.
     /// </summary>
     public sealed record DeleteClaim(int Index, string ClaimUid) : EtcdStep
     {
@@ -23,7 +24,10 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        /// <summary>It is that of a seed that never started, and holds nothing but what may be restored again.</summary>
+        /// <summary>
+        /// Returns whether the PVC belongs to a new cluster's first member and that member never started. Such a PVC is empty or holds only
+        /// data that can be restored again.
+        /// </summary>
         private bool IsEmpty(EtcdLive before) =>
             before.Record switch
             {

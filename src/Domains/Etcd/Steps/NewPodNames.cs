@@ -4,18 +4,21 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
-/// Gives DNS time to publish the name of a joining member's pod. DNS is not asked: an operator outside the cluster cannot reach it, and a
-/// question that comes too early leaves a cached denial for the peers. A restart of the operator only repeats the wait.
+/// Gives DNS time to publish the name of a joining member's pod. The operator does not query DNS, because the operator may run outside the
+/// Kubernetes cluster. An early query would also cache a negative response, which the member's peers would then receive. If the operator
+/// restarts, the wait simply starts again.
 /// </summary>
 internal sealed class NewPodNames(TimeProvider time)
 {
-    /// <summary>Time for a pod's address to get from its status to an EndpointSlice, and from there to DNS.</summary>
+    /// <summary>The time for a pod's IP address to propagate from the pod status to an EndpointSlice and then to DNS.</summary>
     public static readonly TimeSpan TimeToPublish = TimeSpan.FromSeconds(2);
 
     // A cluster has one joining member at a time.
     private readonly ConcurrentDictionary<ClusterKey, (string PodUid, long Since)> _addressed = new();
 
-    /// <summary>Notes that the pod has an address, and returns whether it has had one for <see cref="TimeToPublish"/>.</summary>
+    /// <summary>
+    /// Records when the pod was first seen with an IP address, and returns whether <see cref="TimeToPublish"/> has passed since then.
+    /// </summary>
     public bool HasHadTime(ClusterKey cluster, string podUid)
     {
         if (!_addressed.TryGetValue(cluster, out var seen) || seen.PodUid != podUid)

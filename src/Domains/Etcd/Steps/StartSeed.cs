@@ -6,10 +6,16 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Boot ConfigMap with state <c>new</c> and the seed alone, then its StatefulSet.</summary>
+    /// <summary>
+    /// Starts the seed, which is the first member of a cluster. The step applies the boot ConfigMap and then the StatefulSet. The ConfigMap
+    /// sets the initial cluster state to <c>new</c> and lists only the seed.
+    /// </summary>
     public sealed record StartSeed(int Index) : EtcdStep
     {
-        /// <summary>It has its data and is sealed from the beginning: no empty cluster takes the place of what was restored.</summary>
+        /// <summary>
+        /// True if the cluster's first member starts from restored data. The boot ConfigMap is then sealed immediately, so that the member
+        /// can never create an empty cluster.
+        /// </summary>
         public bool IsRestored { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>

@@ -6,17 +6,26 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Create or replace the record, by compare-and-swap on the version observed.</summary>
-    /// <param name="Why">What the new record says that the old one did not.</param>
+    /// <summary>Creates or replaces the cluster's record ConfigMap, using compare-and-swap on the observed resource version.</summary>
+    /// <param name="Why">A description of the change to the record.</param>
     public sealed record WriteRecord(EtcdRecord Record, string Why) : EtcdStep
     {
-        /// <summary>Another operator that is told by it that both write the record; null where there is none.</summary>
+        /// <summary>
+        /// The name of another operator instance that also writes this cluster record. This write flags the conflict for that instance.
+        /// Null if no conflict exists.
+        /// </summary>
         public string? Contender { get; init; }
 
-        /// <summary>It has the snapshot before a disruptive step taken again, so it waits for the same time as that step.</summary>
+        /// <summary>
+        /// True if this write requests a fresh snapshot before a disruptive step. The write then waits for the same maintenance window as
+        /// the disruptive step.
+        /// </summary>
         public bool PrecedesDisruption { get; init; }
 
-        /// <summary>It announces that a member is restarted with another version, or the snapshot right before that.</summary>
+        /// <summary>
+        /// Whether this write records the decision to restart a member with a different etcd version, or requests the snapshot right before
+        /// that restart.
+        /// </summary>
         internal bool BeginsAnotherVersion =>
             PrecedesDisruption || (Record is { Intent: EtcdIntent.Update { From: { } from }, Accepted.Spec.Version: var to } && from != to);
 
@@ -32,7 +41,7 @@ public abstract partial record EtcdStep
                 return StopMembers(before);
             }
 
-            // A member that is silent after its own restart was announced is not lost.
+            // Once a restart is recorded, the planner no longer treats the member as lost if it is unresponsive.
             var announced = Announced(before);
             return new()
             {
@@ -43,16 +52,18 @@ public abstract partial record EtcdStep
                 Risk = RiskClass.None,
                 Undo = "the former objects are applied again",
                 IsMinor = true,
-                // What is announced takes effect before its own step, so that it waits for the same time.
+                // A restart or removal counts as started once it is recorded, so this write must wait for the maintenance window.
                 IsDisruptive = announced is not null || BeginsDeletion(before) || PrecedesDisruption,
             };
         }
 
-        /// <summary>Returns whether a cluster with a quorum stops as a whole from here on.</summary>
+        /// <summary>Returns whether this write starts the shutdown of a cluster that has quorum.</summary>
         internal bool StopsCluster(EtcdLive before) =>
             before.Membership is not null && (BeginsDeletion(before) || PutsInPlace(before) is not null);
 
-        /// <summary>Returns the restart or removal of a member that the record before does not announce. Null if there is none.</summary>
+        /// <summary>
+        /// Returns the member restart or removal that this write adds to the cluster record, or null if the write adds neither.
+        /// </summary>
         private EtcdIntent? Announced(EtcdLive before) =>
             before.Record is { } record
             && record.Intent != Record.Intent
@@ -60,11 +71,16 @@ public abstract partial record EtcdStep
                 ? Record.Intent
                 : null;
 
-        /// <summary>Nobody uses a cluster that was never founded.</summary>
+        /// <summary>
+        /// Returns whether this write starts the deletion of a cluster. Returns false for a cluster that was never bootstrapped, because
+        /// such a cluster has no clients.
+        /// </summary>
         private bool BeginsDeletion(EtcdLive before) =>
             before.Record is { ClusterId: not null, Deleted: null } && Record.Deleted is not null;
 
-        /// <summary>Returns the snapshot that takes the place of all that is stored from here on. Null if there is none.</summary>
+        /// <summary>
+        /// If this write starts replacing the cluster's data with a restored snapshot, returns that snapshot. Otherwise returns null.
+        /// </summary>
         private EtcdRestore? PutsInPlace(EtcdLive before) =>
             before.Record?.Successor is { IsRestored: false } && Record.Successor is { IsRestored: true } successor ? successor.From : null;
 
@@ -118,8 +134,8 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>
-        /// Returns the state without answers of etcd: nobody lists the members of an earlier incarnation, and a cluster that was given back
-        /// is not asked.
+        /// Clears the observed etcd state if this write replaces the cluster with a new one or finishes reverting an import. In both cases,
+        /// the observer stops querying the previous members.
         /// </summary>
         private EtcdLive Unasked(EtcdLive live) =>
             live.Record is null
@@ -133,8 +149,9 @@ public abstract partial record EtcdStep
                 };
 
         /// <summary>
-        /// What a person asks for stays asked until it is answered, and what is due until nobody wants backups any more. The first backup
-        /// is due at once; when the others are, only the clock says.
+        /// Returns the snapshot that is pending after this write. An on-demand snapshot is pending until its result is recorded. A
+        /// scheduled snapshot is pending until backups are disabled. The first backup is due immediately. Later backups are not simulated,
+        /// because the model has no clock.
         /// </summary>
         private string? Asked(EtcdLive live)
         {

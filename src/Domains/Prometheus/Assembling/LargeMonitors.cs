@@ -7,12 +7,19 @@ using GitOpsOperator.Reconcile.Serving;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>Finds the monitors whose certificates do not fit into the Secret of a configuration.</summary>
+/// <remarks>
+/// If the Secret is full, the operator skips the monitors that grew most since the last known good configuration. All other monitors still
+/// follow Git.
+/// </remarks>
 internal static class LargeMonitors
 {
-    /// <summary>Returns the monitors that give way to save so many bytes (<see cref="SecretSpaceAllocation"/>).</summary>
-    /// <param name="files">Certificates and keys by name.</param>
+    /// <summary>
+    /// Chooses the monitors to revert or exclude in order to free <c>excess</c> bytes (see <see cref="SecretSpaceAllocation"/>).
+    /// </summary>
+    /// <param name="files">The certificates and keys, keyed by file name.</param>
     /// <returns>
-    /// What is instead of each, by <c>Kind namespace/name</c>: how it was last at work, or null. Empty where something else is too large.
+    /// The chosen monitors, keyed by <c>Kind namespace/name</c>. Each value is the last known good version to revert to, or null to exclude
+    /// the monitor. The result is empty if the monitors are not the cause of the excess.
     /// </returns>
     public static ImmutableDictionary<string, KeptMonitor?> Choose(
         long excess,
@@ -35,7 +42,8 @@ internal static class LargeMonitors
             .ChooseToGiveWay(contributions, excess)
             .ToImmutableDictionary(chosen => chosen.Name, chosen => chosen.HasGrown ? before.GetValueOrDefault(chosen.Name) : null);
 
-        // What others had at work already adds nothing, and a renewed certificate takes the place of the last one.
+        // A monitor has not grown if it only starts using a file that another monitor already uses. A renewed certificate is not growth
+        // either, because it replaces the previous certificate.
         long BytesAtWork(string monitor, IEnumerable<Share> shared) =>
             Math.Max(Sum(shared), before.GetValueOrDefault(monitor)?.Assets.Values.Sum(BytesOf) ?? 0);
     }
@@ -45,7 +53,8 @@ internal static class LargeMonitors
     private static long BytesOf(string content) => Encoding.UTF8.GetByteCount(content);
 
     /// <summary>
-    /// Divides the size of each file among the monitors that need it. One that the Prometheus itself needs stays whoever goes.
+    /// Divides the size of each file among the monitors that use the file. If the Prometheus resource itself uses a file, that file is
+    /// skipped, because removing a monitor would not free any space.
     /// </summary>
     private static IEnumerable<Share> SharesOf(IReadOnlyDictionary<string, string> files, IEnumerable<ValueUse> uses) =>
         from file in uses.Where(use => use.File is not null && files.ContainsKey(use.File)).GroupBy(use => use.File!)

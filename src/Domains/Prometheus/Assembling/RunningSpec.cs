@@ -7,12 +7,12 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// The spec of a Prometheus with the release, the shards and the retention that run now. Files for it can be loaded while a change of these
-/// still waits. Pure.
+/// Derives a Prometheus spec that keeps the version, shard count and retention of the running pods. While a change to those settings is
+/// pending, the pods can still load files that are rendered from the derived spec. This class has no side effects.
 /// </summary>
 internal static class RunningSpec
 {
-    /// <summary>Returns null where the document asks for nothing else than what runs.</summary>
+    /// <summary>Returns the derived spec, or null if the running pods can use the given spec unchanged.</summary>
     public static SpecNode? Find(SpecNode spec, PrometheusLive live)
     {
         if (live.Confirmed is not { Shards: [var first, ..] } || (live.VersionLeftServing ?? live.Version) is not { } runs)
@@ -31,7 +31,8 @@ internal static class RunningSpec
         {
             changed["shards"] = first.ScrapingShards;
 
-            // Fewer shards than git's zones need would leave a zone to nobody.
+            // Keep the old sharding strategy too. The old shard count may be too low for the zones in Git, and one zone would then not be
+            // scraped.
             if (live.Confirmed.Own?.Spec["shardingStrategy"] is { } strategy)
             {
                 changed["shardingStrategy"] = strategy.Exists ? JsonNode.Parse(strategy.ToString()) : null;
@@ -47,7 +48,10 @@ internal static class RunningSpec
         return changed.Count == 0 ? null : spec.With(changed);
     }
 
-    /// <summary>From this release on retention is loaded with the configuration, and what goes by it does not come back.</summary>
+    /// <summary>
+    /// Returns the longest retention currently in use, or null if the desired retention is not shorter. Newer Prometheus versions apply a
+    /// shorter retention as soon as they reload the configuration, and the deleted data cannot be recovered.
+    /// </summary>
     private static Retention? LongestKept(SpecNode spec, PrometheusLive live) =>
         live
             .Shards.SelectMany(shard => shard.Replicas)

@@ -4,10 +4,13 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// A rendering without the monitors that would have had it refused: each is judged by itself, and the others go on. One that was at work
-/// stays as it was, as if the API server had refused the change.
+/// A rendered configuration in which invalid monitors do not block the valid ones. An invalid monitor keeps its last known good version, as
+/// if the API server had rejected the change. A monitor without such a version is excluded.
 /// </summary>
-/// <param name="Fault">What promtool still has against the whole, without secrets; null where nothing, or there is none.</param>
+/// <param name="Fault">
+/// The error that promtool still reports after the invalid monitors are replaced or excluded, with secrets masked. Null if there is no
+/// error or promtool is unavailable.
+/// </param>
 internal sealed record SoundRendering(RenderingWithValues Rendering, PromtoolFault? Fault)
 {
     public static async Task<SoundRendering> RenderAsync(
@@ -47,7 +50,7 @@ internal sealed record SoundRendering(RenderingWithValues Rendering, PromtoolFau
         }
     }
 
-    /// <summary>Monitors that could not even be rendered, with the reason.</summary>
+    /// <summary>Returns the monitors that failed to render, each with the reason.</summary>
     private static Dictionary<string, string> Refused(RenderingResult result) =>
         result
             .Notes.Where(note => note.Refuses)

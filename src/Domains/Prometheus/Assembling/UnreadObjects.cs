@@ -7,14 +7,14 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Monitors and rules that are at work although their documents cannot be read, and that this process has never read: it was started
-/// since. They stay as they were last at work.
+/// The monitors and rules that Prometheus has loaded, but whose manifests this operator process has never been able to read. These
+/// resources keep their last known good version.
 /// </summary>
 internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, ImmutableArray<ClusterKey> Rules)
 {
     private static readonly UnreadObjects None = new([], []);
 
-    /// <param name="known">Objects whose documents have been read.</param>
+    /// <param name="known">The resources whose manifests were read successfully.</param>
     public static UnreadObjects Recover(PrometheusDocument document, IEnumerable<MonitoringDocument> known, PrometheusFiles? atWork)
     {
         if (atWork is null || (document.BrokenObjects.IsEmpty && document.Unread.IsEmpty))
@@ -34,7 +34,7 @@ internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, Immut
             && (document.BrokenObjects.Contains(key) || document.Unread.MayContain(atWork.Sources?.GetValueOrDefault(NameOf(key)), files));
     }
 
-    /// <summary>Returns the active resources that came from a file in Git that cannot be read now.</summary>
+    /// <summary>Returns the loaded monitors and rules whose source files in Git are currently unreadable.</summary>
     public static IEnumerable<ClusterKey> FindInUnreadFiles(PrometheusDocument document, PrometheusFiles? atWork)
     {
         if (document.Unread.IsEmpty || atWork?.Sources is not { } sources)
@@ -49,7 +49,7 @@ internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, Immut
     public static string NameOf(ClusterKey key) =>
         $"{MonitoringKind.All.First(kind => kind.Domain == key.Domain).Name} {key.Namespace}/{key.Name}";
 
-    /// <param name="name"><c>Kind namespace/name</c>.</param>
+    /// <param name="name">The resource name, in the format <c>Kind namespace/name</c>.</param>
     private static ClusterKey KeyOf(string name)
     {
         var parts = name.Split(' ', '/');
@@ -57,8 +57,9 @@ internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, Immut
     }
 
     /// <summary>
-    /// An earlier release has written down only the names of files, in which namespace and name are joined. Whichever way they are divided,
-    /// the file is the same.
+    /// Returns the keys of the PrometheusRules in the given files. If the sources of the files were not recorded, each key is derived from
+    /// a file name of the form <c>namespace-name</c>. A file name with several hyphens yields several possible keys, but all of those keys
+    /// refer to the same file.
     /// </summary>
     private static IEnumerable<ClusterKey> RulesOf(PrometheusFiles files, string @namespace)
     {

@@ -11,25 +11,32 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Jobs in files of their own, where one Secret cannot hold them all. A kubelet brings each Secret up to date at its own time, and
-/// Prometheus refuses a job that two files have. So the jobs of a monitor are in the same file for as long as there are as many files.
+/// Distributes scrape jobs across separate files if the jobs do not fit into one Secret. The kubelet updates each mounted Secret
+/// independently, and Prometheus rejects a job that appears in two files. A monitor's jobs therefore never move to another file unless the
+/// number of files changes.
 /// </summary>
 public static class JobFiles
 {
-    /// <summary>The folder of these files in a pod.</summary>
+    /// <summary>The folder in which a pod mounts the job files.</summary>
     public const string Folder = "/etc/prometheus/jobs";
 
-    /// <summary>What each file was made of.</summary>
+    /// <summary>The jobs from which each file was built.</summary>
     private static readonly ConditionalWeakTable<MarkedJobs, JobText[]> JobsOf = [];
 
-    /// <summary>The files that a configuration names: those of an earlier division are not among them.</summary>
+    /// <summary>
+    /// Returns the glob pattern for the files that contain the scrape jobs. The pattern includes the number of files, so leftover files no
+    /// longer match after that number changes.
+    /// </summary>
     public static string Pattern(int count) => string.Create(CultureInfo.InvariantCulture, $"{Folder}/*-of-{count}.yaml");
 
     public static string NameOf(int index, int count) => string.Create(CultureInfo.InvariantCulture, $"{index}-of-{count}.yaml");
 
-    /// <param name="atLeast">How many files there are already; 0 where none.</param>
-    /// <param name="before">Files whose jobs are still the same are taken from there.</param>
-    /// <returns>None where the jobs of one monitor are more than a Secret can hold.</returns>
+    /// <param name="atLeast">The current number of job files, or 0 if no job files exist.</param>
+    /// <param name="before">The previous job files. A file is reused if its jobs have not changed.</param>
+    /// <returns>
+    /// The job files, or an empty array if the jobs do not fit into the allowed number of Secrets. For example, the jobs of a single
+    /// monitor may exceed the capacity of a Secret.
+    /// </returns>
     internal static ImmutableArray<MarkedJobs> Distribute(ConfigSequence jobs, int atLeast, ImmutableArray<MarkedJobs> before)
     {
         var texts = jobs.OfType<ConfigMapping>().Select(JobText.Render).ToList();
@@ -58,9 +65,9 @@ public static class JobFiles
         return [];
     }
 
-    /// <summary>As the pods of a shard read it.</summary>
-    /// <param name="spec">Of the Prometheus.</param>
-    /// <param name="generation">In which it is written; null for the first.</param>
+    /// <summary>Returns the content of a job file for one shard.</summary>
+    /// <param name="spec">The Prometheus spec.</param>
+    /// <param name="generation">The generation marker that identifies this rewrite of the file, or null for the first write.</param>
     public static string Write(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation) =>
         ShardConfiguration.ForShard(
             jobs.Text.Replace(
@@ -72,7 +79,11 @@ public static class JobFiles
             spec
         );
 
-    /// <summary>A job without targets, which Prometheus lists as it does the others: it has read the file, and which one it was.</summary>
+    /// <summary>
+    /// Builds a file of scrape jobs. The first job is a marker that has no targets and has the file's digest in its name. Prometheus lists
+    /// the marker among its jobs, so the operator can determine which version of the file is loaded.
+    /// </summary>
+    /// <remarks>Prometheus does not expose the contents of job files, and it reports no error if a listed file is missing.</remarks>
     private static MarkedJobs Mark(int index, JobText[] jobs)
     {
         var text = string.Concat(jobs.Select(job => job.Text));
@@ -82,7 +93,7 @@ public static class JobFiles
         return marked;
     }
 
-    /// <summary>The same for all jobs of a monitor.</summary>
+    /// <summary>Returns a hash that is identical for all jobs of one monitor.</summary>
     internal static uint HashOf(string job) =>
         BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(RenderingWithValues.MonitorOf(job) ?? job)));
 }

@@ -6,9 +6,11 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// All that a Prometheus may select, with where each comes from: the documents of its repository and, where it is to be so, what the
-/// cluster itself has. What git has is git's to say: an object of the same kind and name in the cluster is not looked at.
+/// The monitors and rules that a Prometheus can select, with the origin of each. The resources come from the Git repository of the
+/// Prometheus and, optionally, from the Kubernetes cluster. If Git and the cluster contain a resource with the same kind, namespace and
+/// name, the copy in the cluster is ignored.
 /// </summary>
+/// <remarks>Resources from Kubernetes are added during each observation. They are not part of the desired state from Git.</remarks>
 internal sealed class SelectionCandidates
 {
     private readonly MonitoringDocument _prometheus;
@@ -44,7 +46,9 @@ internal sealed class SelectionCandidates
 
     public ImmutableArray<MonitoringDocument> Objects { get; }
 
-    /// <param name="unread">Active resources whose files in Git cannot be read. Their copies in the cluster must not replace them.</param>
+    /// <param name="unread">
+    /// The loaded resources whose files in Git are unreadable. A copy in the Kubernetes cluster must not replace such a resource.
+    /// </param>
     public static SelectionCandidates Collect(PrometheusDocument document, ISelectableObjects? cluster, IEnumerable<ClusterKey> unread) =>
         new(
             document,
@@ -59,7 +63,8 @@ internal sealed class SelectionCandidates
         );
 
     /// <summary>
-    /// Those of the API server where they are known, else those that every namespace has; null where more may be there that is not known.
+    /// Returns the labels of a namespace. If the API server has reported no labels, returns the built-in labels that every namespace has.
+    /// Returns null if the operator cannot read namespaces.
     /// </summary>
     public IReadOnlyDictionary<string, string>? LabelsOf(string @namespace)
     {
@@ -77,8 +82,8 @@ internal sealed class SelectionCandidates
         IsOfCluster(item) ? SelectableObjects.Place : $"{item.Location.Path}:{item.Location.Line}";
 
     /// <summary>
-    /// What is wrong with objects of the cluster: those that cannot be read, since it cannot be said that they would not have been
-    /// selected, and of those that are selected what is passed over.
+    /// Returns warnings about the monitors and rules in the Kubernetes cluster. An invalid resource is reported if the Prometheus might
+    /// have selected it. Ignored fields are reported only for selected resources.
     /// </summary>
     public IEnumerable<string> NotesOn(IReadOnlySet<ClusterKey> selected) =>
         [
@@ -98,10 +103,13 @@ internal sealed class SelectionCandidates
                 ),
         ];
 
-    /// <summary>Its labels may not be readable. Its namespace is known.</summary>
+    /// <summary>
+    /// Returns true if the Prometheus might select an invalid resource. The label selector is not evaluated, because the labels of the
+    /// resource may be unreadable. The namespace is still checked.
+    /// </summary>
     private bool MayBeSelected(Finding finding) =>
         finding.Subject is not { } broken || MonitorSelection.LooksInto(_prometheus, broken, LabelsOf(broken.Namespace));
 
-    /// <summary>The name that its text was read under, without the ending that makes it a document.</summary>
+    /// <summary>Returns the object's name, which is the path of the finding without the file extension.</summary>
     private static string NameOf(Finding finding) => Path.ChangeExtension(finding.Location.Path, null);
 }

@@ -4,8 +4,8 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>What lies in Kubernetes for a shard to run.</summary>
-/// <param name="WrittenAt">By the API server's clock, whichever was written last.</param>
+/// <summary>The digest and generation markers of a shard's files, as currently stored in Secrets and ConfigMaps.</summary>
+/// <param name="WrittenAt">The time of the most recent write, according to the API server's clock.</param>
 public sealed record PublishedFiles(
     string? ConfigurationDigest,
     string? ConfigurationGeneration,
@@ -13,17 +13,17 @@ public sealed record PublishedFiles(
     DateTime? WrittenAt
 )
 {
-    /// <summary>The marks of the job files beside the configuration.</summary>
+    /// <summary>The digest markers of the scrape job files, which hold the jobs that do not fit into the configuration Secret.</summary>
     public ImmutableSortedSet<string> JobMarks { get; init; } = [];
 }
 
 /// <summary>
-/// What is taken for so of a process that answers inside its pod alone: that it serves is what the kubelet says, and that it runs the
-/// published files follows from nothing but the time that it has had to load them.
+/// Infers the state of a Prometheus process that listens only on loopback and cannot be queried. Readiness comes from the kubelet. After a
+/// delay, the process is assumed to have loaded the files that the operator last wrote.
 /// </summary>
 internal static class AssumedServer
 {
-    /// <summary>As for any other: until its targets are found.</summary>
+    /// <summary>The time that Prometheus needs to discover its targets. The same value is used for processes that can be queried.</summary>
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(15);
 
     public static PrometheusProcess? Infer(V1Pod pod, ReplicaLive replica, PublishedFiles published, DateTimeOffset now)
@@ -33,7 +33,7 @@ internal static class AssumedServer
             return null;
         }
 
-        // A pod that is not of our making reads files that are not ours.
+        // If this operator did not create the pod, the pod does not mount the files that this operator wrote.
         var hasLoaded = replica.TemplateHash is not null && LocalServer.HasLoaded(pod, published.WrittenAt, now);
         return new(
             pod.GetLabel("app.kubernetes.io/version") ?? "unknown",

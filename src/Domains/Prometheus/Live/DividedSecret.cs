@@ -5,18 +5,24 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// A Secret one entry of which may be larger than Kubernetes takes. What does not fit lies in further Secrets, which the first one names.
-/// They are written before it and under names that it does not use yet, so that an interrupted write leaves the old content whole.
+/// Stores a Secret entry that may exceed the Kubernetes size limit. An oversized entry is split across additional Secrets, and the main
+/// Secret lists their names. The additional Secrets are written first and get names that the old content does not use. An interrupted write
+/// therefore leaves the old content intact.
 /// </summary>
 public static class DividedSecret
 {
-    /// <summary>Added to the key of the entry: where its content lies.</summary>
+    /// <summary>
+    /// The key suffix of the entry that lists the additional Secrets. Those Secrets contain the parts of an oversized entry.
+    /// </summary>
     private const string PartsSuffix = ".parts";
 
     private static readonly string[] Sets = ["a", "b"];
 
-    /// <summary>Returns the Secrets to write, in this order. The last is the given one, without the entry if that was divided.</summary>
-    /// <param name="find">Gives a Secret of the same namespace as it is now; null if it does not exist.</param>
+    /// <summary>
+    /// Returns the Secrets in the order in which they must be written, with the main Secret last. If the entry was split, the entry is
+    /// removed from the main Secret.
+    /// </summary>
+    /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
     public static IReadOnlyList<V1Secret> Divide(V1Secret secret, string key, Func<string, V1Secret?> find)
     {
         if (
@@ -47,8 +53,10 @@ public static class DividedSecret
         return [.. parts, secret];
     }
 
-    /// <summary>Returns the content of an entry, wherever it lies; null if there is none, or if some of it is missing.</summary>
-    /// <param name="find">As above.</param>
+    /// <summary>
+    /// Returns the content of an entry, reassembled from several Secrets if necessary. Returns null if the entry is missing or incomplete.
+    /// </summary>
+    /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
     public static byte[]? Read(V1Secret secret, string key, Func<string, V1Secret?> find)
     {
         if (secret.Data is not null && secret.Data.TryGetValue(key, out var whole))
@@ -99,7 +107,7 @@ public static class DividedSecret
         }
         catch (JsonException)
         {
-            // Somebody has edited it: then there is nothing to go back to, as with an entry that cannot be unpacked.
+            // A manual edit corrupted the list of additional Secrets. Treat the entry as missing, even though no rollback is then possible.
             return null;
         }
     }

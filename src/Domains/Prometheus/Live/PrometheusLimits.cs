@@ -1,33 +1,47 @@
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>Figures and keys that writing and reading of a Prometheus' objects share.</summary>
+/// <summary>Defines the size limits and annotation keys that are used to write and read the objects of a Prometheus.</summary>
 public static class PrometheusLimits
 {
-    /// <summary>Bytes of rule files in one ConfigMap, for new ones: half of what Kubernetes takes, as upstream.</summary>
+    /// <summary>
+    /// The ConfigMap size in bytes up to which new rule files are added. As in prometheus-operator, this size is half of the Kubernetes
+    /// limit.
+    /// </summary>
     public const int RuleMapBytes = 512 << 10;
 
     /// <summary>
-    /// Bytes up to which files stay in their ConfigMap when they grow. Kubernetes takes 1 MiB of values.
+    /// The maximum size of a rule ConfigMap in bytes. Rule files that grow are not moved until the ConfigMap exceeds this size. Kubernetes
+    /// allows 1 MiB of data.
     /// </summary>
     public const int MaxRuleMapBytes = 1000 << 10;
 
-    /// <summary>Bytes of a configuration: Kubernetes takes 1 MiB of values in a Secret.</summary>
+    /// <summary>The maximum size of a configuration in bytes. Kubernetes allows 1 MiB of data in a Secret.</summary>
     public const int ConfigurationBytes = 1000 << 10;
 
     /// <summary>
-    /// Bytes of all files of a Prometheus, each shard's configuration counted by itself: as many as are unpacked when they are read back.
+    /// The maximum total size in bytes of all files of a Prometheus, counting each shard's configuration separately. The limit also applies
+    /// when the stored last known good files are decompressed.
     /// </summary>
     public const int AllFilesBytes = 64 << 20;
 
-    /// <summary>Part of <see cref="ConfigurationBytes"/> from which on a release that cannot have more is warned of.</summary>
+    /// <summary>
+    /// The fraction of <see cref="ConfigurationBytes"/> above which the operator warns about the configuration size. The warning applies
+    /// only if the scrape jobs cannot be split into separate files.
+    /// </summary>
     public const double WarnedShare = 0.7;
 
-    /// <summary>On a configuration: how many Secrets of jobs belong to it, and a digest of theirs.</summary>
+    /// <summary>
+    /// The annotation that links a configuration Secret to the additional Secrets with its scrape jobs. The value is the number of those
+    /// Secrets and their combined digest.
+    /// </summary>
     public const string JobsAnnotation = "gitops-operator.dev/files-jobs";
 
-    /// <summary>Digest of the files that a Secret or ConfigMap was written with.</summary>
+    /// <summary>The annotation that holds the digest of the files that were written to a Secret or ConfigMap.</summary>
     public const string DigestAnnotation = "gitops-operator.dev/files-digest";
 
-    /// <summary>Which writing of them it is; absent on the first.</summary>
+    /// <summary>
+    /// The annotation that holds the generation marker, which changes each time the operator rewrites the files. The first write does not
+    /// set this annotation.
+    /// </summary>
     public const string GenerationAnnotation = "gitops-operator.dev/files-generation";
 }

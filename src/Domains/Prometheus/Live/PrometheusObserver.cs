@@ -10,7 +10,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>Looks at a Prometheus: what Kubernetes has of it, from the watches, and what each process says of itself.</summary>
+/// <summary>
+/// Observes a Prometheus by reading its Kubernetes objects from the watch cache and querying each process for its status.
+/// </summary>
 public sealed class PrometheusObserver(
     KubernetesView view,
     PrometheusEndpoints endpoints,
@@ -23,7 +25,7 @@ public sealed class PrometheusObserver(
 {
     private const string StatefulSet = "StatefulSet";
 
-    /// <summary>What a Secret of the cache holds is unpacked once: it may be many megabytes.</summary>
+    /// <summary>Caches the decompressed files of each watched Secret, because they can be many megabytes in size.</summary>
     private readonly ConditionalWeakTable<V1Secret, StrongBox<PrometheusFiles?>> _confirmed = [];
 
     private readonly ReplicaObserver _replicas = new(view, endpoints, certificates, time);
@@ -230,11 +232,13 @@ public sealed class PrometheusObserver(
     private static bool IsOurs(IKubernetesObject<V1ObjectMeta> item, ClusterKey cluster, OwnerId owner) =>
         Ownership.IsOurs(item.Metadata, owner) && item.GetLabel(ObjectLabels.Cluster) == cluster.Name;
 
-    /// <summary>Left behind by prometheus-operator, or still in its hands.</summary>
+    /// <summary>Returns true if prometheus-operator created the object, whether or not it still manages the object.</summary>
     private static bool IsOthers(ClusterKey cluster, IKubernetesObject<V1ObjectMeta>? item, OwnerId owner) =>
         item is not null && !Ownership.IsOurs(item.Metadata, owner) && UpstreamSets.Made(cluster, item);
 
-    /// <summary>Those of its sets that prometheus-operator has made, or has taken back, by the shard's index.</summary>
+    /// <summary>
+    /// Returns the StatefulSets or DaemonSets that prometheus-operator created or has taken back from this operator, keyed by shard index.
+    /// </summary>
     private async Task<Dictionary<int, OperatedSet>> OperatedAsync(
         ClusterKey cluster,
         string kind,
@@ -255,15 +259,19 @@ public sealed class PrometheusObserver(
     }
 
     /// <summary>
-    /// Whether files that prometheus-operator has left behind lie where ours have to go. Rules show it without a call; agents have none,
-    /// and their configuration lies in a Secret, which is read by name.
+    /// Returns true if prometheus-operator's Secrets or ConfigMaps already have the names that this operator would use. For servers, the
+    /// check looks up the rule ConfigMap in the watch cache and needs no API call. Agents have no rules, so the check reads their
+    /// configuration Secret from the API server.
     /// </summary>
     private async Task<bool> HasFilesOfOthersAsync(PrometheusNames names, OwnerId owner, CancellationToken cancellationToken) =>
         names.Mode.IsAgent
             ? await upstream.HasMadeSecretAsync(names.Cluster, names.Configuration(0), cancellationToken)
             : IsOthers(names.Cluster, view.ConfigMaps.Find(names.Cluster.Namespace, names.Rules(0)), owner);
 
-    /// <summary>Whether a Prometheus that was taken over reads files beside those of prometheus-operator.</summary>
+    /// <summary>
+    /// Returns true if this operator already uses alternative Secret and ConfigMap names for a Prometheus that it adopted from
+    /// prometheus-operator.
+    /// </summary>
     private static bool HasFilesApart(PrometheusNames names, IEnumerable<V1StatefulSet> sets, IEnumerable<string> secrets)
     {
         var apart = names with { FilesApart = true };

@@ -2,7 +2,10 @@ using GitOpsOperator.Reconcile.Serving;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>The flags of Prometheus and of Thanos' sidecar; <c>flags.txt</c> and <c>thanos-flags.txt</c> say where they are from.</summary>
+/// <summary>
+/// The command-line flags of Prometheus and the Thanos sidecar. The files <c>flags.txt</c> and <c>thanos-flags.txt</c> document where the
+/// flag lists come from.
+/// </summary>
 internal static class PrometheusFlags
 {
     private static readonly string[] OfServers = ["alertmanager.", "query.", "rules.", "storage.remote.read-", "storage.tsdb."];
@@ -10,9 +13,11 @@ internal static class PrometheusFlags
     public static readonly ProgramFlags Prometheus = new("Prometheus", typeof(PrometheusFlags), "prometheus-flags.txt");
     public static readonly ProgramFlags Sidecar = new("Thanos", typeof(PrometheusFlags), "thanos-flags.txt");
 
-    /// <summary>Returns whether a flag is for server mode only, according to <c>--help</c>. An agent does not start with it.</summary>
+    /// <summary>
+    /// Returns true if a flag is valid only in server mode, according to <c>--help</c>. An agent fails to start if the flag is set.
+    /// </summary>
     public static bool IsOfServers(string name) => OfServers.Any(start => name.StartsWith(start, StringComparison.Ordinal));
 
-    /// <summary>Returns whether a flag is for agent mode only. A server does not start with it.</summary>
+    /// <summary>Returns true if a flag is valid only in agent mode. A server fails to start if the flag is set.</summary>
     public static bool IsOfAgents(string name) => Prometheus.TypeOf(name) == "agent";
 }

@@ -7,10 +7,15 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary><c>suspend</c> and <c>resume</c>: the stop switch, for all clusters of an operator.</summary>
+/// <summary>
+/// Implements <c>suspend</c> and <c>resume</c>, which set and remove the annotation that stops the operator from changing any cluster.
+/// </summary>
 internal static class SuspendCommands
 {
-    /// <summary>For the operator to hear of it; its watch takes less than a second.</summary>
+    /// <summary>
+    /// How long to wait for the operator to acknowledge the request. The operator watches the ConfigMap and normally sees the annotation in
+    /// less than a second.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     public static Command Suspend()
@@ -26,7 +31,7 @@ internal static class SuspendCommands
             Stop the running operator from changing anything until resume. It finishes the current step, and keeps
             observing, planning and reporting. It also works while the operator does not answer, and reaches all of its shards.
 
-            To suspend a single cluster, use its document (docs/operations.md).
+            To suspend a single cluster, use its document (docs/git/drift.md#suspend-one-cluster).
             """,
             reason,
             parsed => parsed.GetRequiredValue(reason)
@@ -36,7 +41,7 @@ internal static class SuspendCommands
     public static Command Resume() =>
         Create("resume", "Let the running operator continue after suspend, or after it was stopped by hand.", null, _ => null);
 
-    /// <param name="value">Of the annotation; null to take it away.</param>
+    /// <param name="value">Returns the value of the annotation, or null to remove the annotation.</param>
     private static OperatorCommand Create(string name, string description, Option? option, Func<ParseResult, string?> value)
     {
         var options = new OperatorOptions();
@@ -62,14 +67,16 @@ internal static class SuspendCommands
         return command;
     }
 
-    /// <summary>Tells every shard, also where another one cannot be told.</summary>
+    /// <summary>
+    /// Sets or removes the stop annotation for every shard. A failure for one shard does not affect the remaining shards.
+    /// </summary>
     private static async Task<ExitCode> SetAsync(OperatorShards running, string? reason, CancellationToken cancellationToken)
     {
         var all = await running.FindAllAsync(cancellationToken);
         await ApiServerProbe.PrintApiAddressAsync(all[0].Client);
         var asking = all.Select(one => AskAsync(one, cancellationToken)).ToList();
 
-        // Only resume reports the state from before. A stop must not wait for a shard that is silent.
+        // Only the resume command must know the previous state first. The suspend command must not wait for an unresponsive shard.
         if (reason is null)
         {
             await Task.WhenAll(asking);
@@ -89,7 +96,10 @@ internal static class SuspendCommands
         return ExitRule.Worst(answers.Select(answer => answer.Code));
     }
 
-    /// <summary>Tells the shards that are added later. Returns why that is refused, or nothing.</summary>
+    /// <summary>
+    /// Updates the stop annotation on the ConfigMap that all shards watch, including shards that are added later. Returns an empty array on
+    /// success, or the error on failure.
+    /// </summary>
     private static async Task<(ExitCode Code, string Text)[]> SetCommonAsync(
         OperatorShards running,
         string? reason,
@@ -144,7 +154,9 @@ internal static class SuspendCommands
         }
     }
 
-    /// <summary>Waits until the operator says that it has heard of it. Returns why it has not; null where it has.</summary>
+    /// <summary>
+    /// Waits for the operator to acknowledge the request. Returns null on success, and otherwise the reason for the failure.
+    /// </summary>
     private static async Task<string?> WaitAsync(RunningOperator running, string? expected, CancellationToken cancellationToken)
     {
         try
@@ -159,7 +171,10 @@ internal static class SuspendCommands
         }
     }
 
-    /// <summary>An operator that does not answer can be stopped, too.</summary>
+    /// <summary>
+    /// Returns the operator's status or an error message. The error is not thrown, because users must be able to suspend an unresponsive
+    /// operator.
+    /// </summary>
     private static async Task<(OperatorStatusDto? Status, string? Unanswered)> AskAsync(
         RunningOperator running,
         CancellationToken cancellationToken

@@ -13,9 +13,9 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
 /// <summary>
-/// The object that shows one cluster: what was asked of it, and what somebody has changed of it by hand. For one caller at a time.
+/// Writes the custom resource of one cluster, and tracks the last applied values and any manual edits. This class is not thread-safe.
 /// </summary>
-/// <param name="notify">Told of each edit by hand that was reverted.</param>
+/// <param name="notify">Receives an event for each manual edit that was reverted.</param>
 internal sealed class MirroredObject(
     ProjectedKind kind,
     OwnerId owner,
@@ -28,19 +28,21 @@ internal sealed class MirroredObject(
     private Asked? _spec;
     private Asked? _status;
 
-    /// <summary>What the object was last brought in line with, and how it was before.</summary>
+    /// <summary>
+    /// The cluster report that was last written to the custom resource, and a copy of the resource from before that write.
+    /// </summary>
     private (ClusterReport Report, CustomObject? Live)? _shown;
 
-    /// <summary>What somebody has changed of it by hand. May be read from any thread.</summary>
+    /// <summary>The manual edits to the resource. Any thread may read this property.</summary>
     public ImmutableArray<DriftEntry> HandEdits => _ledger.Entries;
 
-    /// <summary>Brings the object in line with the report; makes no call where it is.</summary>
-    /// <param name="live">As the watch has it; null where it does not exist.</param>
+    /// <summary>Updates the resource to match the report. Makes no API call if the resource is up to date.</summary>
+    /// <param name="live">The cached resource, or null if the resource does not exist.</param>
     public async Task ShowAsync(ClusterReport report, string repository, CustomObject? live, CancellationToken cancellationToken)
     {
         if (_shown is var (shown, before) && ReferenceEquals(live, before) && report.EqualsIgnoringFigures(shown) && HandEdits.IsEmpty)
         {
-            // One cluster's news is no reason to compare a thousand others.
+            // Skip unchanged clusters, so that a change to one cluster does not trigger a thousand comparisons.
             return;
         }
 
@@ -62,8 +64,9 @@ internal sealed class MirroredObject(
     }
 
     /// <summary>
-    /// Leaves the spec to Flux or Argo CD, and keeps only the operator's own label and annotations. Those tools reach a commit at another
-    /// time and write values in another form, so two writers would keep reverting each other.
+    /// Leaves the spec to Flux or Argo CD and applies only the operator's own label and annotations. Those tools apply commits at different
+    /// times than the operator and format values differently. If the operator also wrote the spec, the two writers would keep reverting
+    /// each other's changes.
     /// </summary>
     private async Task<CustomObject> ReleaseSpecAsync(CustomObject desired, CustomObject live, CancellationToken cancellationToken)
     {
@@ -74,7 +77,8 @@ internal sealed class MirroredObject(
             return live;
         }
 
-        // The API server removes the fields that only the operator has applied. The UID keeps a pruned object from being created again.
+        // Applying without a spec removes the spec fields that only the operator owns. The UID prevents this request from recreating a
+        // resource that was pruned.
         desired.Spec = null;
         desired.Metadata.Uid = live.Metadata.Uid;
         try
@@ -83,7 +87,8 @@ internal sealed class MirroredObject(
         }
         catch (HttpOperationException error) when (error.Response.StatusCode == HttpStatusCode.UnprocessableEntity)
         {
-            // Only the operator owns a required field. The other tool's next apply takes it over, and triggers another attempt.
+            // The API server rejected the removal of a required field that only the operator owns. Flux or Argo CD takes over the field on
+            // its next apply, and the operator then retries.
             return live;
         }
     }
@@ -97,7 +102,8 @@ internal sealed class MirroredObject(
     {
         var text = desired.Spec!.ToJsonString();
 
-        // One that somebody made before there was a document becomes the cluster's, which is no edit of what git says.
+        // If a user created the resource before the manifest existed in Git, the operator adopts the resource. Its differences from Git are
+        // not reported as manual edits.
         var isHandMade = live is not null && HandMadeObjects.IsHandMade(live, owner);
         var ours = isHandMade ? null : live;
         var facts = ours is null ? [] : _ledger.Take(CustomResourceRenderer.HandEdits(desired, ours, _spec?.AsKept));
@@ -108,7 +114,7 @@ internal sealed class MirroredObject(
 
         var asked = _spec is not null && _spec.Desired == text && ours is not null && SameMetadata(desired, ours);
 
-        // Asked for already, and either it is so, or somebody else insists on something else.
+        // The operator has already applied this spec. Either the resource still matches the spec, or another writer keeps overriding it.
         if (asked && !facts.Any(fact => fact.Reverts))
         {
             return live;
@@ -164,6 +170,9 @@ internal sealed class MirroredObject(
         desired.Metadata.Labels.All(label => live.GetLabel(label.Key) == label.Value)
         && desired.Metadata.Annotations.All(annotation => live.GetAnnotation(annotation.Key) == annotation.Value);
 
-    /// <summary>What was asked for, and what the API server made of it: an older definition may not know all of it.</summary>
+    /// <summary>
+    /// The value that the operator applied and the value that the API server stored. The values differ if an outdated CRD causes the API
+    /// server to drop fields.
+    /// </summary>
     private sealed record Asked(string Desired, JsonObject? AsKept);
 }

@@ -8,19 +8,22 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Outputs.Metrics;
 
 /// <summary>
-/// What is true of repositories and clusters when somebody asks. Names and tags are part of what the operator promises; see
-/// docs/metrics.md. A standby has no repositories in step and no clusters, and says so by <c>leader</c> 0.
+/// Exposes the state of repositories and clusters as gauges that are evaluated at scrape time. Metric names and labels are part of the
+/// public API. A standby replica has no synced repositories or clusters, and reports <c>leader</c> as 0.
 /// </summary>
 internal sealed class OperatorMetrics : IDisposable
 {
     public const string MeterName = "GitOpsOperator.Operator";
 
-    /// <summary>How metrics begin that each cluster has.</summary>
+    /// <summary>The name prefix of per-cluster metrics.</summary>
     public const string ClusterPrefix = "gitops_operator.cluster.";
 
     public const string PhaseName = ClusterPrefix + "phase";
 
-    /// <summary>So long, whoever scrapes now and then sees it, and clusters at rest have none.</summary>
+    /// <summary>
+    /// How long a cluster's event metric is exported after the event. The period is long enough for infrequent scrapes. The series is then
+    /// dropped, so that idle clusters have no event series.
+    /// </summary>
     private static readonly TimeSpan EventShown = TimeSpan.FromMinutes(15);
 
     private readonly Meter _meter = new(MeterName);
@@ -66,12 +69,7 @@ internal sealed class OperatorMetrics : IDisposable
             "Time since the repository was last polled without an error"
         );
         _meter.CreateObservableGauge("gitops_operator.repository.error", Errors, null, "1 while the repository cannot be followed");
-        _meter.CreateObservableGauge(
-            "gitops_operator.repository.fault",
-            Errors,
-            null,
-            "The name until 0.1 of gitops_operator_repository_error"
-        );
+        _meter.CreateObservableGauge("gitops_operator.repository.fault", Errors, null, "Alias of gitops_operator_repository_error");
         _meter.CreateObservableGauge(
             "gitops_operator.repository.status.error",
             () =>
@@ -152,7 +150,7 @@ internal sealed class OperatorMetrics : IDisposable
             "gitops_operator.cluster.refusal.info",
             Blockers,
             null,
-            "The name until 0.1 of gitops_operator_cluster_blocked_info"
+            "Alias of gitops_operator_cluster_blocked_info"
         );
     }
 

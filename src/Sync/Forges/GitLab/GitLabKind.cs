@@ -1,6 +1,9 @@
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
-/// <summary>GitLab, also self-managed. Groups nest, so that a site below a path has to be named by its API.</summary>
+/// <summary>
+/// Describes gitlab.com and self-managed GitLab. If GitLab is installed under a URL subpath, the API URL must be configured explicitly,
+/// because the subpath looks like a nested group.
+/// </summary>
 internal sealed class GitLabKind : IForgeKind
 {
     public string Name => "gitlab";

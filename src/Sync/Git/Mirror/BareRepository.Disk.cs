@@ -3,38 +3,50 @@ using GitOpsOperator.Sync.Git.Network;
 
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <summary>Keeps the copy within the disk that its repository has among all others. Room is reserved before anything is written.</summary>
+/// <summary>
+/// Keeps the mirror within the repository's part of the shared disk budget. Space is reserved before any data is written.
+/// </summary>
 internal sealed partial class BareRepository
 {
-    /// <summary>Enough for a usual fetch. A server that answers slowly keeps no more than this of the pool from others.</summary>
+    /// <summary>
+    /// The disk space that a fetch reserves first, which is enough for a typical fetch. A small reservation prevents a slow server from
+    /// holding much of the shared disk budget.
+    /// </summary>
     private const long FirstReservation = 4L * 1024 * 1024;
 
     private const long LeastReservation = 16 * 1024;
 
-    /// <summary>A fetch that passes its reservation begins again with so many times as much.</summary>
+    /// <summary>The factor by which the reservation grows when a fetch exceeds it and restarts.</summary>
     private const int Growth = 8;
 
-    /// <summary>Proposals get what a budget of half the size would give, so that strangers leave room for followed branches.</summary>
+    /// <summary>
+    /// Fetching pull requests can use only half of the disk budget, so that untrusted authors cannot exhaust the space that the configured
+    /// branches need.
+    /// </summary>
     private const double PartForProposals = 0.5;
 
     private readonly PackInspection _packs = new();
     private BudgetClaim? _stored;
 
-    /// <summary>The room that was not enough for the last fetch that was refused.</summary>
+    /// <summary>The number of bytes that were available when a fetch last failed for lack of disk budget.</summary>
     private long _refusedRoom;
 
-    /// <summary>Bytes that this process has fetched for proposals and not yet removed.</summary>
+    /// <summary>The number of bytes that this process has fetched for pull requests and has not yet removed.</summary>
     private long _proposalBytes;
 
-    /// <summary>Bytes that an earlier process has left in the copy. Null until the copy is measured.</summary>
+    /// <summary>The size of the mirror in bytes when this operator process first measured it, or null before that measurement.</summary>
     private long? _inheritedBytes;
 
     /// <summary>
-    /// Whether a refused fetch may succeed in an empty copy. Room that only the calls of others have reserved comes back by itself.
+    /// True if clearing the mirror could free enough disk budget for a failed fetch. Clearing is unnecessary if temporary reservations
+    /// caused the shortage, because those reservations will be released.
     /// </summary>
     private bool IsWorthEmptying => _options.Share!.Disk.LastingRoom <= _refusedRoom && EstimateDispensableBytes() > _refusedRoom / 4;
 
-    /// <summary>Estimates what an empty copy would not fetch again. The followed history is needed in any case.</summary>
+    /// <summary>
+    /// Estimates the number of bytes that clearing the mirror would save. The estimate excludes the history of the configured ref, because
+    /// that history would be fetched again.
+    /// </summary>
     private long EstimateDispensableBytes()
     {
         if (_followed.IsShallow)
@@ -58,7 +70,8 @@ internal sealed partial class BareRepository
             Count();
         }
 
-        // Some room is left to the repository's other copy, which may be fetched at the same time.
+        // The repository has two local copies, the mirror and the status branch. Leave some space for the other copy, which may be fetching
+        // concurrently.
         var first = Math.Max(disk.RoomInShare / 2, Math.Clamp(disk.Room / 4, LeastReservation, FirstReservation));
         for (var wanted = first; ; wanted *= Growth)
         {
@@ -91,7 +104,7 @@ internal sealed partial class BareRepository
             BareFolder.RemoveLeftovers(request.Directory);
         }
 
-        // Also after a failure: the pack may be in place although a ref was not moved.
+        // Inspect the packs even after a failure, because Git may have stored a pack without updating the ref.
         if (_packs.RemoveOversized(request.Directory) is { } oversized)
         {
             reply = new() { Error = SyncErrorKind.TooLarge, Message = oversized };
@@ -103,7 +116,7 @@ internal sealed partial class BareRepository
         return (reply, room);
     }
 
-    /// <summary>Writes one pack beside the old ones, and returns its name.</summary>
+    /// <summary>Writes a single new pack without removing the old packs, and returns the new pack's name.</summary>
     private async Task<string> PackWithinBudgetAsync(BudgetClaim? reserved, CancellationToken cancellationToken)
     {
         var wanted = Size + FirstReservation;
@@ -114,7 +127,7 @@ internal sealed partial class BareRepository
 
         try
         {
-            // What refs lead to may be much less than the copy has.
+            // Try to pack with less space than requested, because the reachable objects may be much smaller than the whole mirror.
             return await _network.PackAsync(_directory, _options, room, PackTimeout, cancellationToken);
         }
         catch (IOException e) when (e is not DamagedCopyException)
@@ -123,7 +136,7 @@ internal sealed partial class BareRepository
         }
     }
 
-    /// <summary>Records what the copy takes now.</summary>
+    /// <summary>Records the mirror's current size in the disk budget.</summary>
     private void Count()
     {
         _stored ??= _options.Share?.Disk.Claim();

@@ -3,25 +3,28 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>The outcome of one build.</summary>
-/// <param name="Error">Null if the build succeeded. It contains no value of a generated Secret.</param>
+/// <param name="Error">The error message, or null if the build succeeded. It never contains a value of a generated Secret.</param>
 internal sealed record BuildResult(ImmutableArray<BuiltManifest> Manifests, string? Error)
 {
     /// <summary>The time after which a failed build runs again, because the cause may be temporary. Null for a success.</summary>
     public DateTimeOffset? RetryAt { get; init; }
 
-    /// <summary>True if Kustomize did not finish, so the error is the operator's own text.</summary>
+    /// <summary>True if Kustomize did not finish. The error message then comes from the operator rather than from Kustomize.</summary>
     public bool IsAborted { get; init; }
 
     public long Bytes { get; } = 512 + ((Manifests.Sum(manifest => 256L + manifest.Text.Length) + (Error?.Length ?? 0)) * sizeof(char));
 }
 
 /// <summary>
-/// Stores one repository's build results by the digest of their inputs, so that a commit only runs the builds that it changes. Pull
-/// requests have their own limited space and cannot evict the builds of the followed branch.
+/// Caches the Kustomize build results of one repository, keyed by a digest of each build's inputs. For a new commit, only the builds whose
+/// inputs changed must run. Pull requests use a separate, limited cache, so they cannot evict the builds of the configured branch.
 /// </summary>
 internal sealed class BuildCache(TimeProvider time)
 {
-    /// <summary>Waves read earlier revisions between two readings of the newest revision.</summary>
+    /// <summary>
+    /// The number of rendered revisions whose build results are kept. A rollout in waves alternates between the newest revision and older
+    /// revisions.
+    /// </summary>
     private const int KeptReadings = 4;
 
     private const long MaxPullRequestBytes = 8 * 1024 * 1024;
@@ -37,12 +40,12 @@ internal sealed class BuildCache(TimeProvider time)
             var followed = _readings.Select(reading => reading.GetValueOrDefault(key)).LastOrDefault(IsUsable);
             var proposed = _pullRequests.GetValueOrDefault(key);
 
-            // A pull request has a smaller time limit, so its failed build proves nothing about the same build after the merge.
+            // A pull request has a lower time limit, so a build that failed for a pull request may succeed after the merge.
             return followed ?? (IsUsable(proposed) && (isPullRequest || proposed!.Error is null) ? proposed : null);
         }
     }
 
-    /// <summary>Stores all the results that one reading has used.</summary>
+    /// <summary>Stores the build results that were used to render one revision.</summary>
     public void Keep(Dictionary<string, BuildResult> results, bool isPullRequest)
     {
         lock (_lock)

@@ -5,13 +5,16 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>Turns Kustomize's error output into a finding. Kustomize reports no location, so the most likely source is inferred.</summary>
+/// <summary>
+/// Converts Kustomize's error output to a finding. Kustomize reports no file position, so this class infers the most likely position.
+/// </summary>
 internal static partial class BuildErrors
 {
     private const int MaxLength = 450;
 
     /// <summary>
-    /// Removes deprecation notices, the temporary folder and the chain of including kustomizations. The cause comes last.
+    /// Removes deprecation notices, the temporary folder and the chain of parent kustomizations from an error. Truncation preserves the end
+    /// of the message, where Kustomize prints the cause.
     /// </summary>
     /// <param name="keepsRoot">True to show absolute paths.</param>
     public static string Shorten(string errors, string buildFolder, bool keepsRoot)

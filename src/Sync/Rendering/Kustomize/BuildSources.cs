@@ -3,10 +3,12 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>The sources of one built manifest.</summary>
-/// <param name="File">The repository file that contains the manifest, or else the top-level kustomization.</param>
-/// <param name="Inputs">The other files that can change the manifest. Manifests of the same kustomization share the list.</param>
-/// <param name="MapToSources">Points a parsed manifest to its sources. It may be called after the repository is closed.</param>
+/// <summary>The repository files from which Kustomize built one manifest.</summary>
+/// <param name="File">The repository file that contains the manifest. If that file is unknown, the top-level kustomization.</param>
+/// <param name="Inputs">The other files that can change the manifest. Manifests of the same kustomization share one list instance.</param>
+/// <param name="MapToSources">
+/// Maps the nodes of a parsed manifest to their source locations. The function can be called after the repository is closed.
+/// </param>
 internal sealed record ManifestSources(string File, IReadOnlyList<string> Inputs, Func<YamlNode, YamlNode> MapToSources);
 
 /// <summary>Traces the manifests of one build back to the files and patches that produced them.</summary>
@@ -20,7 +22,10 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     private readonly Dictionary<string, List<string>> _filesByKind = new(StringComparer.Ordinal);
     private readonly Dictionary<Kustomization, List<Patch>> _patches = [];
 
-    /// <summary>The inputs that every manifest of the build shares, or null if they depend on the manifest.</summary>
+    /// <summary>
+    /// All input files of the build if a kustomization uses one of the <c>GlobalFields</c>. Otherwise null, and the inputs are determined
+    /// for each manifest.
+    /// </summary>
     private readonly IReadOnlyList<string>? _allInputs = input.Root.All.Any(one =>
         GlobalFields.Any(field => one.Fields.Items(field).Count > 0)
     )
@@ -57,7 +62,8 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     }
 
     /// <summary>
-    /// Finds the file of a manifest without a mark, such as an item of a list or one whose annotations a patch has replaced.
+    /// Searches for the file that defines a manifest. The search is needed if the manifest has no source annotation, either because it is a
+    /// list item or because a patch replaced its annotations.
     /// </summary>
     private string? SearchFile(BuiltManifest manifest)
     {
@@ -92,7 +98,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
 
         return [.. chain.Distinct()];
 
-        // Sibling overlays can include the same base. Their namespace, prefix and suffix tell which one built this manifest.
+        // Sibling overlays can include the same base. The namespace, prefix and suffix identify the overlay that built this manifest.
         Kustomization? FindIncluding(Kustomization parent) =>
             file is null ? null : parent.Bases.Where(child => child.Includes(file)).MaxBy(child => child.All.Sum(CountEvidence));
 
@@ -113,7 +119,10 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     private List<Patch> PatchesOf(Kustomization kustomization) =>
         _patches.TryGetValue(kustomization, out var known) ? known : _patches[kustomization] = Patch.ReadAll(tree, kustomization);
 
-    /// <summary>Reads a file now and parses it on first use. The reader does not parse a manifest that is unchanged.</summary>
+    /// <summary>
+    /// Reads a file immediately but parses it on first use. If a manifest has not changed, <c>DocumentReader</c> skips it, and the file is
+    /// never parsed.
+    /// </summary>
     private Lazy<ILookup<string, YamlMapping>> ParseLater(string file)
     {
         if (!_files.TryGetValue(file, out var manifests))
@@ -127,7 +136,10 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         static bool IsNoCrd(string text) => !text.Contains("\nkind: CustomResourceDefinition", StringComparison.Ordinal);
     }
 
-    /// <summary>Ranks a source of the same kind. The built name contains the source's name, between any prefixes and suffixes.</summary>
+    /// <summary>
+    /// Scores how likely it is that a manifest in the repository is the source of a built manifest. The built name must contain the
+    /// source's name, because Kustomize can add prefixes and suffixes.
+    /// </summary>
     private static (int NameLength, bool HasNamespace) Score(YamlMapping source, BuiltManifest manifest)
     {
         var name = source.Text("metadata", "name");
@@ -137,7 +149,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         );
     }
 
-    /// <summary>Returns what one kustomization sets: its patches, then its namespace, labels and annotations.</summary>
+    /// <summary>Returns the values that one kustomization sets: first its patches, then its namespace, labels and annotations.</summary>
     private static IEnumerable<YamlNode> ToLayers(YamlMapping fields, IEnumerable<Patch> patches)
     {
         var labels = fields.Items("labels").Select(entry => entry.At("pairs")).Append(fields.At("commonLabels"));

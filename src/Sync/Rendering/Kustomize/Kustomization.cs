@@ -4,8 +4,10 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>A kustomization whose references have been checked and resolved to files of the repository.</summary>
-/// <param name="path">The kustomization file. It does not exist in the repository if it is generated for Flux.</param>
+/// <summary>A kustomization whose references have been validated and resolved to files of the repository.</summary>
+/// <param name="path">
+/// The path of the kustomization file. If the operator generated the kustomization for Flux, the file does not exist in the repository.
+/// </param>
 internal sealed class Kustomization(string path, YamlMapping fields)
 {
     public static readonly string[] FileNames = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -39,7 +41,8 @@ internal sealed class Kustomization(string path, YamlMapping fields)
     public List<SkippedSource> Skipped { get; } = [];
 
     /// <summary>
-    /// An unusable patch, generator or plugin. It only matters if the folder has to be built, and the build must not run then.
+    /// The error for an invalid patch, generator or plugin, or null if all are valid. The error is reported only if the operator needs to
+    /// build the folder, in which case the build fails.
     /// </summary>
     public BuildException? SettingsError { get; set; }
 
@@ -47,14 +50,14 @@ internal sealed class Kustomization(string path, YamlMapping fields)
 
     public bool IsComponent => Fields.Text("kind") == "Component";
 
-    /// <summary>This kustomization and all that it includes, each once.</summary>
+    /// <summary>This kustomization and every kustomization that it includes, without duplicates.</summary>
     public IReadOnlyList<Kustomization> All =>
         field ??= [.. Bases.Concat(Components).Concat(PluginFolders).SelectMany(child => child.All).Prepend(this).Distinct()];
 
     /// <summary>Every repository file that the build reads.</summary>
     public IEnumerable<string> Inputs => All.SelectMany(one => one.Resources.Concat(one.Settings)).Distinct();
 
-    /// <summary>Returns the name of a folder's kustomization file, or null if it has none.</summary>
+    /// <summary>Returns the name of a folder's kustomization file, or null if the folder has no such file.</summary>
     public static string? FindFileName(SourceEntry folder) =>
         Array.Find(FileNames, name => folder.FindChild(name)?.Kind is SourceEntryKind.File or SourceEntryKind.SymbolicLink);
 

@@ -3,10 +3,10 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>Runs the builds of one reading, or takes their results from the cache.</summary>
+/// <summary>Runs the Kustomize builds for one revision, using cached results where possible.</summary>
 internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program, BuildCache cache, BuildBudget budget, TimeProvider time)
 {
-    /// <summary>Without a pause, every poll would repeat a failed build.</summary>
+    /// <summary>The delay before a failed build is retried. Without this delay, every poll would repeat the build.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<string, BuildResult> _used = new(StringComparer.Ordinal);
@@ -31,12 +31,13 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     }
 
     /// <summary>
-    /// Stores the results. Call it after a failed reading too, so that the next attempt continues instead of starting over.
+    /// Stores the results in the cache. Call this method even after a failed render, so that the next attempt can reuse completed builds.
     /// </summary>
     public void KeepResults() => cache.Keep(_used, budget.IsPullRequest);
 
     /// <summary>
-    /// Kustomize quotes invalid input in its errors. A build with generated Secrets is therefore repeated without their values.
+    /// Runs a build and keeps Secret values out of the error message. Kustomize quotes invalid input in its errors. If a build that
+    /// generates Secrets fails, this method therefore repeats the build without the Secret values.
     /// </summary>
     private BuildResult RunWithSafeError(BuildInput input)
     {
@@ -57,7 +58,7 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
 
     private BuildResult Run(BuildInput input)
     {
-        // Only the owner can read a temporary subdirectory.
+        // .NET creates the temporary folder so that only the current user can read it.
         var scratch = Directory.CreateTempSubdirectory("kustomize-").FullName;
         try
         {

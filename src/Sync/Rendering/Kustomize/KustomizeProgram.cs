@@ -12,10 +12,15 @@ internal sealed class KustomizeProgram(params string[] candidates)
 {
     private const int MaxErrorLength = 64 * 1024;
 
-    /// <summary>The CPU time can only be sampled while the process runs, so every build is charged at least one interval.</summary>
+    /// <summary>
+    /// The interval for sampling the CPU time of a build. CPU time can be sampled only while the process runs, so every build is charged at
+    /// least one interval.
+    /// </summary>
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The wall-clock time that a build may take in addition to twice its CPU time, which allows for a busy node.</summary>
+    /// <summary>
+    /// The wall-clock timeout of a build is twice the remaining CPU time budget plus this margin. The margin allows for a busy node.
+    /// </summary>
     private static readonly TimeSpan WallClockMargin = TimeSpan.FromMinutes(2);
 
     private int _runs;
@@ -68,7 +73,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
         };
         start.Environment.Clear();
 
-        // The shims of version managers such as asdf need these two.
+        // The shims of version managers such as asdf need PATH and HOME.
         start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
         start.Environment["HOME"] = Environment.GetEnvironmentVariable("HOME");
         start.Environment["KUBECONFIG"] = "/dev/null";
@@ -113,7 +118,10 @@ internal sealed class KustomizeProgram(params string[] candidates)
         }
     }
 
-    /// <summary>Kustomize exits with 1 for invalid input. Other codes come from a crash or a signal.</summary>
+    /// <summary>
+    /// Classifies the result of a build. Kustomize exits with code 1 for invalid input. Any other nonzero code indicates a crash or a
+    /// signal.
+    /// </summary>
     private static KustomizeExit Classify(int exitCode, string errors, string? excess, RepositoryLimits limits)
     {
         var isOutOfMemory =
@@ -141,7 +149,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
         }
     }
 
-    /// <returns>Null if the process has exited in the meantime.</returns>
+    /// <returns>The CPU time used so far, or null if the process has already exited.</returns>
     private static TimeSpan? SampleCpuTime(Process process)
     {
         try
@@ -164,8 +172,10 @@ internal sealed class KustomizeProgram(params string[] candidates)
     }
 }
 
-/// <param name="Error">Null if the build succeeded.</param>
-/// <param name="IsAborted">True if Kustomize did not finish, so the error is the operator's own text and a retry may succeed.</param>
+/// <param name="Error">The error message, or null if the build succeeded.</param>
+/// <param name="IsAborted">
+/// True if Kustomize did not finish. The error message then comes from the operator, and a retry may succeed.
+/// </param>
 internal sealed record KustomizeExit(string? Error, bool IsAborted)
 {
     public static KustomizeExit Aborted(string reason) => new(reason, IsAborted: true);

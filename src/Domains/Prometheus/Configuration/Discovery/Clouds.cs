@@ -4,12 +4,12 @@ using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.Discovery
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
-/// <summary>Clouds that can be asked for their machines.</summary>
+/// <summary>Defines the service discoveries for cloud providers.</summary>
 internal static class Clouds
 {
     /// <summary>
-    /// The release from which on settings are rendered that prometheus-operator has passed on only since it knows that release. What runs
-    /// with an earlier one stays as it is.
+    /// The minimum Prometheus version for the cloud discovery settings that prometheus-operator added together with its support for that
+    /// version. These settings are omitted for older versions, so that existing configurations do not change.
     /// </summary>
     private static readonly PrometheusVersion LaterSettings = PrometheusVersion.Parse("3.8.0");
 

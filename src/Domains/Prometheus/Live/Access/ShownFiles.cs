@@ -6,19 +6,25 @@ using System.Text.Json;
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
 /// <summary>
-/// A process' configuration and rules in its own words, as one digest. It rewrites what it reads: defaults are put in, expressions have a
-/// form of their own, secrets are masked; and each release does that differently. So the digest can be compared only with one of a process
-/// that was started in the same way.
+/// Computes a digest of the configuration and rules that a Prometheus process reports. Prometheus adds defaults, reformats expressions and
+/// masks secrets in this output, and the details differ between releases. Two digests are therefore comparable only if both processes have
+/// the same version and pod template.
 /// </summary>
+/// <remarks>
+/// A replica can load a manual edit that is undone before the operator observes it, so no Kubernetes object shows the edit. To detect this,
+/// the operator stores each replica's digest once all replicas run the published files, together with the files, pod template and version.
+/// If the digest later differs for the same inputs, the operator publishes the files in a new generation. It accepts whatever the replica
+/// reports after that reload, so version-specific formatting cannot prevent convergence.
+/// </remarks>
 internal static class ShownFiles
 {
     private static readonly string[] GroupFields = ["file", "name", "interval", "limit"];
 
-    /// <summary>All that a rule file says. What else is told of a rule changes with each evaluation.</summary>
+    /// <summary>The fields in the rules API response that come from the rule file. The other fields change with each evaluation.</summary>
     private static readonly string[] RuleFields = ["type", "name", "query", "duration", "keepFiringFor", "labels", "annotations"];
 
-    /// <param name="configuration">Answer of <c>/api/v1/status/config</c>.</param>
-    /// <param name="groups">Of <c>/api/v1/rules</c>.</param>
+    /// <param name="configuration">The response from <c>/api/v1/status/config</c>.</param>
+    /// <param name="groups">The rule groups from <c>/api/v1/rules</c>.</param>
     public static string DigestOf(JsonElement configuration, IEnumerable<JsonElement> groups)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -41,7 +47,7 @@ internal static class ShownFiles
 
         return Convert.ToHexStringLower(hash.GetHashAndReset())[..Digests.Length];
 
-        // As it stands in the answer, where a quote or a bracket ends each value.
+        // Hash the raw JSON. A closing quote or bracket delimits each value, so no separator is needed.
         void Add(JsonElement of, string field)
         {
             if (of.TryGetProperty(field, out var value))
