@@ -72,6 +72,9 @@ run_tests() {
   [[ $project != tests/Domains/* ]] || settings+=(DOTNET_TC_CallCountThreshold=400 DOTNET_TC_CallCountingDelayMs=0)
   [ "$tiers" != check ] || settings+=(TEST_NO_PROCESSES=1)
 
+  # End-to-end tests share no state and take minutes, so the cases of one class run in parallel too.
+  [[ $area != EndToEnd || ,$tiers, != *,@(long|storm),* ]] || set -- "$@" -parallelMode all
+
   env "${settings[@]}" TEST_TIME_LIMIT="${TEST_TIME_LIMIT:-$test_limit}" timeout --kill-after=30 "${TEST_PROJECT_LIMIT:-$program_limit}" \
     dotnet "${project%/*}/bin/Release/net10.0/GitOpsOperator.$(basename "$project" .csproj).dll" "$@" \
     -noLogo -noColor -noAutoReporters -maxThreads "$threads" -longRunning 120 -result-trx "${log%.log}.trx" </dev/null >"$log" 2>&1 &
