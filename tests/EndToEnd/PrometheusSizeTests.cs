@@ -36,20 +36,20 @@ public sealed class PrometheusSizeTests
         await run.UntilAsync("the alert", async token => (await AlertAsync(run, token))?.State == "firing", Token);
         var since = (await AlertAsync(run, Token))!.Value.Since;
 
-        // By name they stand before it: packed anew, it would lie in another ConfigMap.
+        // The fillers sort before the firing rule, so a fresh distribution would move that rule to another ConfigMap.
         var uid = await UidAsync(run);
-        await run.CommitAsync("fillers-0.yaml", Fillers(0), Token);
+        await run.CommitAsync("fillers-0.yaml", Fillers(0, 3), Token);
         await UntilGroupsAsync(run, 4);
         Assert.Equal(("firing", since), await AlertAsync(run, Token));
         Assert.Equal(uid, await UidAsync(run));
 
-        // Pods have no place for so many, and get one for more than that.
-        await run.CommitAsync("fillers-1.yaml", Fillers(1), Token);
-        await UntilGroupsAsync(run, 7);
+        // The three mounted ConfigMaps hold six fillers. The seventh restarts the pod, which then mounts spare ConfigMaps.
+        await run.CommitAsync("fillers-1.yaml", Fillers(3, 4), Token);
+        await UntilGroupsAsync(run, 8);
         Assert.NotEqual(uid, await UidAsync(run));
         uid = await UidAsync(run);
-        await run.CommitAsync("fillers-2.yaml", Fillers(2), Token);
-        await UntilGroupsAsync(run, 10);
+        await run.CommitAsync("fillers-2.yaml", Fillers(7, 3), Token);
+        await UntilGroupsAsync(run, 11);
         Assert.Equal(uid, await UidAsync(run));
         await run.AgreesWithTheModelAsync(Token);
     }
@@ -160,12 +160,12 @@ public sealed class PrometheusSizeTests
             )
             .FirstOrDefault();
 
-    /// <summary>Three rules that never fire, each of more than half a ConfigMap.</summary>
-    private static string Fillers(int turn) =>
+    /// <summary>Returns rules that never fire. A ConfigMap has room for two of them.</summary>
+    private static string Fillers(int first, int count) =>
         string.Join(
             "\n---\n",
             Enumerable
-                .Range(3 * turn, 3)
+                .Range(first, count)
                 .Select(number =>
                     string.Create(
                         CultureInfo.InvariantCulture,
@@ -181,7 +181,7 @@ public sealed class PrometheusSizeTests
                             - alert: NeverFires
                               expr: vector(0) > 1
                               annotations:
-                                text: "{new string('x', 300 << 10)}"
+                                text: "{new string('x', 400 << 10)}"
                         """
                     )
                 )

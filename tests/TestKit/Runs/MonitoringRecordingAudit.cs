@@ -10,7 +10,7 @@ internal sealed class MonitoringRecordingAudit(string recording)
 {
     private static readonly string[] Domains = ["prometheus", "prometheusagent", "alertmanager"];
 
-    private static readonly string[] Refusals = ["roll-back", "refused-by-prometheus", "refused-by-alertmanager"];
+    private static readonly string[] Refusals = ["roll-back", "refused-by-server"];
 
     /// <summary>
     /// Asserts that the model agrees with the recording. This holds only if the test has not changed the operator's objects.
@@ -38,10 +38,22 @@ internal sealed class MonitoringRecordingAudit(string recording)
         Assert.True(plans.Broken.Count == 0, string.Join('\n', plans.Broken));
     }
 
-    private static PlannedPass ToPlannedPass(RecordedPass<PlannedFacts> pass) =>
-        PlannedPass.From(pass, pass.Facts.Plan, step => !step.StartsWith("note that ", StringComparison.Ordinal)) with
+    private static PlannedPass ToPlannedPass(RecordedPass<PlannedFacts> pass)
+    {
+        var planned = PlannedPass.From(pass, pass.Facts.Plan, step => !step.StartsWith("note that ", StringComparison.Ordinal));
+        return planned with
         {
             IsUnforeseen = IsRefusal(pass),
+            Plan = () => planned.Plan!().Select(MarkUnordered),
+            Step = planned.Step is { } decided ? MarkUnordered(decided) : null,
+        };
+    }
+
+    /// <summary>A shard gets its PodDisruptionBudget when its first pod exists, which can happen between any two steps.</summary>
+    private static DecidedStep MarkUnordered(DecidedStep step) =>
+        step with
+        {
+            IsBookkeeping = step.Sentence.StartsWith("apply PodDisruptionBudget ", StringComparison.Ordinal),
         };
 
     /// <summary>Every plan assumes that a running server accepts the configuration that promtool or amtool has accepted.</summary>
