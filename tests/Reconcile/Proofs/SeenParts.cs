@@ -35,7 +35,9 @@ internal static class SeenParts
 
         foreach (var (part, was) in before)
         {
-            if (!after.ContainsKey(part) && !mayBeUnseen(part) && !known(part).Contains(PassParts.Nothing))
+            // The model replaces a terminating pod in one step, but a real observation can fall between the deletion and the creation.
+            var wasTerminating = was.StartsWith(PassParts.Going, StringComparison.Ordinal);
+            if (!after.ContainsKey(part) && !wasTerminating && !mayBeUnseen(part) && !known(part).Contains(PassParts.Nothing))
             {
                 yield return $"{part}, which was '{was}', is gone";
             }
