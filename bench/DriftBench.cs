@@ -34,10 +34,10 @@ internal static class DriftBench
         }
 
         Measure.Head($"Drift of {Clusters} clusters of {Members} members ({Clusters * Members} StatefulSets)");
-        var all = Measure.Print("all, by value", () => Differing(desired, live, Facts));
-        Measure.Print("all, as text", () => Differing(desired, live, AsText), all, "all");
+        var all = Measure.Print("all, compared by field", () => Differing(desired, live, Facts));
+        Measure.Print("all, compared as text", () => Differing(desired, live, AsText), all, "all");
         live[500][1].Spec.Replicas = 0;
-        Measure.Print("the one cluster that a watch told of", () => Differing(desired[500..501], live[500..501], Facts), all, "all");
+        Measure.Print("one cluster, after a watch event", () => Differing(desired[500..501], live[500..501], Facts), all, "all");
     }
 
     private static EtcdDesired Desired(int number) =>

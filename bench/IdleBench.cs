@@ -73,11 +73,9 @@ internal static class IdleBench
         }
 
         Console.WriteLine($"| polls of the repository | {(int)Hour.TotalSeconds / Interval} |");
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| processor of the operator | {used.Own.TotalSeconds:0.0} s |"));
-        Console.WriteLine(
-            string.Create(CultureInfo.InvariantCulture, $"| processor of git's own processes | {used.Children.TotalSeconds:0.0} s |")
-        );
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| memory of the operator | {Environment.WorkingSet / 1e6:0} MB |"));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| operator CPU time | {used.Own.TotalSeconds:0.0} s |"));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| git CPU time | {used.Children.TotalSeconds:0.0} s |"));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| operator memory | {Environment.WorkingSet / 1e6:0} MB |"));
     }
 
     /// <summary>
@@ -89,7 +87,7 @@ internal static class IdleBench
         await ProgramRun.OutputAsync(["git", "clone", "-q", repository.FileUrl, clone], null, CancellationToken.None);
         string[] diff = [TurnedOperator.Kubectl, "--kubeconfig", running.Kubeconfig, "diff", "-f", Path.Combine(clone, "clusters")];
         Console.WriteLine(
-            $"\n### A sync in which nothing has changed, of {LoadBench.Clusters} clusters\n\n| what | processor | ratio |\n|---|--:|--:|"
+            $"\n### A sync in which nothing has changed, of {LoadBench.Clusters} clusters\n\n| what | CPU | ratio |\n|---|--:|--:|"
         );
         var before = running.Processor;
         await ProgramRun.OutputAsync(["git", "-C", clone, "fetch", "-q"], null, CancellationToken.None);
@@ -107,7 +105,7 @@ internal static class IdleBench
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"| git fetch && kubectl diff | {theirs.TotalMilliseconds:0.0} ms | |\n"
-                    + $"| the operator's, with git's process | {ours.TotalMilliseconds:0.0} ms | {ours / theirs:0.0000} |"
+                    + $"| the operator, including git | {ours.TotalMilliseconds:0.0} ms | {ours / theirs:0.0000} |"
             )
         );
     }

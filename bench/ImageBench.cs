@@ -32,7 +32,7 @@ internal static class ImageBench
                 Print(part.Key, [.. part]);
             }
 
-            Print("all", files);
+            Print("total", files);
         }
         finally
         {
@@ -54,7 +54,7 @@ internal static class ImageBench
 
         if (!File.Exists(Path.Combine(added, path)))
         {
-            return "base";
+            return "base image";
         }
 
         if (path.Contains("/zoneinfo/", StringComparison.Ordinal))
@@ -64,7 +64,7 @@ internal static class ImageBench
 
         return ofSsh.Contains($"/{Path.GetFileName(path)}", StringComparison.Ordinal)
             ? "ssh and ssh-keygen with their libraries"
-            : "git with its further libraries";
+            : "git and its additional libraries";
     }
 
     private static void Print(string name, List<FileInfo> files)

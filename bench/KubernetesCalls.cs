@@ -30,7 +30,7 @@ internal sealed class KubernetesCalls : IDisposable
                 }
 
                 // Watches of all resources are counted together.
-                var shown = verb == "watch" ? "watch, taken up again" : $"{verb} {resource}";
+                var shown = verb == "watch" ? "watch reconnections" : $"{verb} {resource}";
                 lock (_lock)
                 {
                     _counts[shown] = _counts.GetValueOrDefault(shown) + 1;

@@ -44,9 +44,9 @@ internal static class LargeRepositoryBench
                 | objects | {objects.Single(line => line[0] == "in-pack")[1]} |
                 | transferred | {transferred / 1e6:0} MB |
                 | on the operator's disk | {disk.Sum(file => file.Length) / 1e6:0} MB |
-                | processor of git's processes | {(used - own).TotalSeconds:0.0} s |
-                | processor of the operator, its start included | {own.TotalSeconds:0.0} s |
-                | most memory of the operator and git together, without files | {most / 1e6:0} MB |
+                | git CPU time | {(used - own).TotalSeconds:0.0} s |
+                | operator CPU time, including startup | {own.TotalSeconds:0.0} s |
+                | peak memory of the operator and git, excluding mapped files | {most / 1e6:0} MB |
                 """
             )
         );

@@ -43,14 +43,14 @@ internal static partial class LoadBench
         await using var api = await ApiServer.StartAsync(Unforgetting, CancellationToken.None);
         using var client = new Kubernetes(api.ClientConfiguration());
         Console.WriteLine(
-            $"\n### An operator with {Clusters} clusters in one repository\n\n| what | time | calls to Kubernetes | processor | "
-                + "memory | without the program's files | ratio |\n|---|--:|--:|--:|--:|--:|--:|"
+            $"\n### An operator with {Clusters} clusters in one repository\n\n| what | time | calls to Kubernetes | CPU | "
+                + "memory | excluding program files | ratio |\n|---|--:|--:|--:|--:|--:|--:|"
         );
         var clock = Stopwatch.StartNew();
         await using var running = await OperatorProcess.StartAsync(api, repository);
         var started = clock.Elapsed;
         var before = await running.UsageAsync();
-        Print("start to ready, without clusters", started, default, before);
+        Print("startup, without clusters", started, default, before);
 
         clock.Restart();
         repository.Commit("all of them", Documents(suspend: false));
@@ -61,21 +61,21 @@ internal static partial class LoadBench
         if (Clusters == Usual)
         {
             byHand = await AppliedByKubectlAsync(client, repository.Folder("by-hand"));
-            Print("kubectl apply of all that the operator makes at first", byHand.Value, default, null);
+            Print("baseline: creating the objects with kubectl apply", byHand.Value, default, null);
         }
 
-        Print("commit to every first member applied, status included", took, before, after, took / byHand);
+        Print("adding all clusters, including status", took, before, after, took / byHand);
 
         before = await running.UsageAsync();
         clock.Restart();
         repository.Commit("suspended", Documents(suspend: true));
         await running.UntilAsync(async () => Suspended().Count(await running.Http.GetStringAsync("/metrics")) == Clusters);
-        Print("commit to every document taken over", clock.Elapsed, before, await running.UsageAsync());
+        Print("suspending all clusters", clock.Elapsed, before, await running.UsageAsync());
 
         await QuietAsync(running);
         before = await running.UsageAsync();
         await Task.Delay(TimeSpan.FromSeconds(IdleSeconds));
-        Print($"{IdleSeconds} s in which nothing happens", TimeSpan.FromSeconds(IdleSeconds), before, await running.UsageAsync());
+        Print($"idle for {IdleSeconds} s", TimeSpan.FromSeconds(IdleSeconds), before, await running.UsageAsync());
     }
 
     /// <summary>Measures the baseline of a CI pipeline: one <c>kubectl apply</c> of the same objects to a separate API server.</summary>

@@ -50,10 +50,10 @@ internal static class OverlayBench
         }
 
         Console.WriteLine($"\n### An overlay of {GeneratedOverlay.Resources} resources\n");
-        Console.WriteLine("| what | elapsed | ratio | CPU | ratio | of which in the operator | processes |\n|---|--:|--:|--:|--:|--:|--:|");
+        Console.WriteLine("| what | elapsed | ratio | CPU | ratio | CPU without Kustomize | processes |\n|---|--:|--:|--:|--:|--:|--:|");
         baseline.Print("`kustomize build` alone", baseline);
-        cold.Print("the operator's reading", baseline);
-        cached.Print("a later commit that changes no input", baseline);
+        cold.Print("the operator, cold cache", baseline);
+        cached.Print("the operator, after an unrelated commit", baseline);
 
         // A new renderer has an empty build cache.
         GitMirror OpenMirror() =>

@@ -26,11 +26,11 @@ internal static class PlanBench
     {
         var live = Scene.AtRestAsRendered(Scene.Desired(3));
         Measure.Head("The planner alone, on clusters of three");
-        var idle = Measure.Print($"{AtRest} with nothing to do", () => Plan(3, AtRest, live));
-        Measure.Print($"{Growing} from 3 to 5", () => Plan(5, Growing, live), idle * Growing / AtRest, "nothing to do");
+        var idle = Measure.Print($"{AtRest} converged clusters", () => Plan(3, AtRest, live));
+        Measure.Print($"{Growing} scaling to 5 members", () => Plan(5, Growing, live), idle * Growing / AtRest, "converged");
 
         Measure.Head($"A pull request on {Reviewed} clusters");
-        var plans = Measure.Print("plans, 3 → 5", () => Plan(5, Reviewed, live));
+        var plans = Measure.Print("plans, 3 → 5 members", () => Plan(5, Reviewed, live));
         var review = new Review
         {
             Head = new string('a', 40),

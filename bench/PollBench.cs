@@ -20,16 +20,16 @@ internal static class PollBench
         using var network = new GitNetwork(TimeProvider.System);
         Console.WriteLine(
             $"\n### A poll of a repository with {GeneratedRepository.Refs} refs in which nothing has changed\n\n"
-                + "| what | processor | ratio | bytes |\n|---|--:|--:|--:|"
+                + "| what | CPU | ratio | bytes |\n|---|--:|--:|--:|"
         );
 
         var baseline = await MeasureAsync(
             rounds: 3,
             () => Task.Run(() => LibGit2Sharp.Repository.ListRemoteReferences(server.HttpUrl).Count())
         );
-        Print("all refs over http, by libgit2", baseline);
-        Print("over http", await PollAsync(new() { Url = server.HttpUrl }, rounds: 300));
-        Print("of a folder", await PollAsync(new() { Url = repository.FileUrl }, rounds: 300));
+        Print("libgit2, listing all refs over HTTP", baseline);
+        Print("the operator, over HTTP", await PollAsync(new() { Url = server.HttpUrl }, rounds: 300));
+        Print("the operator, local repository", await PollAsync(new() { Url = repository.FileUrl }, rounds: 300));
 
         async Task<(TimeSpan Processor, long Bytes)> PollAsync(RepositoryOptions options, int rounds)
         {

@@ -21,11 +21,11 @@ internal static class PrometheusBench
         var turn = 0;
 
         Measure.Head($"A Prometheus with {Monitors} ServiceMonitors and {Rules} PrometheusRules");
-        var cold = await Measure.PrintAsync("read, render and check cold", () => new Desk().WorkAsync(files));
+        var cold = await Measure.PrintAsync("cold cache", () => new Desk().WorkAsync(files));
         using var desk = new Desk();
         await desk.WorkAsync(files);
-        await Measure.PrintAsync("with nothing changed", () => desk.WorkAsync(files), cold, "cold");
-        await Measure.PrintAsync("with one changed", () => desk.WorkAsync(Changed()), cold, "cold");
+        await Measure.PrintAsync("nothing changed", () => desk.WorkAsync(files), cold, "cold");
+        await Measure.PrintAsync("one resource changed", () => desk.WorkAsync(Changed()), cold, "cold");
 
         // Each round changes a different monitor, so that the change is never cached.
         List<SourceFile> Changed()

@@ -16,11 +16,11 @@ internal static class ReadBench
         var changed = files.Select((file, number) => number == 5000 ? File(number, 5) : file).ToList();
 
         Measure.Head($"{Documents} documents in as many files");
-        var cold = Measure.Print("read cold", () => Read(new DocumentReader(Modules.AllKinds), files));
+        var cold = Measure.Print("cold cache", () => Read(new DocumentReader(Modules.AllKinds), files));
         var reader = new DocumentReader(Modules.AllKinds);
         reader.Read(files);
         var turn = false;
-        Measure.Print("read with one changed", () => Read(reader, (turn = !turn) ? changed : files), cold, "cold");
+        Measure.Print("one manifest changed", () => Read(reader, (turn = !turn) ? changed : files), cold, "cold");
     }
 
     private static string Read(DocumentReader reader, List<SourceFile> files) => $"{reader.Read(files).Documents.Length} documents";

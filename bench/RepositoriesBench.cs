@@ -59,8 +59,8 @@ internal static class RepositoriesBench
                 | what | count or time |
                 |---|--:|
                 | polls | {polls} |
-                | processor of git's processes | {used.Children.TotalSeconds:0.0} s |
-                | processor of the operator | {used.Own.TotalSeconds:0.0} s |
+                | git CPU time | {used.Children.TotalSeconds:0.0} s |
+                | operator CPU time | {used.Own.TotalSeconds:0.0} s |
                 """
             )
         );

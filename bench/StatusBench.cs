@@ -31,7 +31,7 @@ internal static class StatusBench
             "git add, commit, push",
             () => repository.Commit("statuses", [.. Files(++round).Select(file => (file.Key, (string?)file.Value))])[..8]
         );
-        Measure.Print("status branch", () => Write(branch, source, Files(++round)), git, "git");
+        Measure.Print("the operator", () => Write(branch, source, Files(++round)), git, "git");
     }
 
     private static string Write(StatusBranch branch, string source, ImmutableSortedDictionary<string, string> files)
