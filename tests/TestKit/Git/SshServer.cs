@@ -77,7 +77,7 @@ public sealed class SshServer : IAsyncDisposable
                     "1000",
                     "--gid",
                     "1000",
-                    "--die-with-parent",
+                    // Do not add --die-with-parent. The kernel would kill sshd when .NET retires the thread that started it.
                     "--dev-bind",
                     "/",
                     "/",

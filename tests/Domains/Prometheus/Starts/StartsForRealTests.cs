@@ -178,7 +178,8 @@ public sealed class StartsForRealTests
                     return;
                 }
 
-                answer = await GetAsync("/api/v1/query?query=alive%5B1h%5D");
+                // A query would be subject to generated limits such as query.maxSamples.
+                answer = await GetAsync("/api/v1/series?match%5B%5D=alive");
                 Assert.Contains("\"__name__\":\"alive\"", answer, StringComparison.Ordinal);
             },
             () => $"{answer}\n{prometheus.Log}",
