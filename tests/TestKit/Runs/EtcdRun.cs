@@ -16,9 +16,9 @@ internal sealed class EtcdRun : IAsyncDisposable
     public const string StatusPath = "status/default/orders.yaml";
 
     /// <summary>
-    /// With four connections, this yields a write about every 40 ms and leaves most of the CPU to the programs under test.
+    /// With four connections, this yields a write about every 100 ms. Faster writers starve the operator when tests run in parallel.
     /// </summary>
-    private static readonly TimeSpan WriterPause = TimeSpan.FromMilliseconds(150);
+    private static readonly TimeSpan WriterPause = TimeSpan.FromMilliseconds(400);
 
     /// <summary>Starts the operator in the root of its image. Null if the operator uses the files of this machine.</summary>
     private readonly IReadOnlyList<string>? _commandInImage;
