@@ -12,8 +12,7 @@ public sealed class TwoOperatorsTests
 {
     private const string ClientFile = "clusters/orders.yaml";
 
-    /// <summary>In which both have to say so.</summary>
-    /// <summary>In which nothing may change any more: many looks of either.</summary>
+    /// <summary>The time during which the cluster must not change. It covers several polls of each operator.</summary>
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(60);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

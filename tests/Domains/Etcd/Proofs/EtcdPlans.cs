@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -32,6 +33,7 @@ internal static class EtcdPlans
 
             var now = EtcdPlanner.Context(desired, live).Leader?.Index;
             var isElected = leader is { } before && now is { } other && other != before && !IsFollowedBy(change, before, other);
+            var isUnforeseen = isElected || RestartsStartingMember(step, change, live);
             leader = now ?? leader;
             change = step as IGatedStep ?? change;
 
@@ -41,7 +43,7 @@ internal static class EtcdPlans
                 Plan = accepts || hasConverged ? () => PlanAt(pass.Facts) : null,
                 Step = step is null or EtcdStep.WriteRecord ? null : Said(step, pass.Facts),
                 HasConverged = hasConverged,
-                IsUnforeseen = isElected && !accepts,
+                IsUnforeseen = isUnforeseen && !accepts,
             };
         }
     }
@@ -67,6 +69,16 @@ internal static class EtcdPlans
         step is EtcdStep.EndSnapshot
         && facts.Live is { Snapshot.File: { } file, Record: { } record }
         && AskedSnapshotRules.IsAnswered(record, file);
+
+    /// <summary>
+    /// A change with several rounds, such as enabling TLS, restarts a member twice in a row. Plans assume that the member starts promptly.
+    /// If its pod is still pending after the settle time, the operator applies the next round without waiting for the pod.
+    /// </summary>
+    private static bool RestartsStartingMember(EtcdStep? step, IGatedStep? previous, EtcdLive live) =>
+        step is EtcdStep.UpdateMember { Index: var index }
+        && previous is EtcdStep.UpdateMember { Index: var restarted }
+        && restarted == index
+        && live.Members.Any(member => member.Index == index && member.Pod is { Phase: PodPhase.Pending });
 
     /// <summary>Whether a change of ours has another member lead: it moved the lead there, or took down the one that had it.</summary>
     private static bool IsFollowedBy(IGatedStep? change, int before, int now) =>
