@@ -38,17 +38,17 @@ public sealed class PrometheusSizeTests
 
         // The fillers sort before the firing rule, so a fresh distribution would move that rule to another ConfigMap.
         var uid = await UidAsync(run);
-        await run.CommitAsync("fillers-0.yaml", Fillers(0, 3), Token);
+        await CommitFillersAsync(run, 0, 3);
         await UntilGroupsAsync(run, 4);
         Assert.Equal(("firing", since), await AlertAsync(run, Token));
         Assert.Equal(uid, await UidAsync(run));
 
         // The three mounted ConfigMaps hold six fillers. The seventh restarts the pod, which then mounts spare ConfigMaps.
-        await run.CommitAsync("fillers-1.yaml", Fillers(3, 4), Token);
+        await CommitFillersAsync(run, 3, 4);
         await UntilGroupsAsync(run, 8);
         Assert.NotEqual(uid, await UidAsync(run));
         uid = await UidAsync(run);
-        await run.CommitAsync("fillers-2.yaml", Fillers(7, 3), Token);
+        await CommitFillersAsync(run, 7, 3);
         await UntilGroupsAsync(run, 11);
         Assert.Equal(uid, await UidAsync(run));
         await run.AgreesWithTheModelAsync(Token);
@@ -160,30 +160,26 @@ public sealed class PrometheusSizeTests
             )
             .FirstOrDefault();
 
-    /// <summary>Returns rules that never fire. A ConfigMap has room for two of them.</summary>
-    private static string Fillers(int first, int count) =>
-        string.Join(
-            "\n---\n",
-            Enumerable
-                .Range(first, count)
-                .Select(number =>
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"""
-                        apiVersion: monitoring.coreos.com/v1
-                        kind: PrometheusRule
-                        metadata:
-                          name: a-filler-{number}
-                        spec:
-                          groups:
-                          - name: filler
-                            rules:
-                            - alert: NeverFires
-                              expr: vector(0) > 1
-                              annotations:
-                                text: "{new string('x', 400 << 10)}"
-                        """
-                    )
-                )
-        );
+    /// <summary>Commits rules that never fire. A ConfigMap has room for two of them, and so has a file in Git.</summary>
+    private static async Task CommitFillersAsync(PrometheusRun run, int first, int count)
+    {
+        foreach (var number in Enumerable.Range(first, count))
+        {
+            var rule = $"""
+                apiVersion: monitoring.coreos.com/v1
+                kind: PrometheusRule
+                metadata:
+                  name: a-filler-{number}
+                spec:
+                  groups:
+                  - name: filler
+                    rules:
+                    - alert: NeverFires
+                      expr: vector(0) > 1
+                      annotations:
+                        text: "{new string('x', 400 << 10)}"
+                """;
+            await run.CommitAsync($"filler-{number}.yaml", rule, Token);
+        }
+    }
 }

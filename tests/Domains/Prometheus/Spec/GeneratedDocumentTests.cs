@@ -107,7 +107,14 @@ public sealed class GeneratedDocumentTests
         yield return PrometheusRendering.GoverningService(desired, there: null);
         foreach (var shard in new[] { 0, desired.Shards - 1 }.Distinct())
         {
-            yield return PrometheusRendering.StatefulSet(desired, shard, desired.Replicas);
+            var set = PrometheusRendering.StatefulSet(desired, shard, desired.Replicas);
+            if (desired.OnEachNode)
+            {
+                // A DaemonSet is derived from this StatefulSet and has no governing Service, so any serviceName is accepted.
+                set.Spec.ServiceName = "unused";
+            }
+
+            yield return set;
         }
 
         if (FilesOf(desired) is not { } files)
