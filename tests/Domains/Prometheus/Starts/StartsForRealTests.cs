@@ -118,6 +118,8 @@ public sealed class StartsForRealTests
             number,
             async candidate =>
                 !candidate.State.Findings.Any(finding => finding.Rule == PrometheusRules.RefusedByPrometheus.Id)
+                // Prometheus needs three samples to evaluate the test's rule.
+                && $"{candidate.Root!["spec"]!["query"]?["maxSamples"]}" is not ("1" or "2")
                 && (await RenderAsync((PrometheusDocument)candidate.Cluster, promtool)).Files is not null
         );
 
