@@ -20,7 +20,7 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
     public async Task A_pod_that_starts_slowly_has_a_node_and_no_address_meanwhile()
     {
         var ns = await sandbox.NamespaceAsync("slow-start", Cancelled);
-        var pods = PodsAsync(ns);
+        var pods = PodsAsync(ns, await ReadVersionAsync(ns));
         await SlowAsync(Faults.SlowStart, Slow);
         var pod = await CreateAsync(Shell("late"), ns);
         await SandboxFixture.UntilAsync(() => ReadAsync(ns, "late"), p => p.Status?.ContainerStatuses is { Count: > 0 }, Cancelled);
@@ -41,8 +41,8 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
     public async Task A_claim_of_slow_storage_is_pending_and_its_pod_has_no_node_before_it_is_bound()
     {
         var ns = await sandbox.NamespaceAsync("slow-storage", Cancelled);
-        var pods = PodsAsync(ns);
-        var claims = ClaimsAsync(ns);
+        var pods = PodsAsync(ns, await ReadVersionAsync(ns));
+        var claims = ClaimsAsync(ns, await ReadVersionAsync(ns));
         await SlowAsync(Faults.SlowStorage, Slow);
         await sandbox.Client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(
             new()
@@ -121,33 +121,23 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
     private static long Version(IKubernetesObject<V1ObjectMeta> seen) =>
         long.Parse(seen.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
 
-    /// <summary>Follows the pod of a namespace that has none yet, until it is ready: a state that passes is not missed.</summary>
-    private async Task<List<V1Pod>> PodsAsync(string ns)
-    {
-        var none = await sandbox.Client.CoreV1.ListNamespacedPodAsync(ns, cancellationToken: Cancelled);
-        return await StatesAsync(
-            sandbox.Client.CoreV1.WatchListNamespacedPodAsync(
-                ns,
-                resourceVersion: none.Metadata.ResourceVersion,
-                cancellationToken: Cancelled
-            ),
+    /// <summary>Returns the current resource version. A watch that starts from it sees every later state, even if it connects late.</summary>
+    private async Task<string> ReadVersionAsync(string ns) =>
+        (await sandbox.Client.CoreV1.ListNamespacedPodAsync(ns, cancellationToken: Cancelled)).Metadata.ResourceVersion;
+
+    /// <summary>Returns every state of the namespace's only pod, up to the state in which it is ready.</summary>
+    private Task<List<V1Pod>> PodsAsync(string ns, string version) =>
+        StatesAsync(
+            sandbox.Client.CoreV1.WatchListNamespacedPodAsync(ns, resourceVersion: version, cancellationToken: Cancelled),
             StatefulSetPlan.IsReady
         );
-    }
 
-    /// <summary>Follows the claim of a namespace that has none yet, until it is bound.</summary>
-    private async Task<List<V1PersistentVolumeClaim>> ClaimsAsync(string ns)
-    {
-        var none = await sandbox.Client.CoreV1.ListNamespacedPersistentVolumeClaimAsync(ns, cancellationToken: Cancelled);
-        return await StatesAsync(
-            sandbox.Client.CoreV1.WatchListNamespacedPersistentVolumeClaimAsync(
-                ns,
-                resourceVersion: none.Metadata.ResourceVersion,
-                cancellationToken: Cancelled
-            ),
+    /// <summary>Returns every state of the namespace's only PVC, up to the state in which it is bound.</summary>
+    private Task<List<V1PersistentVolumeClaim>> ClaimsAsync(string ns, string version) =>
+        StatesAsync(
+            sandbox.Client.CoreV1.WatchListNamespacedPersistentVolumeClaimAsync(ns, resourceVersion: version, cancellationToken: Cancelled),
             claim => claim.Status?.Phase == "Bound"
         );
-    }
 
     private static async Task<List<T>> StatesAsync<T>(IAsyncEnumerable<(WatchEventType Type, T Item)> changes, Func<T, bool> isLast)
     {
