@@ -109,11 +109,11 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
         return [.. starts.SelectMany(start => PassParts.AndAfter(start, model.Advance, Rounds))];
     }
 
-    /// <summary>They are applied one after the other, and the operator may have been stopped in between.</summary>
+    /// <summary>The operator may be killed between the peer Service, the PodDisruptionBudget and the client Service.</summary>
     private static IEnumerable<EtcdLive> PartlyApplied(EtcdLive before, EtcdLive after)
     {
         var peers = before with { Shared = before.Shared with { PeerServiceHash = after.Shared.PeerServiceHash } };
-        return [peers, peers with { Shared = peers.Shared with { ClientServiceHash = after.Shared.ClientServiceHash } }];
+        return [peers, after with { Shared = after.Shared with { ClientServiceHash = before.Shared.ClientServiceHash } }];
     }
 
     /// <summary>Pods and claims are watched each by itself, so a pod may be seen before its claim.</summary>
