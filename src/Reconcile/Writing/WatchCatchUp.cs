@@ -5,12 +5,16 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// Waits until the watch cache reflects a write, so that the next observation includes the result. A short timeout is safe, because
+/// Waits until the watch cache reflects a write, so that the next observation includes the result. A timeout is safe, because
 /// repeating a step is harmless and the operator reports a slow watch separately.
 /// </summary>
 public sealed class WatchCatchUp(TimeProvider time)
 {
-    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(3);
+    /// <summary>
+    /// After this time, the next reconcile pass sees the old object, reports it as drift and repeats the write. A busy API server delays
+    /// watch events by several seconds. The limit must be well below <see cref="Loop.ReconcileTiming.StepLimit"/>.
+    /// </summary>
+    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);
 
     public Task SeeAsync<T>(CachedKind<T> copy, ObjectKey key, T written, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
