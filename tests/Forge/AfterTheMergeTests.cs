@@ -252,7 +252,7 @@ public sealed partial class AfterTheMergeTests
 
         repository.Clusters.Reports[converged.Cluster] = converged with
         {
-            LeftOut = ["rule.yaml:1: PrometheusRule default/added is left out: refused"],
+            LeftOut = [SkippedResource.Create("rule.yaml:1", "PrometheusRule default/added", "refused")],
         };
         await repository.PassAsync();
         Assert.StartsWith("**Waits: 1 of 1 cluster cannot go on", repository.Comment(7), StringComparison.Ordinal);

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.GitHub;
 using Microsoft.Extensions.Time.Testing;
@@ -134,12 +135,12 @@ public sealed partial class ReviewTests
         repository.Clusters.LeftOut = document =>
             document.Fields["spec.size"] switch
             {
-                "3" => ["rules.yaml:1: PrometheusRule a/old is left out: bad expression"],
-                "5" => ["rules.yaml:9: PrometheusRule a/old is left out: bad expression"],
+                "3" => [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/old", "bad expression")],
+                "5" => [SkippedResource.Create("rules.yaml:9", "PrometheusRule a/old", "bad expression")],
                 _ =>
                 [
-                    "rules.yaml:1: PrometheusRule a/old is left out: bad expression",
-                    "rules.yaml:5: PrometheusRule a/new is left out: bad expression",
+                    SkippedResource.Create("rules.yaml:1", "PrometheusRule a/old", "bad expression"),
+                    SkippedResource.Create("rules.yaml:5", "PrometheusRule a/new", "bad expression"),
                 ],
             };
 

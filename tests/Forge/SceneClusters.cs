@@ -72,7 +72,7 @@ internal sealed class SceneClusters : ILiveClusters
     public bool IsOfAnotherShard(ClusterKey cluster) => OfOtherShards.Contains(cluster);
 
     /// <summary>The parts with a fault that a cluster would go on without if it followed the document.</summary>
-    public Func<ClusterDocument, ImmutableArray<string>> LeftOut { get; set; } = _ => [];
+    public Func<ClusterDocument, ImmutableArray<SkippedResource>> LeftOut { get; set; } = _ => [];
 
     public ClusterReport? Report(ClusterKey cluster) => Reports.GetValueOrDefault(cluster);
 }

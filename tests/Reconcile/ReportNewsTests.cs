@@ -111,7 +111,7 @@ public sealed class ReportNewsTests
                     "now"
                 ),
             ],
-            LeftOut = ["orders.yaml:9: a rule is left out"],
+            LeftOut = [new("orders.yaml:9: a rule is skipped")],
             Findings = ["orders.yaml:1:1: a finding"],
         };
 }

@@ -36,7 +36,7 @@ public sealed record DriftFact(
         {
             { Time: { } time } => $"{Actor.Manager} ({Actor.Operation}, {DriftTime.Shown(time)})",
             not null => $"{Actor.Manager} ({Actor.Operation})",
-            null => "unknown (not recorded by the API)",
+            null => "unknown (not recorded by the API server)",
         };
 
     /// <summary>Whether the difference results from a Git change that is being applied, and is therefore not drift.</summary>
@@ -45,7 +45,10 @@ public sealed record DriftFact(
     /// <summary>
     /// True if the manifest has not changed, and the difference exists only because a different operator version rendered the live object.
     /// </summary>
-    public bool IsOlderRendering => Class == DriftClass.Intent && Action == ObjectDrift.NextTimeAction;
+    public bool IsOlderRendering { get; init; }
+
+    /// <summary>True if the operator reverts this field with a patch, because it cannot apply the whole object yet.</summary>
+    public bool RevertsByPatch { get; init; }
 
     /// <summary>Whether the live state differs from the desired state. Fields that other managers added do not count.</summary>
     public bool Differs => Class != DriftClass.Foreign;

@@ -14,15 +14,13 @@ namespace GitOpsOperator.Drift.Comparison;
 /// </summary>
 public static class ObjectDrift
 {
-    private const string RevertAction = "reverted";
-    private const string AloneAction = "reverted by itself; the rest of the object waits for a change of git";
-    internal const string NextTimeAction =
-        "this version of the operator renders it so; applied with the next change of git, or at once where its rollout policy is Always";
+    private const string OlderRenderingAction =
+        "another operator version created this value. It is updated with the next change in Git, or now if the rollout policy is Always";
 
     /// <summary>The annotation that <c>kubectl rollout restart</c> adds to a pod template.</summary>
     private const string KubectlRestart = "kubectl.kubernetes.io/restartedAt";
     private const string RestartAction =
-        "nothing: pods are restarted one after the other by `gitops-operator restart KIND/NAME`, not by `kubectl rollout restart`";
+        "ignored: `kubectl rollout restart` has no effect. Use `gitops-operator restart KIND/NAME` to restart the pods one at a time";
 
     /// <summary>
     /// The fields that the API server does not allow to change. See ValidateStatefulSetUpdate and ValidateServiceUpdate in Kubernetes.
@@ -94,7 +92,7 @@ public static class ObjectDrift
         var there = Fields(live);
         var differences = Differences(rendered, live, git, there)
             .Select(pair =>
-                pair.Fact.Class == DriftClass.Intent && sameDesired ? pair with { Fact = pair.Fact with { Action = NextTimeAction } } : pair
+                pair.Fact.Class == DriftClass.Intent && sameDesired ? pair with { Fact = pair.Fact with { IsOlderRendering = true, Action = OlderRenderingAction } } : pair
             )
             .ToList();
 
@@ -117,7 +115,7 @@ public static class ObjectDrift
                     Reverts: false,
                     foreign.Path.ToString().Contains(KubectlRestart, StringComparison.Ordinal)
                         ? RestartAction
-                        : "left alone: git does not declare it"
+                        : "ignored: Git does not declare this field"
                 )),
         ];
     }
@@ -127,7 +125,7 @@ public static class ObjectDrift
     public static JsonObject? PatchOf<T>(T rendered, T live, IReadOnlyCollection<DriftFact> facts)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var alone = facts.Where(fact => fact is { Reverts: true, Action: AloneAction }).Select(fact => fact.Path).ToHashSet();
+        var alone = facts.Where(fact => fact is { Reverts: true, RevertsByPatch: true }).Select(fact => fact.Path).ToHashSet();
         if (alone.Count == 0)
         {
             return null;
@@ -235,9 +233,9 @@ public static class ObjectDrift
             Reverts: false,
             @class switch
             {
-                DriftClass.Immutable => "nothing: Kubernetes does not let it be changed in place",
-                DriftClass.Intent => "applied with the change of git that it belongs to",
-                _ => RevertAction,
+                DriftClass.Immutable => "not corrected: the field is immutable",
+                DriftClass.Intent => "applied as part of the pending change from Git",
+                _ => "reverted",
             }
         );
     }
@@ -252,12 +250,12 @@ public static class ObjectDrift
 
         if (CanRevertAlone(drift.Difference.Path) && !OwnHashes.Contains(drift.Fact.Path))
         {
-            return drift.Fact with { Reverts = true, Action = AloneAction };
+            return drift.Fact with { Reverts = true, RevertsByPatch = true, Action = "only this field is reverted. The rest of the object waits for a pending change" };
         }
 
         return drift.Fact with
         {
-            Action = "reverted together with the rest of the object, which waits",
+            Action = "reverted when the operator next applies the whole object",
         };
     }
 

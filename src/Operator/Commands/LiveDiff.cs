@@ -32,7 +32,7 @@ internal static class LiveDiff
                 var drifts = await domain.DriftsAsync(document, source, cancellationToken);
                 var isFollowed = IsFollowed(plan, domain.IsChange(document), hasDrift: drifts.Any(DriftFiles.IsOpen));
                 answers.Add(AnswerRoutes.DriftOf(document.Key, drifts, isFollowed));
-                leftOut.AddRange(plan.LeftOut);
+                leftOut.AddRange(plan.LeftOut.Select(resource => resource.Message));
                 if (isFollowed || document.IsSwitchedOff)
                 {
                     continue;

@@ -132,7 +132,7 @@ internal static class SyncCommand
 
         foreach (var fault in reports.SelectMany(report => report.LeftOut))
         {
-            await Console.Error.WriteLineAsync(MarkdownText.Printable(fault));
+            await Console.Error.WriteLineAsync(MarkdownText.Printable(fault.Message));
         }
 
         if (reports.Count + unseen.Count == 0 && state.Repositories.All.All(repository => repository.Report.Findings.IsEmpty))

@@ -37,7 +37,7 @@ public static class ConfigurationReader
     {
         var configuration = Parse(path, modules);
         CheckLists(configuration, path);
-        return Finish(configuration, path, environment, @override, isIgnored: error => isOutside && MissingFile.IsOfPod(error));
+        return Finish(configuration, path, environment, @override, mayBeMissing: file => isOutside && file.IsMountedInPod);
     }
 
     /// <summary>Reads the configuration for an offline command. The files that the configuration refers to do not have to exist.</summary>
@@ -46,7 +46,7 @@ public static class ConfigurationReader
     {
         var configuration = Parse(path, modules);
         CheckLists(configuration, path);
-        return Finish(configuration, path, environment, _ => { }, isIgnored: MissingFile.Matches);
+        return Finish(configuration, path, environment, _ => { }, mayBeMissing: _ => true);
     }
 
     /// <summary>
@@ -79,7 +79,7 @@ public static class ConfigurationReader
             ReaderOf(modules, isStrict: false).Deserialize<OperatorConfiguration?>(SettingsTree.Write(merged)) ?? new(modules());
         if (path is not null && isWhole)
         {
-            return Finish(configuration, path, environment, @override, isIgnored: MissingFile.IsOfPod);
+            return Finish(configuration, path, environment, @override, mayBeMissing: file => file.IsMountedInPod);
         }
 
         Override(configuration, environment);
@@ -107,7 +107,7 @@ public static class ConfigurationReader
         string path,
         Func<string, string?> environment,
         Action<OperatorConfiguration> @override,
-        Func<string, bool> isIgnored
+        Func<ReferencedFile, bool> mayBeMissing
     )
     {
         configuration.File = path;
@@ -116,7 +116,7 @@ public static class ConfigurationReader
 
         var errors = ConfigurationValidation
             .Errors(configuration)
-            .Where(error => !isIgnored(error))
+            .Concat(ReferencedFile.FindMissing(configuration).Where(file => !mayBeMissing(file)).Select(file => file.MissingError))
             .Select(error => $"{path}: {error}")
             .ToList();
         return errors.Count == 0 ? configuration : throw new ConfigurationException(errors);

@@ -25,11 +25,6 @@ internal static partial class ConfigurationValidation
             yield return $"operatorId: '{configuration.OperatorId}' is no name; allowed are lower-case letters, digits and '-', 63 at most";
         }
 
-        if (configuration.Kubeconfig.Length > 0 && !File.Exists(configuration.Kubeconfig))
-        {
-            yield return MissingFile.Error("kubeconfig", configuration.Kubeconfig);
-        }
-
         foreach (var domain in configuration.Modules.Select(module => module.Options).OfType<DomainOptions>())
         {
             foreach (var error in domain.Errors())

@@ -58,10 +58,6 @@ internal static class PullRequestValidation
             {
                 yield return $"{where}.tokenFile: missing; comments need a token, here or as the repository's tokenFile";
             }
-            else if (!File.Exists(options.TokenFile))
-            {
-                yield return MissingFile.Error($"{where}.tokenFile", options.TokenFile);
-            }
         }
 
         if (pulls.App is { UseForGit: true } && AppForGitError(repository) is { } forGit)

@@ -48,29 +48,6 @@ internal static class RepositoryValidation
             yield return $"{where}.formerUrls: '{former}' is no URL";
         }
 
-        if (repository.TokenFile.Length > 0 && !File.Exists(repository.TokenFile))
-        {
-            yield return MissingFile.Error($"{where}.tokenFile", repository.TokenFile);
-        }
-
-        foreach (
-            var (option, file) in ((string, string)[])
-                [
-                    ("sshKeyFile", repository.SshKeyFile),
-                    ("knownHostsFile", repository.KnownHostsFile),
-                    ("caFile", repository.CaFile),
-                    ("statusAuthor.signingKeyFile", repository.StatusAuthor.SigningKeyFile),
-                    ("verify.keys", repository.Verify?.Keys ?? ""),
-                    ("verify.openPgpKeys", repository.Verify?.OpenPgpKeys ?? ""),
-                ]
-        )
-        {
-            if (file.Length > 0 && !File.Exists(file))
-            {
-                yield return MissingFile.Error($"{where}.{option}", file);
-            }
-        }
-
         foreach (
             var error in repository.PullRequests is { } pulls
                 ? PullRequestValidation.Errors(repository, pulls, $"{where}.pullRequests")

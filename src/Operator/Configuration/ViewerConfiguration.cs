@@ -27,10 +27,6 @@ public sealed class ViewerConfiguration
         {
             yield return $"{where}.tokenFile: missing; without a token nobody could read the page by it";
         }
-        else if (!File.Exists(TokenFile))
-        {
-            yield return MissingFile.Error($"{where}.tokenFile", TokenFile);
-        }
 
         foreach (var unknown in (Repositories ?? []).Except(repositories))
         {

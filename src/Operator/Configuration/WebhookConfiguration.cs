@@ -39,10 +39,6 @@ public sealed class WebhookConfiguration
         {
             yield return $"{where}.secretFile: missing; without a secret anybody could call";
         }
-        else if (!File.Exists(SecretFile))
-        {
-            yield return MissingFile.Error($"{where}.secretFile", SecretFile);
-        }
 
         if (http.Listen.Length == 0)
         {

@@ -97,7 +97,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
 
     private ClusterProgress Evaluate(ProposedChange change, ClusterReport report)
     {
-        var leftOut = LeftOutParts.Changed(change.Fields, report.LeftOut).FirstOrDefault();
+        var leftOut = SkippedByChange.FindEdited(change.Fields, report.LeftOut).FirstOrDefault();
         var stage = report.Phase switch
         {
             ClusterPhase.Converged => leftOut is null ? ProgressStage.Done : ProgressStage.Stopped,
@@ -110,7 +110,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             change.Cluster,
             stage,
             report.Summary,
-            report.CurrentStep ?? leftOut,
+            report.CurrentStep ?? leftOut?.Message,
             report.Remaining,
             report.Blocker,
             WorseThanReviewed: report.Blocker?.Rule == ReconcileBlockers.WorseThanReviewed.Id || (stage == ProgressStage.Stopped && wasFine)

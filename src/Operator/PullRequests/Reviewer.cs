@@ -6,6 +6,7 @@ using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs;
@@ -167,7 +168,7 @@ internal sealed partial class Reviewer(
     /// compares the plans with and without the change. The cluster's current report is not a reliable baseline, because the cluster may be
     /// on an older commit or belong to another shard.
     /// </summary>
-    private async Task<ImmutableArray<string>> FindLeftOutAsync(
+    private async Task<ImmutableArray<SkippedResource>> FindLeftOutAsync(
         ProposedChange change,
         PlanForecast plan,
         DocumentSource source,
@@ -180,7 +181,7 @@ internal sealed partial class Reviewer(
         }
 
         var without = await clusters.PlanAsync(former, source, cancellationToken);
-        return LeftOutParts.Introduced(change.Fields, without.LeftOut, plan.LeftOut);
+        return SkippedByChange.FindIntroduced(change.Fields, without.LeftOut, plan.LeftOut);
     }
 
     private static ClusterDocument Approving(ClusterDocument document, string approval) =>

@@ -199,7 +199,7 @@ internal sealed class RepositoryRollout(
     /// <summary>Returns true if the change modifies a monitor, rule or AlertmanagerConfig that the cluster could not load.</summary>
     private bool LeavesOutChange(ClusterDocument former, ClusterDocument followed) =>
         known.Find(repository, followed.Key) is { LeftOut.IsEmpty: false } report
-        && !LeftOutParts.Changed(FieldChange.Between(former.Fields, followed.Fields), report.LeftOut).IsEmpty;
+        && !SkippedByChange.FindEdited(FieldChange.Between(former.Fields, followed.Fields), report.LeftOut).IsEmpty;
 
     private static string Digest(ClusterDocument document) =>
         ContentDigest.Compute(

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Plans;
@@ -35,7 +36,7 @@ public sealed record PlanForecast(
     /// The selected resources that the operator skips because they are invalid. Each entry contains the location, name and error, without a
     /// period. The entries also appear in <see cref="Warnings"/>.
     /// </summary>
-    public ImmutableArray<string> LeftOut { get; init; } = [];
+    public ImmutableArray<SkippedResource> LeftOut { get; init; } = [];
 
     /// <summary>Whether the change needs another commit, because a manifest is rejected or an approval is missing.</summary>
     public bool NeedsCommit => Verdict == PlanVerdict.Refused || Stop?.Approval is not null || !LeftOut.IsEmpty;

@@ -27,7 +27,7 @@ public sealed class SecretReader(IKubernetes client)
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            return (null, $"Secret {name} {DeniedRead.Words}");
+            return (null, DeniedRead.Describe(new(IsSecret: true, @namespace, name), "gitops-operator-etcd-tls"));
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {

@@ -60,7 +60,7 @@ public sealed record ClusterReport
     /// The selected resources in <see cref="Parts"/> that the operator skips because they are invalid. Each entry contains the location,
     /// name and error, without a period.
     /// </summary>
-    public ImmutableArray<string> LeftOut { get; init; } = [];
+    public ImmutableArray<SkippedResource> LeftOut { get; init; } = [];
 
     /// <summary>The cluster's certificates. Empty if the cluster does not use certificates.</summary>
     public ImmutableArray<CertificateReport> Certificates { get; init; } = [];

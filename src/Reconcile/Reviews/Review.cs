@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Specs;
 
@@ -49,7 +50,7 @@ public sealed record Review
     public string? WithoutLiveState { get; init; }
 
     /// <summary>The monitors, rules and AlertmanagerConfigs that the operator would skip as a result of the pull request.</summary>
-    public ImmutableArray<string> LeftOut => [.. Clusters.SelectMany(cluster => cluster.LeftOut).Distinct()];
+    public ImmutableArray<SkippedResource> LeftOut => [.. Clusters.SelectMany(cluster => cluster.LeftOut).Distinct()];
 
     /// <summary>The steps of all clusters.</summary>
     public IEnumerable<PlannedStep> Steps => Clusters.SelectMany(cluster => cluster.Plan?.Steps ?? []);
@@ -169,7 +170,7 @@ public sealed record ClusterReview(
     public ImmutableArray<DriftFact> Drift { get; init; } = [];
 
     /// <summary>The entries of <see cref="PlanForecast.LeftOut"/> that the pull request introduces.</summary>
-    public ImmutableArray<string> LeftOut { get; init; } = [];
+    public ImmutableArray<SkippedResource> LeftOut { get; init; } = [];
 
     /// <summary>The location of the manifest for which the plan was computed, or null if there is no manifest.</summary>
     public SourceLocation? Location { get; init; }

@@ -115,7 +115,7 @@ public sealed class OperatorAnswersTests
     public async Task A_part_that_is_left_out_is_named_and_only_a_commit_mends_it()
     {
         const string Fault = "rules.yaml:1: PrometheusRule a/b is left out: bad expression";
-        _sample.Add("platform", PageSample.Converged("team-000", 0) with { LeftOut = [Fault] });
+        _sample.Add("platform", PageSample.Converged("team-000", 0) with { LeftOut = [new(Fault)] });
         _leftOut = [Fault];
 
         await ExpectAsync(ExitCode.Blocked, ExitCode.Blocked);
@@ -219,7 +219,7 @@ public sealed class OperatorAnswersTests
     private PlanView NothingToDo(ClusterKey cluster)
     {
         var verdict = _stop is null ? PlanVerdict.NothingToDo : PlanVerdict.Waits;
-        var plan = new PlanForecast(cluster, "", Commit, [], [], default, [], verdict, _stop) { Noun = "member", LeftOut = _leftOut };
+        var plan = new PlanForecast(cluster, "", Commit, [], [], default, [], verdict, _stop) { Noun = "member", LeftOut = [.. _leftOut.Select(message => new SkippedResource(message))] };
         return PlanView.Create(plan, new("", Commit));
     }
 }

@@ -25,7 +25,7 @@ public sealed class StatusTextTests
         Repository = "platform",
         Phase = "Converged",
         Summary = "1/1 ready",
-        LeftOut = [Fault],
+        LeftOut = [new(Fault)],
     };
 
     private OperatorStatusDto Status => field ??= new() { Repositories = [_platform], Clusters = [_main] };

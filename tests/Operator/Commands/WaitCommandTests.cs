@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Operator.Tests.Outputs.Page;
+using GitOpsOperator.Reconcile.Reporting;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
@@ -33,7 +34,7 @@ public sealed class WaitCommandTests
                     "platform",
                     PageSample.Converged("team-000", 0) with
                     {
-                        LeftOut = ["rules.yaml:1: PrometheusRule a/b is left out: bad expression"],
+                        LeftOut = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
                     }
                 );
                 return Results.Ok();

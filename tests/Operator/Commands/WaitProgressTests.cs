@@ -2,6 +2,7 @@ using System.Text.Json;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
 
@@ -217,7 +218,7 @@ public sealed class WaitProgressTests
                     Cluster = "etcd/orders",
                     Phase = "Converged",
                     Summary = "2/2 ready",
-                    LeftOut = ["rules.yaml:1: PrometheusRule a/b is left out: bad expression"],
+                    LeftOut = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
                 },
             ],
         };

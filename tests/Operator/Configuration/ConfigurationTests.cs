@@ -165,12 +165,12 @@ public sealed class ConfigurationTests : IDisposable
         Assert.Collection(
             faults,
             fault => Assert.Contains("operatorId: 'Not a name'", fault, StringComparison.Ordinal),
-            fault => Assert.Contains("kubeconfig: /there/is/no/such/file does not exist", fault, StringComparison.Ordinal),
             fault => Assert.Contains("'twice' is given 2 times", fault, StringComparison.Ordinal),
             fault => Assert.Contains("repositories[0].url holds a user name or password", fault, StringComparison.Ordinal),
             fault => Assert.Contains("repositories[1].url is empty", fault, StringComparison.Ordinal),
             fault => Assert.Contains("repositories[1].interval: 0.01 s is too short; at least 1 s", fault, StringComparison.Ordinal),
-            fault => Assert.Contains("timing.settle: 1 s is too short; at least 5 s", fault, StringComparison.Ordinal)
+            fault => Assert.Contains("timing.settle: 1 s is too short; at least 5 s", fault, StringComparison.Ordinal),
+            fault => Assert.Contains("kubeconfig: /there/is/no/such/file does not exist", fault, StringComparison.Ordinal)
         );
         Assert.DoesNotContain(faults, fault => fault.Contains("secret", StringComparison.Ordinal));
     }

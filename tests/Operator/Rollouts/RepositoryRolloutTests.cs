@@ -193,13 +193,13 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     {
         _git.Commit("Another threshold", ("rules.yaml", Rule("common", "up == bool(")));
         await FollowAsync();
-        Converge(Canary, "rules.yaml:1: PrometheusRule monitoring/other is left out: it never was right");
-        Converge(Canary, "rules.yaml:1: PrometheusRule monitoring/common stays as it was last at work: promtool refuses it");
+        Converge(Canary, SkippedResource.Create("rules.yaml:1", "PrometheusRule monitoring/other", "it never was right"));
+        Converge(Canary, SkippedResource.Create("rules.yaml:1", "PrometheusRule monitoring/common", "promtool refuses it", keepsLastKnownGood: true));
 
         await FollowAsync();
 
         Assert.Equal("up == 0", ExpressionOf(Production, "common"));
-        Converge(Canary, "rules.yaml:1: PrometheusRule monitoring/other is left out: it never was right");
+        Converge(Canary, SkippedResource.Create("rules.yaml:1", "PrometheusRule monitoring/other", "it never was right"));
         await FollowAsync();
         Assert.Equal("up == bool(", ExpressionOf(Production, "common"));
     }
@@ -251,7 +251,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     private Task FollowAsync() => _repository.Follower.PassAsync(TestContext.Current.CancellationToken);
 
     /// <summary>The cluster says that it is as it was asked to be, but for what it leaves out.</summary>
-    private void Converge(ClusterKey cluster, params string[] leftOut) =>
+    private void Converge(ClusterKey cluster, params SkippedResource[] leftOut) =>
         _life.Known.Report(
             "platform",
             new()

@@ -10,7 +10,6 @@ public sealed class WebhookConfigurationTests
     [InlineData("github", "/dev/null", "*:8080", null)]
     [InlineData("gerrit", "/dev/null", "*:8080", "webhook.forge: 'gerrit' is not known; known: github, gitlab, gitea, bitbucket")]
     [InlineData("gitlab", "", "*:8080", "webhook.secretFile: missing; without a secret anybody could call")]
-    [InlineData("gitea", "/there/is/none", "*:8080", "webhook.secretFile: /there/is/none does not exist")]
     [InlineData("github", "/dev/null", "", "webhook: no forge can call, since http.listen is empty; give it, for example *:8080")]
     public void What_would_never_let_a_forge_in_is_said_at_the_start(string forge, string secretFile, string listen, string? expected) =>
         Assert.Equal(

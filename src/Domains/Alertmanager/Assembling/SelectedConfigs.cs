@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
@@ -46,9 +47,9 @@ internal sealed class SelectedConfigs
     {
         Remove(config);
         var verdict = _verdicts[config.Config.Name];
-        var note = $"{verdict.Place}: {verdict.Name} is left out: {why}";
+        var note = SkippedResource.Create(verdict.Place, verdict.Name, why);
         _verdicts[config.Config.Name] = verdict with { IsIn = false, Reason = why, LeftOut = note };
-        _notes.Add(note);
+        _notes.Add(note.Message);
     }
 
     /// <summary>Merges the last known good version of an AlertmanagerConfig instead of its current version.</summary>
@@ -63,9 +64,9 @@ internal sealed class SelectedConfigs
     public void MarkKeptAsBefore(string name, string why)
     {
         var verdict = _verdicts[name];
-        var note = $"{verdict.Place}: {verdict.Name} stays as it was last at work: {why}";
+        var note = SkippedResource.Create(verdict.Place, verdict.Name, why, keepsLastKnownGood: true);
         _verdicts[name] = verdict with { Reason = $"as it was last at work: {why}", LeftOut = note };
-        _notes.Add(note);
+        _notes.Add(note.Message);
     }
 
     private void Remove(ConfigRendering config) => _merged.RemoveAll(merged => merged.Config.Name == config.Config.Name);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
@@ -40,7 +41,7 @@ public sealed record RenderedConfiguration(
 public sealed record SelectedConfig(string Name, string Place, bool IsIn, string Reason)
 {
     /// <summary>
-    /// A message that explains why the resource was omitted or kept at its previous version. Null if the resource has no error.
+    /// Explains why the resource was omitted or kept at its previous version. Null if the resource has no error.
     /// </summary>
-    public string? LeftOut { get; init; }
+    public SkippedResource? LeftOut { get; init; }
 }

@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
@@ -36,7 +37,7 @@ public static class AlertmanagerForecast
         )
         {
             Noun = "replica",
-            LeftOut = [.. start.Rendered.Selection.Select(item => item.LeftOut).OfType<string>()],
+            LeftOut = [.. start.Rendered.Selection.Select(item => item.LeftOut).OfType<SkippedResource>()],
             Warnings =
             [
                 .. release is null ? [] : new[] { $"nothing is begun yet: {release.Reason}. {release.Remediation}" },

@@ -5,7 +5,6 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Rendering;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
@@ -70,8 +69,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
             {
                 return (
                     live.Rendered.Refusal ?? "no configuration can be made",
-                    DeniedRead.FindRemediation(live.Rendered.Refusal, "gitops-operator-alertmanager")
-                        ?? "Fix the document or the Secret that is named; until then the base configuration and the pods stay as they are"
+                    "Correct the manifest, Secret or permission in the message. Until then, the base configuration and the pods are "
+                        + "not changed"
                 );
             }
 

@@ -16,7 +16,7 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
     public ImmutableArray<SelectedObject> All => [.. _objects];
 
     /// <summary>Messages for the authors of the excluded resources.</summary>
-    public IEnumerable<string> Notes => _objects.Select(item => item.LeftOut).OfType<string>();
+    public IEnumerable<string> Notes => _objects.Select(item => item.LeftOut?.Message).OfType<string>();
 
     /// <summary>
     /// The path in Git of each included resource. If the manifest of a resource is unreadable, the previously recorded path is used.

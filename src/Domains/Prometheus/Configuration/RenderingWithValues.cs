@@ -157,14 +157,16 @@ internal sealed record RenderingWithValues(
 
     private static Lack LackOf(ValueUse use, ReferencedValues values, HashSet<ValueReference> forbidden)
     {
-        var isForbidden = forbidden.Contains(use.Reference);
-        return new($"{use.Reference} {(isForbidden ? DeniedRead.Words : FaultOf(use, values))}", !isForbidden);
+        var (isSecret, @namespace, name, _) = use.Reference;
+        return forbidden.Contains(use.Reference)
+            ? new(DeniedRead.Describe(new(isSecret, @namespace, name), "gitops-operator-prometheus"), IsMissing: false)
+            : new($"{use.Reference} {FaultOf(use, values)}", IsMissing: true);
     }
 
     /// <summary>Combines several problems into one. Returns null if the sequence is empty.</summary>
     private static Lack? Join(IEnumerable<Lack> lacks) =>
         lacks.ToArray() is { Length: > 0 } all
-            ? new(string.Join("; ", all.Select(lack => lack.Reason)), all.Any(lack => lack.IsMissing))
+            ? new(string.Join("; ", all.Select(lack => lack.Reason).Distinct()), all.Any(lack => lack.IsMissing))
             : null;
 
     private static ImmutableSortedDictionary<string, string> Files(

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
@@ -119,6 +120,6 @@ public sealed record SelectedObject(string Name, string Place, bool IsIn, string
     /// </summary>
     public string? Fault { get; init; }
 
-    /// <summary>A message that explains how an invalid resource was handled, or null if the resource is valid.</summary>
-    public string? LeftOut => Fault is null ? null : $"{Place}: {Name} {(IsIn ? "stays as it was last at work" : "is left out")}: {Fault}";
+    /// <summary>Describes how an invalid resource was handled, or null if the resource is valid.</summary>
+    public SkippedResource? LeftOut => Fault is null ? null : SkippedResource.Create(Place, Name, Fault, keepsLastKnownGood: IsIn);
 }

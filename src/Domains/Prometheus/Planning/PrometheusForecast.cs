@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
@@ -49,7 +50,7 @@ public static class PrometheusForecast
         {
             Noun = "replica",
             FollowsNodes = desired.OnEachNode,
-            LeftOut = [.. start.Rendered.Selection.Select(item => item.LeftOut).OfType<string>()],
+            LeftOut = [.. start.Rendered.Selection.Select(item => item.LeftOut).OfType<SkippedResource>()],
             Warnings =
             [
                 .. release is null ? [] : new[] { $"nothing is begun yet: {release.Reason}. {release.Remediation}" },

@@ -41,7 +41,7 @@ public static class PrometheusReport
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
             Remaining = DecisionReport.Remaining(decision, () => PrometheusForecast.Unfold(desired, live)),
             Blocker = decision.Blocker,
-            LeftOut = [.. live.Rendered.Selection.Select(item => item.LeftOut).OfType<string>()],
+            LeftOut = [.. live.Rendered.Selection.Select(item => item.LeftOut).OfType<SkippedResource>()],
             Findings = Bounded(live.Rendered.Notes),
         };
     }

@@ -44,8 +44,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
         DesiredFiles is null
             ? (
                 live.Rendered.Refusal ?? "no configuration can be made",
-                DeniedRead.FindRemediation(live.Rendered.Refusal, "gitops-operator-prometheus")
-                    ?? "Fix the document that is named; until then its own settings and its pods stay as they are"
+                "Correct the manifest, Secret or permission in the message. Until then, the Prometheus settings and pods are not changed"
             )
             : null;
 

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>Queries the running operator for the <c>plan</c> or <c>diff</c> output of all its clusters.</summary>
 internal static partial class OperatorAnswers
 {
-    private const string OtherWay = "Name its configuration by --config: then this command looks itself";
+    private const string OtherWay = "Specify the operator's configuration with --config to query the clusters directly";
 
     /// <summary>How long to wait for the operator to observe the clusters after a commit.</summary>
     private static readonly TimeSpan TimeToLook = TimeSpan.FromSeconds(5);
@@ -40,7 +40,7 @@ internal static partial class OperatorAnswers
             if (await one.ReadSettingsAsync(cancellationToken) is null)
             {
                 throw new CommandException(
-                    $"The operator {one.Name} is older than this program, and does not give its {question}. {OtherWay}"
+                    $"The operator {one.Name} is older than this CLI and does not support the {question} query. {OtherWay}"
                 );
             }
 
@@ -58,7 +58,7 @@ internal static partial class OperatorAnswers
             {
                 if (!ClusterKey.TryParse(cluster.Cluster, out var key))
                 {
-                    Add(unknown, $"{cluster.Cluster}", "this program does not know such clusters");
+                    Add(unknown, $"{cluster.Cluster}", "this CLI does not support this kind of cluster");
                     continue;
                 }
 
@@ -83,7 +83,7 @@ internal static partial class OperatorAnswers
 
         if (answers.Count + unknown.Count + findings.Count == 0)
         {
-            unknown.Add($"The operator {running.Name} knows no cluster: none of the documents that it reads defines one");
+            unknown.Add($"The operator {running.Name} manages no clusters, because its repositories do not define any");
         }
 
         return new([.. answers.Values], [.. findings.Distinct()])
@@ -144,12 +144,12 @@ internal static partial class OperatorAnswers
         var read = DriftTime.Read(repository.Polled) is { } polled ? $", read {AgeText.Format(now - polled)} ago" : "";
         return isFresh && repository.Error is null
             ? $"at {PlanText.ShortCommit(revision)}, the newest commit"
-            : $"at {PlanText.ShortCommit(revision)}{read}; a commit that was pushed since is not looked at";
+            : $"at {PlanText.ShortCommit(revision)}{read}. Newer commits are not included";
     }
 
     /// <summary>Returns the reason why the repository's newest commit is unknown, or null if the commit is known.</summary>
     private static string? WhyUnknown(RepositoryStatusDto repository) =>
-        repository.Error ?? (repository.Polled is null ? "the operator has not read it yet" : null);
+        repository.Error ?? (repository.Polled is null ? "the operator has not read the repository yet" : null);
 
     /// <summary>
     /// Describes the progress of an incomplete rollout. Returns null if every cluster has started to apply the newest commit.
@@ -163,7 +163,7 @@ internal static partial class OperatorAnswers
         }
 
         var stopped = rollout?.Stopped is { } reason ? $". {reason}" : "";
-        return $"{left} of its clusters do not follow {rollout?.Revision} yet: {rollout?.Summary}{stopped}";
+        return $"commit {rollout?.Revision} has not reached {left} of the clusters yet: {rollout?.Summary}{stopped}";
     }
 
     /// <summary>
@@ -171,7 +171,7 @@ internal static partial class OperatorAnswers
     /// </summary>
     private static string? WhyWaiting(ClusterReport? report) =>
         report is { Phase: ClusterPhase.Progressing or ClusterPhase.Blocked }
-            ? $"it is not as git says yet: {LiveDiff.DescribeWaysOut(report.Blocker) ?? report.Doing}"
+            ? $"the cluster does not match Git yet: {LiveDiff.DescribeWaysOut(report.Blocker) ?? report.Doing}"
             : null;
 
     /// <summary>Returns the reason why a cluster needs another commit before it can converge, or null if no such reason is known.</summary>
@@ -185,17 +185,17 @@ internal static partial class OperatorAnswers
     {
         if (report?.Blocker is { } blocker && blocker.Rule == ReconcileBlockers.PassFailed.Id)
         {
-            return $"the operator could not look at it: {blocker.Reason}";
+            return $"the operator cannot observe the cluster: {blocker.Reason}";
         }
 
         if (answer is null)
         {
             // An orphan has no manifest to compare with, and a rejected manifest is already reported as a validation error.
             var isRefused = report?.Phase == ClusterPhase.Refused || report?.Blocker?.Rule == ReconcileBlockers.DocumentUnusable.Id;
-            return isRefused || report?.Phase == ClusterPhase.Orphaned ? null : "the operator has not looked at it yet";
+            return isRefused || report?.Phase == ClusterPhase.Orphaned ? null : "the operator has not reconciled the cluster yet";
         }
 
-        return isPending ? "the operator has not looked at it since git has changed" : null;
+        return isPending ? "the operator has not reconciled the cluster since the latest commit" : null;
     }
 
     /// <summary>

@@ -22,7 +22,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
     /// <summary>The progress to show until the operator responds for the first time.</summary>
-    public static WaitProgress Unanswered { get; } = new(false, ExitCode.Progressing, "the operator does not answer yet");
+    public static WaitProgress Unanswered { get; } = new(false, ExitCode.Progressing, "waiting for the operator to respond");
 
     /// <summary>Returns the progress to show while the operator is polling its repositories.</summary>
     public static WaitProgress Polling(ClusterKey cluster) =>
@@ -56,24 +56,24 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         if (revision is not null && FindBehind(status.Repositories ?? [], written) is { Count: > 0 } behind)
         {
             var error = behind.Select(repository => repository.Error).FirstOrDefault(error => error is not null);
-            return new(false, ExitCode.Progressing, $"{cluster}: {revision} is not followed yet{(error is null ? "" : $": {error}")}");
+            return new(false, ExitCode.Progressing, $"{cluster}: the operator has not read commit {revision} yet{(error is null ? "" : $": {error}")}");
         }
 
         // If a force push reset the branch to the requested commit, the operator rejects the rewritten history. The applied history still
         // contains that commit, so the check above misses this case.
         if (FindUnread(status.Repositories ?? [], written) is { } unread && (revision is null || IsRewritten(unread)))
         {
-            return new(false, ExitCode.Progressing, $"{cluster}: the repository {unread.Name} cannot be followed now: {unread.Error}");
+            return new(false, ExitCode.Progressing, $"{cluster}: cannot read repository {unread.Name}: {unread.Error}");
         }
 
         if (written is null && revision is not null && IsCertain(status, cluster))
         {
-            return new(true, ExitCode.Error, $"{cluster}: {revision} is followed, and no document of it defines the cluster");
+            return new(true, ExitCode.Error, $"{cluster}: no manifest in commit {revision} defines this cluster");
         }
 
         if (written?.Read() is not { } report || written.Pending == true)
         {
-            return new(false, ExitCode.Progressing, $"{cluster}: not looked at yet");
+            return new(false, ExitCode.Progressing, $"{cluster}: not reconciled yet");
         }
 
         return FromReport(report);
@@ -114,8 +114,8 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         var text = $"{report.Cluster}: {report.Phase}: {(doing.Length > 0 ? doing : report.Summary)}";
         if (report is { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: false })
         {
-            var without = $"{report.Cluster}: {ClusterReport.DescribeLeftOut(report.LeftOut.Length)}; {report.Summary}";
-            return new(true, ExitCode.Blocked, without, "Correct it in git") { LeftOut = report.LeftOut };
+            var without = $"{report.Cluster}: {ClusterReport.DescribeLeftOut(report.LeftOut.Length)}, {report.Summary}";
+            return new(true, ExitCode.Blocked, without, "Correct the manifests in Git") { LeftOut = [.. report.LeftOut.Select(resource => resource.Message)] };
         }
 
         if (report.Phase == ClusterPhase.Converged)

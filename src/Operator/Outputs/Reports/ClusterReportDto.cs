@@ -173,7 +173,7 @@ internal sealed class ClusterReportDto
     public static ClusterReportDto Complete(ClusterReport report)
     {
         var written = FromReport(report);
-        written.LeftOut = report.LeftOut.IsEmpty ? null : [.. report.LeftOut];
+        written.LeftOut = report.LeftOut.IsEmpty ? null : [.. report.LeftOut.Select(resource => resource.Message)];
         written.Backup = report.Backup is { } backup
             ? new() { Kept = DriftTime.Shown(backup.Kept), Due = DriftTime.Shown(backup.Due) }
             : null;
@@ -270,7 +270,7 @@ internal sealed class ClusterReportDto
                     : null,
                 BlockedSince = DriftTime.Read(Blocked?.Since),
                 Findings = [.. Findings ?? []],
-                LeftOut = [.. LeftOut ?? []],
+                LeftOut = [.. (LeftOut ?? []).Select(message => new SkippedResource(message))],
                 LastIncident =
                     LastIncident is { Member: { } member, Because: { } because } incident && DriftTime.Read(incident.Lost) is { } lost
                         ? new(member, lost, because, DriftTime.Read(incident.Ended), incident.Outcome)

@@ -46,10 +46,6 @@ internal sealed class GitHubKind : IForgeKind
         {
             yield return "privateKeyFile: missing; name the .pem file that GitHub gave for the App";
         }
-        else if (!File.Exists(app.PrivateKeyFile))
-        {
-            yield return $"privateKeyFile: {app.PrivateKeyFile} does not exist; name the .pem file that GitHub gave for the App";
-        }
     }
 
     public IForge Open(ForgeOptions options, TimeProvider time) => new GitHubForge(options, time);

@@ -66,7 +66,7 @@ public sealed class UnreadConfigTests
         foreach (var life in (AlertmanagerDocument[])[AlertmanagerDomain.KeepingBroken(damaged, before), damaged])
         {
             // So nobody takes the commit for carried out.
-            var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut).OfType<string>();
+            var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut?.Message).OfType<string>();
             Assert.Contains("AlertmanagerConfig team-a/alerts stays as it was last at work", Assert.Single(told), StringComparison.Ordinal);
         }
 

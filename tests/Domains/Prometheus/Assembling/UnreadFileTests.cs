@@ -72,7 +72,7 @@ public sealed class UnreadFileTests
         foreach (var life in (PrometheusDocument[])[PrometheusDomain.KeepingBroken(damaged, before), damaged])
         {
             // So nobody takes the commit for carried out.
-            var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut).OfType<string>();
+            var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut?.Message).OfType<string>();
             Assert.Contains($"{kind} monitoring/shop stays as it was last at work", Assert.Single(told), StringComparison.Ordinal);
         }
 

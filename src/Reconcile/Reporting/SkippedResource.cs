@@ -1,0 +1,28 @@
+namespace GitOpsOperator.Reconcile.Reporting;
+
+/// <summary>A monitor, rule or AlertmanagerConfig whose current manifest the operator does not apply because of an error.</summary>
+/// <param name="Message">The complete message for users.</param>
+public sealed record SkippedResource(string Message)
+{
+    /// <summary>
+    /// The resource, formatted as <c>KIND NAMESPACE/NAME</c>. Null in a report from the status API, which returns only the message.
+    /// </summary>
+    public string? Name { get; init; }
+
+    /// <summary>The error in the manifest. Null in a report from the status API.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>True if the configuration still includes the resource's last known good version.</summary>
+    public bool KeepsLastKnownGood { get; init; }
+
+    /// <param name="location">The file and line in Git, or a note that the resource exists only in the cluster.</param>
+    public static SkippedResource Create(string location, string name, string error, bool keepsLastKnownGood = false) =>
+        new($"{location}: {name} {(keepsLastKnownGood ? "keeps its last known good version" : "is skipped")}: {error}")
+        {
+            Name = name,
+            Error = error,
+            KeepsLastKnownGood = keepsLastKnownGood,
+        };
+
+    public override string ToString() => Message;
+}

@@ -1,0 +1,34 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Reconcile.Reviews;
+
+/// <summary>Determines which monitors, rules and AlertmanagerConfigs the operator skips as a result of a change.</summary>
+public static class SkippedByChange
+{
+    /// <summary>
+    /// Returns the resources that the operator would skip because of a change. The result also includes skipped resources that the change
+    /// edits but does not fix.
+    /// </summary>
+    /// <param name="before">The resources that are skipped without the change.</param>
+    public static ImmutableArray<SkippedResource> FindIntroduced(
+        ImmutableArray<FieldChange> changes,
+        IEnumerable<SkippedResource> before,
+        ImmutableArray<SkippedResource> after
+    )
+    {
+        var known = before.Select(WithoutLocation).ToHashSet();
+        return [.. after.Where(resource => !known.Contains(WithoutLocation(resource))).Union(FindEdited(changes, after))];
+    }
+
+    /// <summary>Returns the skipped resources that the change edits.</summary>
+    public static ImmutableArray<SkippedResource> FindEdited(ImmutableArray<FieldChange> changes, ImmutableArray<SkippedResource> skipped)
+    {
+        var edited = changes.Where(field => field.Becomes is not null).Select(field => field.Part).OfType<string>().ToHashSet();
+        return [.. skipped.Where(resource => resource.Name is { } name && edited.Contains(name))];
+    }
+
+    /// <summary>Omits the file location, because unrelated edits earlier in the file change the line number.</summary>
+    private static (string?, string?, bool) WithoutLocation(SkippedResource resource) =>
+        (resource.Name, resource.Error, resource.KeepsLastKnownGood);
+}
