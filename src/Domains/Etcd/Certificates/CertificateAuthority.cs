@@ -106,7 +106,8 @@ internal static class CertificateAuthority
 
         return issuer.GetRSAPrivateKey() is { } rsa
             ? X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1)
-            : throw new CryptographicException($"Keys of {issuer.PublicKey.Oid.FriendlyName} sign nothing here");
+            : throw new CryptographicException(
+                $"Cannot sign with a key of type {issuer.PublicKey.Oid.FriendlyName}. Use an ECDSA or RSA key");
     }
 
     /// <summary>Returns the reason why the certificate cannot be used as a CA, or null if it is usable.</summary>
@@ -114,12 +115,12 @@ internal static class CertificateAuthority
     {
         if (!IsOne(certificate))
         {
-            return "is none of an authority that has signed itself, which is needed";
+            return "must be a self-signed CA certificate";
         }
 
         if (certificate.GetRSAPublicKey() is { KeySize: < LeastRsaBits and var bits })
         {
-            return string.Create(CultureInfo.InvariantCulture, $"has an RSA key of {bits} bits, and {LeastRsaBits} are needed");
+            return string.Create(CultureInfo.InvariantCulture, $"has a {bits}-bit RSA key, but the minimum is {LeastRsaBits} bits");
         }
 
         return certificate.GetRSAPublicKey() is null && certificate.GetECDsaPublicKey() is null

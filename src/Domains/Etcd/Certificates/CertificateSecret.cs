@@ -73,7 +73,7 @@ internal static class CertificateSecret
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
             // Omit the exception's message, because it might quote the private key.
-            return (null, $"{CertificateKey} and {PrivateKey} of Secret {secret.Metadata.Name} are no certificate with its key");
+            return (null, $"{CertificateKey} and {PrivateKey} in Secret {secret.Metadata.Name} are not a valid key pair");
         }
     }
 }

@@ -34,16 +34,16 @@ internal static class GivenCertificate
                 trusted.ImportFromPem(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey) ?? "");
                 if (trusted.FirstOrDefault(authority => IsSignedBy(certificate, authority, now)) is not { } signer)
                 {
-                    return (null, $"the certificate in {name} is signed by none of the authorities in its {CertificateSecret.TrustKey}");
+                    return (null, $"the certificate in {name} is not signed by any CA in {CertificateSecret.TrustKey}");
                 }
 
                 return CertificateAuthority.FaultOf(signer) is { } wrong
-                    ? (null, $"the certificate of the authority in {CertificateSecret.TrustKey} of {name} {wrong}")
+                    ? (null, $"the CA certificate ({CertificateSecret.TrustKey}) in {name} {wrong}")
                     : (signer.ExportCertificatePem(), null);
             }
             catch (CryptographicException)
             {
-                return (null, $"{CertificateSecret.TrustKey} of {name} holds something else than certificates");
+                return (null, $"{CertificateSecret.TrustKey} in {name} contains invalid certificate data");
             }
             finally
             {
@@ -76,10 +76,10 @@ internal static class GivenCertificate
 
         if (uses.All(use => use.Value != ClientUse))
         {
-            return "is not for clients, and whoever connects to a member shows it as one";
+            return "lacks the clientAuth extended key usage, which is required to connect to a member";
         }
 
-        return serves && uses.All(use => use.Value != ServerUse) ? "is not for servers" : null;
+        return serves && uses.All(use => use.Value != ServerUse) ? "lacks the serverAuth extended key usage" : null;
     }
 
     private static bool IsSignedBy(X509Certificate2 certificate, X509Certificate2 authority, DateTimeOffset now)

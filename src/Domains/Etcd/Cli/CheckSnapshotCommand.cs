@@ -20,8 +20,8 @@ internal static class CheckSnapshotCommand
         var version = new Argument<string>("version");
         var command = new OperatorCommand(
             "check-snapshot",
-            "Check that a release of etcd may begin with a snapshot.",
-            OperatorCommand.Exit(ExitCode.Success, "it may")
+            "Check whether an etcd version can start from a snapshot.",
+            OperatorCommand.Exit(ExitCode.Success, "the snapshot is compatible")
         )
         {
             file,
@@ -34,7 +34,7 @@ internal static class CheckSnapshotCommand
                 var text = parsed.GetRequiredValue(version);
                 Check(
                     parsed.GetRequiredValue(file),
-                    EtcdVersion.TryParse(text, out var desired) ? desired : throw new CommandException($"'{text}' is no version of etcd")
+                    EtcdVersion.TryParse(text, out var desired) ? desired : throw new CommandException($"invalid etcd version '{text}'")
                 );
                 return Task.FromResult(ExitCode.Success);
             }
@@ -50,8 +50,8 @@ internal static class CheckSnapshotCommand
         if (VersionOf(path) is { } of && of.IsOfNewerMinorThan(desired) && EtcdVersionRules.CheckSnapshot(of, desired) is { } refused)
         {
             throw new CommandException(
-                $"the snapshot is of etcd {of.MinorRelease}, and spec.version is {desired}: {refused.Reason}; give a version of "
-                    + $"{of.MinorRelease}, or another snapshot"
+                $"cannot restore a snapshot from etcd {of.MinorRelease} with spec.version {desired}: {refused.Reason}. Set "
+                    + $"spec.version to a {of.MinorRelease} release, or use a different snapshot"
             );
         }
     }

@@ -18,18 +18,18 @@ internal static class ConvertCommand
 
     public static Command Create(ImmutableArray<DocumentKind> kindsOfOthers)
     {
-        var file = new Argument<string>("file") { Description = "A file with documents of CoreOS' or etcd-io's etcd-operator" };
+        var file = new Argument<string>("file") { Description = "File with manifests for the CoreOS or etcd-io etcd-operator" };
         var command = new OperatorCommand(
             "convert",
             """
-            Convert another operator's etcd documents to this operator's format, and print them. Both mean the same: a cluster that
-            this operator created from the originals is unchanged when you replace them. Neither form takes over a cluster that the other
-            operator still runs; docs/etcd/migration.md describes how to migrate it.
+            Convert another operator's etcd manifests to this operator's format, and print the result. If this operator already runs a
+            cluster from the original manifest, switching to the converted manifest does not change the cluster. Converting a manifest
+            does not migrate a cluster that the other operator still runs. See docs/etcd/migration.md for migration steps.
 
-            Fields without a counterpart are reported as by validate. A document with an error is not printed.
+            Unsupported fields are reported in the same way as in the validate command. Manifests with errors are not printed.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "all documents printed"),
-            OperatorCommand.Exit(ExitCode.Blocked, "errors in documents")
+            OperatorCommand.Exit(ExitCode.Success, "all manifests were converted"),
+            OperatorCommand.Exit(ExitCode.Blocked, "at least one manifest has errors")
         )
         {
             file,
@@ -40,12 +40,12 @@ internal static class ConvertCommand
                 var path = parsed.GetRequiredValue(file);
                 if (!DocumentReader.IsDocumentFile(path))
                 {
-                    throw new CommandException($"{path}: documents are in files whose names end in .yaml or .yml");
+                    throw new CommandException($"{path}: the file name must end in .yaml or .yml");
                 }
 
                 if (new FileInfo(path) is { Exists: true, Length: > MaxFile and var length })
                 {
-                    throw new CommandException($"{path} has {length} bytes, which no document does");
+                    throw new CommandException($"{path} is too large for a manifest file ({length} bytes)");
                 }
 
                 var state = new DocumentReader([new EtcdClusterKind(), .. kindsOfOthers]).Read([
@@ -68,7 +68,7 @@ internal static class ConvertCommand
 
                 return state.Documents.OfType<EtcdClusterDocument>().Any(document => document.WrittenFor is not null)
                     ? ExitCode.Success
-                    : throw new CommandException($"{path} defines no cluster of another operator");
+                    : throw new CommandException($"{path} contains no etcd cluster manifests written for another operator");
             }
         );
         return command;

@@ -20,8 +20,8 @@ internal static class OpenRestoredCommands
         var folder = new Argument<string>("folder");
         var command = new OperatorCommand(
             "make-loopback-keys",
-            "Write a certificate for an etcd that only its own pod reaches, and for its user root.",
-            OperatorCommand.Exit(ExitCode.Success, "written")
+            "Generate a certificate for a temporary loopback etcd and its root user.",
+            OperatorCommand.Exit(ExitCode.Success, "the certificate was written")
         )
         {
             folder,
@@ -43,8 +43,8 @@ internal static class OpenRestoredCommands
         var folder = new Argument<string>("folder");
         var command = new OperatorCommand(
             "open-restored",
-            "Have the etcd on restored data serve whoever connects.",
-            OperatorCommand.Exit(ExitCode.Success, "its authentication is off")
+            "Disable etcd authentication in restored data.",
+            OperatorCommand.Exit(ExitCode.Success, "authentication is disabled")
         )
         {
             url,

@@ -38,8 +38,8 @@ internal static class ProveSnapshotCommand
         var retain = new Option<string?>("--retain");
         var command = new OperatorCommand(
             "prove-snapshot",
-            "Ask the etcd that serves a copy of a snapshot what it has, and store the snapshot.",
-            OperatorCommand.Exit(ExitCode.Success, "proven")
+            "Verify a snapshot by querying a temporary etcd that serves a copy, then upload the snapshot.",
+            OperatorCommand.Exit(ExitCode.Success, "the snapshot was verified")
         )
         {
             url,
@@ -131,7 +131,7 @@ internal static class ProveSnapshotCommand
             catch (EtcdCallException e)
             {
                 throw new CommandException(
-                    $"The etcd on a copy of the snapshot serves nothing after {within.TotalSeconds:0} s: {e.Message}"
+                    $"The temporary etcd did not serve the snapshot's data within {within.TotalSeconds:0} s: {e.Message}"
                 );
             }
 
@@ -147,7 +147,7 @@ internal static class ProveSnapshotCommand
             var status = await etcd.StatusAsync(cancellationToken);
             return EtcdVersion.TryParse(status.Version, out var version)
                 ? new(version, status.Revision, keys)
-                : throw new CommandException($"What answers at {etcd.Url} says no release of etcd, but {status.Version}");
+                : throw new CommandException($"The server at {etcd.Url} reported an invalid etcd version: {status.Version}");
         }
         catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
         {

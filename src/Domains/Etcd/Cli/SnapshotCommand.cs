@@ -18,32 +18,34 @@ internal static class SnapshotCommand
 {
     public static Command Create(ProgramAccess program)
     {
-        var cluster = new Argument<string>("cluster") { Description = "etcd/NAME such as etcd/orders, or etcd/NAMESPACE/NAME" };
+        var cluster = new Argument<string>("cluster") { Description =
+            "Cluster to snapshot, as etcd/NAME or etcd/NAMESPACE/NAME. Example: etcd/orders" };
         var kubeconfig = new Option<string?>("--kubeconfig")
         {
             Description =
-                "Kubeconfig file; default: KUBECONFIG or ~/.kube/config, else the pod's service account. Also: GITOPS_OPERATOR_KUBECONFIG",
+                "Path to the kubeconfig file. Defaults to KUBECONFIG, then ~/.kube/config, then the pod's service account. "
+                    + "Environment variable: GITOPS_OPERATOR_KUBECONFIG",
         };
-        var context = new Option<string?>("--context") { Description = "Context of the kubeconfig; default: its current one" };
+        var context = new Option<string?>("--context") { Description = "Kubeconfig context to use. Defaults to the current context" };
         var @namespace = new Option<string?>("--namespace", "-n") { Description = "Namespace of the cluster" };
         var timeout = new Option<int>("--timeout") { Description = "Seconds to wait for the snapshot", DefaultValueFactory = _ => 600 };
         timeout.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int>() is < 1 or > 86400)
             {
-                result.AddError("--timeout: give 1 to 86400 seconds");
+                result.AddError("--timeout must be between 1 and 86400 seconds");
             }
         });
         var command = new OperatorCommand(
             "snapshot",
             """
-            Ask the running operator to take a snapshot of an etcd cluster now. It is taken from a healthy member, verified with etcd's
-            own tools, and stored on the PVC NAME-snapshots, which keeps backup.keep snapshots (default 2). Nothing else is changed.
+            Take an on-demand snapshot of an etcd cluster. The running operator takes the snapshot from a healthy member, verifies it
+            with etcd's own tools, and stores it on the PVC NAME-snapshots. The backup.keep field sets how many snapshots the PVC keeps
+            (default 2). The command makes no other changes to the cluster.
 
-            The command fails if the cluster does not exist, if no operator acts on the request in time, or if the snapshot fails;
-            the message says which.
+            The command reports an error if the cluster does not exist, if the request times out, or if the snapshot fails.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the snapshot is stored")
+            OperatorCommand.Exit(ExitCode.Success, "the snapshot was stored")
         )
         {
             cluster,
@@ -58,7 +60,8 @@ internal static class SnapshotCommand
                 var named = parsed.GetRequiredValue(cluster);
                 var key =
                     KeyOf(named, parsed.GetValue(@namespace))
-                    ?? throw new CommandException($"'{named}' names no etcd cluster; it is named as in etcd/orders or etcd/shop/orders");
+                    ?? throw new CommandException(
+                        $"invalid etcd cluster name '{named}'. Use a name such as etcd/orders or etcd/shop/orders");
                 using var connection = program.Connect(parsed.GetValue(kubeconfig), parsed.GetValue(context));
                 using var loggers = program.Loggers();
                 await TakeAsync(
@@ -92,23 +95,25 @@ internal static class SnapshotCommand
         var names = new EtcdNames(cluster);
         var record =
             await ReadAsync(client, cluster.Namespace, names.Record, cancellationToken)
-            ?? throw new CommandException($"There is no cluster {cluster}: namespace {cluster.Namespace} has no ConfigMap {names.Record}");
+            ?? throw new CommandException(
+                $"Cluster {cluster} not found: ConfigMap {names.Record} does not exist in namespace {cluster.Namespace}");
         var file = string.Create(CultureInfo.InvariantCulture, $"by-hand-{time.GetUtcNow():yyyyMMdd-HHmmss}.db");
         var answer =
             await AskAndWaitAsync(connection, cluster, record, file, timeout, time, loggers, cancellationToken)
             ?? throw new CommandException(
-                $"No snapshot of {cluster} was taken within {timeout.TotalSeconds:0} s. Is the operator running, and does the "
-                    + "cluster's status say why it "
-                    + "waits (suspended, no healthy member, a member being changed)?"
+                $"Timed out after {timeout.TotalSeconds:0} s waiting for a snapshot of {cluster}. Check that the operator is "
+                    + "running. Then check the cluster's status, because the operator waits if the cluster is suspended, has no "
+                    + "healthy member, or is changing a member."
             );
         if (answer.Fault is { } fault)
         {
-            throw new CommandException($"The snapshot of {cluster} was not taken: {fault}");
+            throw new CommandException($"Cannot take a snapshot of {cluster}: {fault}");
         }
 
         await Console.Error.WriteLineAsync($"Kubernetes API: {connection.Client.BaseUri}");
         Console.WriteLine(
-            $"{answer.Place ?? file} of {cluster} is verified and kept on claim {names.SnapshotClaim} in namespace {cluster.Namespace}"
+            $"Snapshot {answer.Place ?? file} of {cluster} was verified and stored on PVC {names.SnapshotClaim} in namespace "
+                + $"{cluster.Namespace}"
         );
     }
 

@@ -20,7 +20,8 @@ internal static class SnapshotStoreCommands
         var name = new Argument<string>("name");
         var path = new Argument<string>("file");
         var store = new Option<string>("--store") { Required = true };
-        var command = new OperatorCommand("fetch-snapshot", "Fetch a snapshot.", OperatorCommand.Exit(ExitCode.Success, "fetched"))
+        var command = new OperatorCommand("fetch-snapshot",
+            "Download a snapshot from an object store.", OperatorCommand.Exit(ExitCode.Success, "the snapshot was downloaded"))
         {
             name,
             path,
@@ -41,7 +42,7 @@ internal static class SnapshotStoreCommands
     }
 
     internal static EtcdObjectStore Read(string store) =>
-        JsonSerializer.Deserialize<EtcdObjectStore>(store) ?? throw new CommandException("--store is null");
+        JsonSerializer.Deserialize<EtcdObjectStore>(store) ?? throw new CommandException("--store must not be null");
 
     internal static async Task<string> TranslateStoreErrorsAsync(Func<Task<string>> call)
     {

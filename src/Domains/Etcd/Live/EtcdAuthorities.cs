@@ -108,7 +108,7 @@ internal sealed class EtcdAuthorities
             (use.Issuers.IsEmpty || use.Issuers.Contains(one.KeyId)) && CertificateAuthority.HasMade(one.Pem, _names.Cluster.Name)
         );
         return isLost
-            ? Faulty(use, $"Secret {_names.Authority} is gone") with
+            ? Faulty(use, $"Secret {_names.Authority} is missing") with
             {
                 Rotation = use.History?.Rotation,
             }

@@ -137,13 +137,13 @@ internal static class EtcdPod
     private static string? WaitingReason(V1Pod pod, V1ContainerStatus? container) =>
         PhaseOf(pod.Status?.Phase) switch
         {
-            _ when pod.Metadata.DeletionTimestamp is not null => "its pod is ending",
-            PodPhase.Ended => $"its pod has ended: {Cut(pod.Status?.Message ?? pod.Status?.Reason ?? "the kubelet does not say why")}",
-            PodPhase.Unknown => "its kubelet does not say how its pod is",
+            _ when pod.Metadata.DeletionTimestamp is not null => "its pod is terminating",
+            PodPhase.Ended => $"its pod has terminated: {Cut(pod.Status?.Message ?? pod.Status?.Reason ?? "no reason was reported")}",
+            PodPhase.Unknown => "the kubelet is not reporting the pod's status",
             _ when container?.State is { Running: not null } or { Terminated: not null } || Crash(container) is not null => null,
             _ when container?.State?.Waiting is { Reason: { Length: > 0 } } waiting =>
-                $"its container is not started: {Words(waiting, ImageOf(pod.Spec))}",
-            _ => "its container is not started",
+                $"its container has not started: {Words(waiting, ImageOf(pod.Spec))}",
+            _ => "its container has not started",
         };
 
     /// <summary>
@@ -154,7 +154,7 @@ internal static class EtcdPod
     {
         if (waiting.Reason is "ErrImagePull" or "ImagePullBackOff")
         {
-            return $"ErrImagePull: image {image} cannot be pulled";
+            return $"ErrImagePull: cannot pull image {image}";
         }
 
         return waiting.Message is { Length: > 0 } message ? $"{waiting.Reason}: {Cut(message)}" : waiting.Reason;
@@ -183,14 +183,14 @@ internal static class EtcdPod
 
         if (statuses.FirstOrDefault(status => status.State?.Terminated is null) is not { } next)
         {
-            return "the kubelet has not taken up its pod";
+            return "the kubelet has not started the pod yet";
         }
 
         return next.State?.Waiting is { Reason: { Length: > 0 } } ? NotStarted(pod, next) : null;
     }
 
     private static string NotStarted(V1Pod pod, V1ContainerStatus container) =>
-        "its container is not started: "
+        "its container has not started: "
         + Words(container.State.Waiting, container.Image is { Length: > 0 } image ? image : ImageOf(pod, container.Name));
 
     private static string? ImageOf(V1Pod pod, string container) =>
@@ -212,14 +212,14 @@ internal static class EtcdPod
         }
 
         return condition.Message is not { Length: > 0 } message
-            ? $"no node takes its pod: {condition.Reason}"
-            : $"no node takes its pod: {Cut(message)}";
+            ? $"its pod cannot be scheduled: {condition.Reason}"
+            : $"its pod cannot be scheduled: {Cut(message)}";
     }
 
     private static string? FaultOf(V1ContainerStatus? container, string? image)
     {
         var ended = container?.State?.Terminated ?? container?.LastState?.Terminated;
-        var how = ended is null ? null : string.Create(CultureInfo.InvariantCulture, $"etcd exited with {ended.ExitCode}");
+        var how = ended is null ? null : string.Create(CultureInfo.InvariantCulture, $"etcd exited with code {ended.ExitCode}");
         return CannotStart(container) ? how ?? Words(container!.State.Waiting, image) : how;
     }
 

@@ -37,7 +37,7 @@ public static class EtcdRecordJson
         var size = Encoding.UTF8.GetByteCount(json);
         return size <= SizeLimit
             ? json
-            : throw new InvalidOperationException($"The record would be {size} bytes, and a ConfigMap takes {SizeLimit}");
+            : throw new InvalidOperationException($"The operator's record is too large for a ConfigMap ({size} bytes, limit {SizeLimit})");
     }
 
     /// <returns>The cluster record, or the reason why the record cannot be read.</returns>
@@ -45,7 +45,7 @@ public static class EtcdRecordJson
     {
         if (configMap.Data is null || !configMap.Data.TryGetValue(Key, out var json))
         {
-            return (null, $"its ConfigMap has no key {Key}");
+            return (null, $"the key {Key} is missing");
         }
 
         try
@@ -58,17 +58,19 @@ public static class EtcdRecordJson
                 || !version.TryGetInt32(out var number)
             )
             {
-                return (null, "it does not say its version");
+                return (null, "the format version is missing or invalid");
             }
 
             if (number != CurrentVersion)
             {
-                return (null, $"it has version {number}, and this operator reads version {CurrentVersion}: another release has written it");
+                return (null,
+                    $"a different operator release wrote format version {number}, but this release supports only version "
+                    + $"{CurrentVersion}");
             }
 
             if (document.Deserialize<Envelope>(Options)?.Record is not { } record)
             {
-                return (null, "it is empty");
+                return (null, "the record is empty");
             }
 
             return Contradiction(record) is { } contradiction ? (null, contradiction) : (record, null);
@@ -76,7 +78,7 @@ public static class EtcdRecordJson
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
             // The serializer throws NotSupportedException for an intent without a type discriminator.
-            return (null, $"it is broken: {e.Message}");
+            return (null, $"invalid JSON: {e.Message}");
         }
     }
 
@@ -88,52 +90,52 @@ public static class EtcdRecordJson
     {
         if (record.OwnerId.Length == 0 || record.Incarnation.Length == 0)
         {
-            return "it names no owner, or no cluster";
+            return "the owner ID or incarnation ID is missing";
         }
 
         if (record.NextIndex is < 0 or > MaxIndex)
         {
-            return $"its next index is {record.NextIndex}, which is not from 0 to {MaxIndex}";
+            return $"the next member index ({record.NextIndex}) must be between 0 and {MaxIndex}";
         }
 
         if (record.Voters is < 0 or > MaxSize + 1)
         {
-            return $"it counts {record.Voters} voters";
+            return $"invalid number of voting members ({record.Voters})";
         }
 
         if (record.FailedJoins is < 0 or > EtcdRecord.MaxFailedJoins)
         {
-            return $"it counts {record.FailedJoins} joins that failed";
+            return $"invalid number of failed joins ({record.FailedJoins})";
         }
 
         if (record.Reconnects is < 0 or > EtcdRecord.MaxReconnects)
         {
-            return $"it counts {record.Reconnects} restarts for a connection";
+            return $"invalid number of reconnection attempts ({record.Reconnects})";
         }
 
         if (record.Accepted is { Spec.Size: < 1 or > MaxSize })
         {
-            return $"it has accepted {record.Accepted.Spec.Size} members, and 1 to {MaxSize} may be";
+            return $"the accepted cluster size ({record.Accepted.Spec.Size}) must be between 1 and {MaxSize}";
         }
 
         if (Specs(record).SelectMany(PodSettings).Any(text => !IsObject(text)))
         {
-            return "settings of pods that it has accepted are no JSON objects";
+            return "the pod settings in a stored spec are not valid JSON objects";
         }
 
         if (Specs(record).Select(Unusable).FirstOrDefault(fault => fault is not null) is { } fault)
         {
-            return $"it has accepted {fault}";
+            return $"a stored spec contains {fault}";
         }
 
         if (record.Intent is { } intent && (intent.Index < 0 || intent.Index >= Math.Max(1, record.NextIndex)))
         {
-            return $"it announces a change of index {intent.Index}, and the next index that is free is {record.NextIndex}";
+            return $"the pending change refers to unassigned member index {intent.Index} (the next free index is {record.NextIndex})";
         }
 
         if (record.Intent is EtcdIntent.Remove { Reason: var reason } && !Enum.IsDefined(reason))
         {
-            return $"it announces a removal for reason {reason:D}";
+            return $"the pending member removal has an unknown reason code ({reason:D})";
         }
 
         if (
@@ -144,7 +146,7 @@ public static class EtcdRecordJson
             || HasGaps(record.Import?.Members)
         )
         {
-            return "it names volumes, snapshots or members that are none";
+            return "a list of volumes, snapshots or members contains a null entry";
         }
 
         if (
@@ -152,7 +154,7 @@ public static class EtcdRecordJson
             && (next.Seed < 0 || next.Seed >= record.NextIndex || (next.From is null && (next.Survivor is null || next.IsRestored)))
         )
         {
-            return $"it announces another life of the cluster with index {next.Seed}, and no data for it";
+            return $"the pending replacement cluster has no data source, or its seed index ({next.Seed}) is invalid";
         }
 
         if (
@@ -163,7 +165,7 @@ public static class EtcdRecordJson
             { Index: var gone }
         )
         {
-            return $"it names the volume of index {gone}, and the next index that is free is {record.NextIndex}";
+            return $"a volume refers to unassigned member index {gone} (the next free index is {record.NextIndex})";
         }
 
         return null;
@@ -181,10 +183,10 @@ public static class EtcdRecordJson
     {
         if (spec.Auth is { } auth && !IsWhole(auth))
         {
-            return "users or roles that are none";
+            return "invalid users or roles";
         }
 
-        return spec.Clients is { } clients && !ArePeers(clients) ? "clients that a NetworkPolicy cannot name" : null;
+        return spec.Clients is { } clients && !ArePeers(clients) ? "invalid NetworkPolicy clients" : null;
     }
 
     private static bool IsWhole(EtcdAuth auth) =>

@@ -42,7 +42,7 @@ internal sealed class ForeignMemberQueries(
         {
             return asked?.From.Endpoint == import.From.Endpoint
                 ? await ContinueAsync(asked, import.Members, own, cancellationToken)
-                : Unasked(import.Members, $"the document in git does not ask for {import.From.Endpoint}");
+                : Unasked(import.Members, $"the manifest in Git does not request an import from {import.From.Endpoint}");
         }
 
         addresses.Clear();
@@ -182,7 +182,8 @@ internal sealed class ForeignMemberQueries(
     }
 
     private static string NotAllowed(string url) =>
-        $"this repository may not have {url} called; the operator's configuration can allow it (repositories.allow.importFrom)";
+        $"this repository is not allowed to import from {url}. To allow the URL, add it to repositories.allow.importFrom in "
+            + "the operator's configuration";
 
     private (ImportLive Import, ImmutableArray<MembershipLive?> Lists) Unasked(IEnumerable<ForeignMember> members, string? fault) =>
         (new([.. members.Select(Unasked)]) { Fault = fault }, []);

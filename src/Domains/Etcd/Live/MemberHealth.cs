@@ -65,7 +65,7 @@ public static class MemberHealth
         return member.Pod switch
         {
             { NodeNotReadyReason: { } reason } => reason,
-            { StuckOn: { } node } => $"its pod was told to end, and node {node} does not say that it has",
+            { StuckOn: { } node } => $"its pod is stuck terminating, because node {node} has not confirmed that the pod stopped",
             _ => null,
         };
     }
@@ -85,7 +85,9 @@ public static class MemberHealth
                     null => "it has no StatefulSet",
                     { Terminating: true } => "its StatefulSet is being deleted",
                     { PodRefusal: { } refusal } => refusal,
-                    _ => "its StatefulSet's controller makes no pod (quota, admission, a controller that does not run)",
+                    _ =>
+                        "the StatefulSet controller has not created its pod (check resource quotas, admission policies and "
+                        + "kube-controller-manager)",
                 },
                 _ => null,
             }

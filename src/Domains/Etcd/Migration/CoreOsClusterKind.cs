@@ -21,7 +21,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
 
     public override string Version => CoreOsVersion;
 
-    protected override string Project => "CoreOS' etcd-operator";
+    protected override string Project => "the CoreOS etcd-operator";
 
     protected override string SpecType => "CoreOsSpec";
 
@@ -36,8 +36,8 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         {
             spec.Missing(
                 "version",
-                $"to that operator it is {DefaultVersion} then, which this one does not run; give a release such as "
-                    + $"{EtcdReleases.Recommended}"
+                $"specify a version such as {EtcdReleases.Recommended}. The CoreOS etcd-operator defaults to {DefaultVersion}, "
+                    + "which this operator does not support"
             );
             translated.Put(new YamlRefused(spec.Location), spec.PathOf("version"), "version");
         }
@@ -47,9 +47,9 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             Refuse(
                 tls,
                 "static",
-                "these Secrets have other keys than those that are taken here; write the document anew for "
-                    + $"{OwnApiVersion}, with spec.tls: {{}} for certificates that the operator makes, or spec.tls.certificates for yours "
-                    + "(docs/etcd/tls.md)"
+                "CoreOS TLS Secrets are not supported, because they use different key names. Rewrite the manifest for "
+                    + $"{OwnApiVersion}. Set spec.tls: {{}} to have the operator issue certificates, or set spec.tls.certificates to "
+                    + "use your own (see docs/etcd/tls.md)"
             );
         }
 
@@ -71,9 +71,9 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         TranslateAffinity(pod, translated, cluster);
         TranslateClaim(pod, translated);
         TranslateEnvironment(pod, translated);
-        PassOver(pod, "busyboxImage", "says nothing here, where pods have no container that waits for their names");
-        PassOver(pod, "DNSTimeoutInSecond", "says nothing here, where pods have no container that waits for their names");
-        PassOver(pod, "ClusterDomain", "says nothing here, where members are found without it");
+        PassOver(pod, "busyboxImage", "ignored, because pods do not need an init container that waits for DNS");
+        PassOver(pod, "DNSTimeoutInSecond", "ignored, because pods do not need an init container that waits for DNS");
+        PassOver(pod, "ClusterDomain", "ignored, because members find each other without the cluster domain");
     }
 
     private static void TranslateAffinity(SpecSection pod, TranslatedSpec translated, string cluster)
@@ -120,12 +120,14 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
                 translated.Take(requests, "storage", "storage", "size");
             }
 
-            PassOver(resources, "limits", "says nothing here, where a claim asks for what it requests");
+            PassOver(resources, "limits", "ignored, because only the storage request determines the size of a PVC");
         }
 
         foreach (var name in (string[])["dataSource", "dataSourceRef", "selector", "volumeMode", "volumeName"])
         {
-            Refuse(claim, name, "has no counterpart: a volume is spec.storage: {size: …, storageClassName: …} here; remove it");
+            Refuse(claim, name,
+                "not supported. Remove this field. The operator supports only a volume's size and storage class (spec.storage: "
+                + "{size: …, storageClassName: …})");
         }
     }
 
@@ -152,7 +154,9 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             var reader = CreateReader(pod.Findings);
             var variable = reader.Open(new(mapping, path, pod.Findings), "CoreOsVariable");
             var value = variable["value"].Text;
-            Refuse(variable, "valueFrom", "flags of etcd are options here, whose values stand in the document; give value");
+            Refuse(variable, "valueFrom",
+                "not supported for ETCD_ variables, because etcd flags must be set directly in the manifest. Use value instead of "
+                + "valueFrom");
             reader.Close(variable);
 #pragma warning disable CA1308 // Flags are in lower case.
             var flag = name["ETCD_".Length..].Replace('_', '-').ToLowerInvariant();

@@ -15,11 +15,11 @@ namespace GitOpsOperator.Domains.Etcd.Migration;
 /// </summary>
 internal abstract class CoreOsRequestKind : DocumentKind
 {
-    protected const string Credentials = "the credentials are a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+    protected const string Credentials = "The credentials Secret must contain AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
 
-    private const string StoreAllowed = "give {path: BUCKET/FILE, awsSecret: NAME}";
+    private const string StoreAllowed = "use {path: BUCKET/FILE, awsSecret: NAME}";
 
-    protected static readonly string Document = $"the cluster's document, written for {new EtcdClusterKind().ApiVersion}";
+    protected static readonly string Document = $"the cluster's {new EtcdClusterKind().ApiVersion} manifest";
 
     public override string ApiGroup => CoreOsClusterKind.CoreOsGroup;
 
@@ -54,7 +54,7 @@ internal abstract class CoreOsRequestKind : DocumentKind
 /// <summary>Reads <c>EtcdBackup</c>, which requests a single snapshot or periodic snapshots.</summary>
 internal sealed class CoreOsBackupKind : CoreOsRequestKind
 {
-    private const string PolicyAllowed = "give {backupIntervalInSecond: 3600, maxBackups: 7}";
+    private const string PolicyAllowed = "use {backupIntervalInSecond: 3600, maxBackups: 7}";
     private const int Most = 30;
 
     public override string Domain => "etcdbackup";
@@ -69,7 +69,7 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
             spec.Findings.Warn(
                 spec.Location,
                 "spec",
-                "asks for one snapshot, which gitops-operator snapshot etcd/NAME has taken here; left alone",
+                "this one-time EtcdBackup is ignored. To take a single snapshot, run gitops-operator snapshot etcd/NAME",
                 EtcdRules.NoCounterpart
             );
             return null;
@@ -84,9 +84,9 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
         var (path, store) = ReadStore(spec);
         spec.Error(
             "backupPolicy",
-            "snapshots by a schedule are a field of their cluster here, which would have none; give backup: {schedule: "
-                + $"\"{Schedule(interval)}\", keep: {keep}, s3: {{{store}, prefix: {path}/}}}} to the spec of {Document}, and remove this "
-                + $"one; {Credentials}",
+            "scheduled EtcdBackup resources are not supported, so the cluster would have no backups. Add backup: {schedule: "
+                + $"\"{Schedule(interval)}\", keep: {keep}, s3: {{{store}, prefix: {path}/}}}} to the spec in {Document}, and remove "
+                + $"this EtcdBackup. {Credentials}",
             EtcdRules.NoCounterpart
         );
         return null;
@@ -126,8 +126,9 @@ internal sealed class CoreOsRestoreKind : CoreOsRequestKind
         spec.Findings.Error(
             spec.Location,
             "spec",
-            $"the cluster is to begin with a snapshot, and would begin empty; give restore: {{file: {path}, s3: {{{store}}}}} to the "
-                + $"spec of {Document}, and remove this one; {Credentials}. Where it was restored long ago, only remove this one",
+            $"EtcdRestore is not supported, so the cluster would start empty. Add restore: {{file: {path}, s3: {{{store}}}}} "
+                + $"to the spec in {Document}, and remove this EtcdRestore. {Credentials}. If the cluster has already been restored, "
+                + "you only need to remove this EtcdRestore",
             EtcdRules.NoCounterpart
         );
         return null;

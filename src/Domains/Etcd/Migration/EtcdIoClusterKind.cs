@@ -16,7 +16,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
 
     public override string ApiGroup => "operator.etcd.io";
 
-    protected override string Project => "etcd-io's etcd-operator";
+    protected override string Project => "the etcd-io etcd-operator";
 
     protected override string SpecType => "EtcdIoSpec";
 
@@ -80,10 +80,11 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         translated.SetOriginPath("spec.storage.size", storage.PathOf("volumeSizeRequest"));
         translated.Take(storage, "volumeSizeRequest", "storage", "size");
         translated.Take(storage, "storageClassName", "storage", "storageClassName");
-        PassOver(storage, "volumeSizeLimit", "says nothing here, where a claim asks for what it requests");
+        PassOver(storage, "volumeSizeLimit", "ignored, because only the storage request determines the size of a PVC");
         if (storage["accessModes"].Text == "ReadWriteMany")
         {
-            Refuse(storage, "accessModes", "members share one volume there, and have one each here; give ReadWriteOnce and no pvcName");
+            Refuse(storage, "accessModes",
+                "shared volumes are not supported, because each member has its own PVC. Use ReadWriteOnce and remove pvcName");
         }
     }
 
@@ -101,16 +102,17 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
             Refuse(
                 tls,
                 "provider",
-                $"{Shown.Quoted(provider)} is not asked for certificates here; have it put them, or an authority, into Secrets, and write "
-                    + $"the document anew for {OwnApiVersion} with spec.tls.certificates or spec.tls.issuer (docs/etcd/tls.md)"
+                $"certificate provider {Shown.Quoted(provider)} is not supported. Configure the provider to store the "
+                    + $"certificates or the CA in Secrets. Then rewrite the manifest for {OwnApiVersion} and set "
+                    + "spec.tls.certificates or spec.tls.issuer (see docs/etcd/tls.md)"
             );
             return;
         }
 
         spec.Warn(
             "tls",
-            "clients need a certificate here, that of Secret NAME-client-tls, also where that operator still had etcd serve plain text "
-                + "(docs/etcd/tls.md)",
+            "clients must use the certificate in Secret NAME-client-tls, even if they connected without TLS under the etcd-io "
+                + "etcd-operator (see docs/etcd/tls.md)",
             EtcdRules.Tls
         );
         if (tls.GetSection("providerCfg") is { } configuration)
@@ -125,12 +127,13 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
     private static void TranslateCertificates(SpecSection auto, TranslatedSpec translated)
     {
         translated.Take(auto, "validityDuration", "tls", "duration");
-        PassOver(auto, "commonName", "says nothing here, where certificates bear the names of members");
-        PassOver(auto, "organizations", "says nothing here, where certificates bear the names of members");
+        PassOver(auto, "commonName", "ignored, because the operator names each certificate after its member");
+        PassOver(auto, "organizations", "ignored, because the operator names each certificate after its member");
         Refuse(
             auto,
             "caBundleSecret",
-            $"whom members trust is an authority of this operator's, or yours by spec.tls.issuer of {OwnApiVersion} " + "(docs/etcd/tls.md)"
+            "not supported. By default, members trust a CA that the operator generates. To use your own CA, set "
+                + $"spec.tls.issuer in a {OwnApiVersion} manifest (see docs/etcd/tls.md)"
         );
         if (auto.GetSection("altNames") is { } names)
         {

@@ -101,7 +101,7 @@ internal sealed class TranslatedSpec(Fields theirs)
             : finding with
             {
                 Field = field,
-                Message = $"{finding.Message} ({finding.Field} of {Own.ApiVersion})",
+                Message = $"{finding.Message} (this field maps to {finding.Field} in {Own.ApiVersion})",
             };
     }
 

@@ -13,7 +13,7 @@ internal static class EtcdAdvice
         {
             spec.Warn(
                 "size",
-                "a single member tolerates no failure, and the drain of its node waits until somebody deletes its pod; give 3",
+                "a single-member cluster cannot tolerate any failure, and it blocks node drains until you delete its pod. Set size to 3",
                 EtcdRules.SingleMember
             );
         }
@@ -23,9 +23,9 @@ internal static class EtcdAdvice
             Below(spec, "storage")
                 .Warn(
                     "size",
-                    $"{Size(volume)} has no room for data up to the quota of {Size(EtcdVolumeSizing.QuotaOf(read))} "
-                        + $"beside {Size(EtcdVolumeSizing.Log)} of log, and a member whose volume is full stops; "
-                        + "give more, or a lower options.quotaBackendBytes",
+                    $"{Size(volume)} is too small for the database quota ({Size(EtcdVolumeSizing.QuotaOf(read))}) plus the "
+                        + $"write-ahead log ({Size(EtcdVolumeSizing.Log)}). A member stops when its volume is full. Increase the "
+                        + "size, or lower options.quotaBackendBytes",
                     EtcdRules.StorageSize
                 );
         }
@@ -34,8 +34,8 @@ internal static class EtcdAdvice
         {
             spec.Warn(
                 "tls",
-                "connections are plain text, and whoever reaches a member reads and writes all data; give tls: {}"
-                    + (read.ImportFrom is null ? "" : " in the place of importFrom, once the cluster has been taken over"),
+                "TLS is disabled, so any client that can reach a member can read and write all data. Set tls: {}"
+                    + (read.ImportFrom is null ? "" : " after the import has finished, and remove importFrom at the same time"),
                 EtcdRules.PlainText
             );
         }
@@ -46,8 +46,9 @@ internal static class EtcdAdvice
         {
             spec.Warn(
                 "options",
-                "nothing compacts the history, so that etcd keeps every old value until its quota is reached; give autoCompaction: {mode: "
-                    + "periodic, retention: 1h}, or retention: 0 where the application compacts",
+                "automatic compaction is not configured, so etcd keeps every old revision until the database reaches its "
+                    + "quota. Set autoCompaction: {mode: periodic, retention: 1h}. If your application runs compaction itself, use "
+                    + "retention: 0",
                 EtcdRules.NeverCompacted
             );
         }
@@ -56,8 +57,8 @@ internal static class EtcdAdvice
         {
             spec.Warn(
                 "resources",
-                "no memory is requested, so that members are the first to be killed where their node runs out of it; give "
-                    + "{requests: {memory: 512Mi}}",
+                "no memory request is set, so members are killed first when their node runs out of memory. Set a request, such "
+                    + "as {requests: {memory: 512Mi}}",
                 EtcdRules.MemoryRequest
             );
         }
@@ -70,8 +71,8 @@ internal static class EtcdAdvice
             Below(Below(spec, field), "s3")
                 .Warn(
                     "endpoint",
-                    "snapshots go over the network in plain text, and with them all keys and values; give an address with https://, and "
-                        + "caBundle where its authority is your own",
+                    "snapshots, which contain all keys and values, are transferred unencrypted. Use an https:// URL. If the "
+                        + "object store uses a private CA, also set caBundle",
                     EtcdRules.PlainText
                 );
         }
@@ -88,8 +89,8 @@ internal static class EtcdAdvice
         {
             spec.Warn(
                 "image",
-                $"{read.Image} has no etcdutl, without which no snapshot can be verified, and none is kept; give {release.Latest}, or an "
-                    + $"image of etcd's makers, such as {EtcdSpec.DefaultImageRepository}",
+                $"{read.Image} does not include etcdutl, so the operator cannot verify or store snapshots. Use version "
+                    + $"{release.Latest} or an official etcd image, such as {EtcdSpec.DefaultImageRepository}",
                 EtcdRules.EtcdRelease
             );
         }
@@ -98,7 +99,7 @@ internal static class EtcdAdvice
         {
             spec.Warn(
                 "version",
-                $"etcd {release.Major}.{release.Minor} has had no fixes since {end}; go on to {EtcdReleases.Next(release)?.Latest}",
+                $"etcd {release.Major}.{release.Minor} reached end of life in {end}. Upgrade to {EtcdReleases.Next(release)?.Latest}",
                 EtcdRules.EtcdRelease
             );
         }
@@ -109,7 +110,12 @@ internal static class EtcdAdvice
             .ToArray();
         if (faults.Length > 0)
         {
-            spec.Warn("version", $"with etcd {read.Version}, {string.Join("; ", faults)}; give {release.Latest}", EtcdRules.EtcdRelease);
+            var bugs = faults.Length == 1 ? "a known bug" : "known bugs";
+            spec.Warn(
+                "version",
+                $"etcd {read.Version} has {bugs}. {string.Join(". ", faults)}. Upgrade to {release.Latest}",
+                EtcdRules.EtcdRelease
+            );
         }
     }
 

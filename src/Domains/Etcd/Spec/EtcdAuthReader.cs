@@ -18,7 +18,8 @@ internal static class EtcdAuthReader
         {
             spec.Error(
                 "auth",
-                "needs encrypted connections, since users are known by their certificates; give tls: {}, and no client.mode in it",
+                "authentication requires TLS, because etcd identifies users by their client certificates. Set tls: {} and omit "
+                    + "tls.client.mode",
                 EtcdRules.Auth
             );
         }
@@ -27,8 +28,8 @@ internal static class EtcdAuthReader
         {
             spec.Error(
                 "auth",
-                "needs certificates that the operator makes, one for each user; remove tls.certificates, or give tls.issuer to have "
-                    + "them signed by an authority of your own",
+                "authentication requires the operator to issue a certificate for each user. Remove tls.certificates. To sign "
+                    + "the certificates with your own CA, set tls.issuer",
                 EtcdRules.Auth
             );
         }
@@ -58,8 +59,8 @@ internal static class EtcdAuthReader
         {
             spec.Error(
                 "auth",
-                $"is not supported with etcd {release.Major}.{release.Minor}, which cannot say whether its authentication is on; give a "
-                    + $"version such as {EtcdReleases.Recommended}",
+                $"authentication is not supported with etcd {release.Major}.{release.Minor}, because that version cannot "
+                    + $"report whether authentication is enabled. Use a newer version, such as {EtcdReleases.Recommended}",
                 EtcdRules.Auth
             );
         }
@@ -67,8 +68,7 @@ internal static class EtcdAuthReader
         {
             spec.Error(
                 "auth",
-                $"is not safe with etcd {version}, whose users get past their permissions (CVE-2026-33413, CVE-2026-44283); give version "
-                    + $"{first} or newer",
+                $"etcd {version} lets users bypass their permissions (CVE-2026-33413, CVE-2026-44283). Use version {first} or later",
                 EtcdRules.Auth
             );
         }
@@ -76,8 +76,8 @@ internal static class EtcdAuthReader
         {
             spec.Warn(
                 "auth",
-                $"with etcd {version}, who may read one key can watch all that come after it (CVE-2026-73499); give version "
-                    + $"{release.FirstWithAuthOfWatches} or newer",
+                $"in etcd {version}, a user who can read one key can also watch all keys that sort after that key "
+                    + $"(CVE-2026-73499). Use version {release.FirstWithAuthOfWatches} or later",
                 EtcdRules.Auth
             );
         }
@@ -88,13 +88,13 @@ internal static class EtcdAuthReader
         var advice = user.GetAdvice("roles");
         if (!user.Has("roles"))
         {
-            user.Warn("roles", $"are missing, so the user may do nothing; {advice}", EtcdRules.Auth);
+            user.Warn("roles", $"the user has no roles and therefore no permissions: {advice}", EtcdRules.Auth);
         }
 
         var roles = user["roles"].Texts.ToList();
         foreach (var role in roles.Where(role => !known.Contains(role)))
         {
-            user.Error("roles", $"{Shown.Quoted(role)} is no role of this document; {advice}", EtcdRules.Auth);
+            user.Error("roles", $"role {Shown.Quoted(role)} is not defined in this manifest: {advice}", EtcdRules.Auth);
         }
 
         return user["name"].Text is { } name ? new(name, [.. roles.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)]) : null;
@@ -105,7 +105,8 @@ internal static class EtcdAuthReader
         var permissions = role.GetSections("permissions").Select(ReadPermission).OfType<EtcdPermission>().Distinct().ToArray();
         if (permissions.GroupBy(one => one.Keys).FirstOrDefault(same => same.Skip(1).Any()) is { } twice)
         {
-            role.Error("permissions", $"{Shown.Quoted(twice.Key.Display)} has two types; give it one", EtcdRules.Auth);
+            role.Error("permissions",
+                $"{Shown.Quoted(twice.Key.Display)} is listed with different permission types. List it only once", EtcdRules.Auth);
         }
 
         return role["name"].Text is { } name ? EtcdRole.Create(name, permissions) : null;
@@ -132,7 +133,7 @@ internal static class EtcdAuthReader
             permission.Findings.Error(
                 permission.Location,
                 permission.PathOf("key"),
-                $"does not say for which keys: {permission.GetAdvice("key")}, which comes after key",
+                $"missing or invalid key range: {permission.GetAdvice("key")}. If you set rangeEnd, it must sort after key",
                 EtcdRules.Auth
             );
             return null;
@@ -145,7 +146,7 @@ internal static class EtcdAuthReader
     {
         if (names.GroupBy(name => name).FirstOrDefault(same => same.Skip(1).Any()) is { } twice)
         {
-            auth.Error(list, $"{Shown.Quoted(twice.Key)} is there twice; give it once", EtcdRules.Auth);
+            auth.Error(list, $"duplicate name {Shown.Quoted(twice.Key)}. Names must be unique", EtcdRules.Auth);
         }
     }
 }

@@ -16,14 +16,16 @@ internal static class EtcdBackupReader
         var keep = backup.GetInteger("keep");
         if (storage is EtcdStorage.Ephemeral)
         {
-            spec.Error("backup", "needs volumes to keep snapshots on, and the cluster's storage is ephemeral", EtcdRules.Backup);
+            spec.Error("backup", "backups require persistent storage, but the cluster's storage is ephemeral", EtcdRules.Backup);
         }
 
         var store = EtcdObjectStore.Read(backup);
         var retain = ReadRetention(backup);
         if (retain is not null && store is null)
         {
-            backup.Error("retain", "is for objects, and no s3 is given; on the claim the newest are kept", EtcdRules.Backup);
+            backup.Error("retain",
+                "retain applies only to an object store, but backup.s3 is not set. The snapshot PVC keeps only the most recent "
+                + "snapshots", EtcdRules.Backup);
         }
 
         return schedule is null ? null : new(schedule, keep ?? EtcdBackup.FewestKept) { Store = store, Retain = retain };

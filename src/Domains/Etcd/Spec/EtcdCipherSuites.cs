@@ -44,7 +44,8 @@ internal static class EtcdCipherSuites
     /// </summary>
     public static string? Caveat(string value) =>
         value.Length > 0 && value.Split(',').FirstOrDefault(name => !Known.Contains(name)) is { } unknown
-            ? $"'{unknown}' is no known cipher suite, and etcd does not start with one that it does not know; give names of Go's "
-                + "crypto/tls with commas and without blanks between them, such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
+            ?
+                $"unknown cipher suite '{unknown}'. etcd fails to start if it does not recognize a cipher suite. Use names from "
+                + "Go's crypto/tls package, such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, separated by commas without spaces"
             : null;
 }

@@ -20,12 +20,12 @@ public sealed class EtcdClusterKind : DocumentKind
 
     public override ImmutableArray<RelatedKind> Related { get; } =
     [
-        Readable("etcd.database.coreos.com", "CoreOS' etcd-operator", "EtcdCluster", "EtcdBackup", "EtcdRestore"),
-        Readable("operator.etcd.io", "etcd-io's etcd-operator", "EtcdCluster"),
+        Readable("etcd.database.coreos.com", "the CoreOS etcd-operator", "EtcdCluster", "EtcdBackup", "EtcdRestore"),
+        Readable("operator.etcd.io", "the etcd-io etcd-operator", "EtcdCluster"),
         Other("druid.gardener.cloud", "etcd-druid", "Etcd", "EtcdCopyBackupsTask", "EtcdOpsTask"),
-        Other("etcd.cozystack.io", "cozystack's etcd-operator", "EtcdCluster", "EtcdMember", "EtcdSnapshot"),
-        Other("etcd.aenix.io", "aenix' etcd-operator, now cozystack's", "EtcdCluster"),
-        Other("etcd.improbable.io", "Improbable's etcd-cluster-operator", "EtcdCluster", "EtcdPeer", "EtcdBackup", "EtcdRestore"),
+        Other("etcd.cozystack.io", "the Cozystack etcd-operator", "EtcdCluster", "EtcdMember", "EtcdSnapshot"),
+        Other("etcd.aenix.io", "the Aenix (now Cozystack) etcd-operator", "EtcdCluster"),
+        Other("etcd.improbable.io", "the Improbable etcd-cluster-operator", "EtcdCluster", "EtcdPeer", "EtcdBackup", "EtcdRestore"),
     ];
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
@@ -60,7 +60,8 @@ public sealed class EtcdClusterKind : DocumentKind
         var hibernate = spec["hibernate"].Boolean ?? false;
         if (hibernate && storage is EtcdStorage.Ephemeral)
         {
-            spec.Error("hibernate", "would lose all data, since the cluster's storage is ephemeral", EtcdRules.Hibernate);
+            spec.Error("hibernate",
+                "cannot hibernate a cluster with ephemeral storage, because all data would be lost", EtcdRules.Hibernate);
         }
 
         var mode = ReadMode(spec);
@@ -71,7 +72,7 @@ public sealed class EtcdClusterKind : DocumentKind
         {
             spec.Warn(
                 "deleteVolumes",
-                $"says nothing without deletionPolicy: {DeletePolicy}, and nothing is deleted",
+                $"this setting has no effect unless deletionPolicy is {DeletePolicy}",
                 EtcdRules.DeletionPolicy
             );
         }
@@ -118,7 +119,7 @@ public sealed class EtcdClusterKind : DocumentKind
     }
 
     private static RelatedKind Other(string group, string project, params ImmutableArray<string> kinds) =>
-        new(group, kinds, project, "docs/etcd/migration.md says how to come over");
+        new(group, kinds, project, "see docs/etcd/migration.md for migration steps");
 
     /// <summary>Describes a third-party API group whose manifests the operator can read if the user passes <c>--also-read</c>.</summary>
     private static RelatedKind Readable(string group, string project, params ImmutableArray<string> kinds) =>
@@ -126,7 +127,7 @@ public sealed class EtcdClusterKind : DocumentKind
             group,
             kinds,
             project,
-            $"validate --also-read {group} says what it would make of it, and docs/etcd/migration.md how to come over"
+            $"run validate --also-read {group} to check whether the manifest is compatible. See docs/etcd/migration.md for migration steps"
         );
 
     private static int? ReadSize(SpecSection spec)
@@ -136,8 +137,8 @@ public sealed class EtcdClusterKind : DocumentKind
         {
             spec.Warn(
                 "size",
-                $"{size} members tolerate {(size / 2) - 1} failed, no more than {size - 1} do, and writes wait for one more; give "
-                    + $"{size - 1} or {size + 1}",
+                $"{size} members tolerate the same number of failures ({(size / 2) - 1}) as {size - 1}, but each write must "
+                    + $"wait for one more member. Set size to {size - 1} or {size + 1}",
                 EtcdRules.SizeEven
             );
         }
@@ -174,7 +175,7 @@ public sealed class EtcdClusterKind : DocumentKind
         {
             spec.Warn(
                 "deletionPolicy",
-                $"is not {DeletePolicy}, so the annotation {ClusterDocument.TombstoneAnnotation} deletes nothing",
+                $"the {ClusterDocument.TombstoneAnnotation} annotation has no effect unless deletionPolicy is {DeletePolicy}",
                 EtcdRules.DeletionPolicy
             );
         }

@@ -34,18 +34,20 @@ internal static class EtcdFeatureGates
         {
             if (state is null || !EtcdFlagValues.IsBoolean(state))
             {
-                return $"say {name}=true or {name}=false, with commas between several";
+                return $"Use {name}=true or {name}=false, and separate multiple feature gates with commas";
             }
 
             var gate = Known.FirstOrDefault(gate => gate.Name == name);
             if (gate is null)
             {
-                return $"etcd {version.MinorRelease} has no feature gate {name}; it has {string.Join(", ", NamesIn(version))}";
+                return
+                    $"Feature gate {name} does not exist in etcd {version.MinorRelease}. Valid feature gates: "
+                    + $"{string.Join(", ", NamesIn(version))}";
             }
 
             if (gate.First > version.Minor)
             {
-                return $"the feature gate {name} came with 3.{gate.First}; remove it, or give such a version";
+                return $"Feature gate {name} requires etcd 3.{gate.First} or later. Remove the feature gate or upgrade etcd";
             }
         }
 
@@ -75,7 +77,7 @@ internal static class EtcdFeatureGates
 
         var switches = Split(value).Select(given => (Known.FirstOrDefault(gate => gate.Name == given.Name)?.Switch, given.State)).ToArray();
         return switches.Length > 0 && switches.All(one => one.Switch is { } name && EtcdFlags.Has(version, name) && one.State is not null)
-            ? $"give {string.Join(", ", switches.Select(one => $"{one.Switch}: {one.State}"))}"
+            ? $"Use {string.Join(", ", switches.Select(one => $"{one.Switch}: {one.State}"))} instead"
             : null;
     }
 

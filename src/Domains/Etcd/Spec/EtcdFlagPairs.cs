@@ -36,12 +36,12 @@ internal static class EtcdFlagPairs
 
         if (flags.GetValueOrDefault(EtcdCipherSuites.Flag) is { Length: > 0 })
         {
-            yield return new(EtcdCipherSuites.Flag, $"is not taken beside {MinTls}: TLS1.3", "remove this one");
+            yield return new(EtcdCipherSuites.Flag, $"cannot be combined with {MinTls}: TLS1.3", "Remove this flag");
         }
 
         if (flags.GetValueOrDefault(MaxTls) == "TLS1.2")
         {
-            yield return new(MaxTls, $"is below {MinTls}", "remove this one");
+            yield return new(MaxTls, $"is lower than {MinTls}", "Remove this flag");
         }
     }
 
@@ -56,7 +56,7 @@ internal static class EtcdFlagPairs
 
         if (flags.ContainsKey(other) && EtcdFlags.Has(version, other))
         {
-            return new(flag, $"is the same as {other}, which is given, too", "remove this one");
+            return new(flag, $"duplicates the {other} flag", "Remove this flag");
         }
 
         return
@@ -64,7 +64,7 @@ internal static class EtcdFlagPairs
             && EtcdFlags.Has(version, EtcdFeatureGates.Flag)
             && flags.TryGetValue(EtcdFeatureGates.Flag, out var gates)
             && EtcdFeatureGates.IsOn(gates, gate) is not null
-            ? new(flag, $"is the same as the feature gate {gate}, which is given, too", "remove this one")
+            ? new(flag, $"duplicates the {gate} feature gate", "Remove this flag")
             : null;
     }
 
@@ -76,8 +76,8 @@ internal static class EtcdFlagPairs
         }
 
         return EtcdFlags.Has(version, EtcdFeatureGates.Flag) && flags.ContainsKey(EtcdFeatureGates.Flag)
-            ? new(EtcdFeatureGates.Flag, $"turns {Persist} on without {Checkpoint}", $"give {Checkpoint}=true, too")
-            : new(PersistSwitch, $"needs {CheckpointSwitch}", $"give {CheckpointSwitch}: true, too");
+            ? new(EtcdFeatureGates.Flag, $"enables {Persist} without {Checkpoint}", $"Add {Checkpoint}=true")
+            : new(PersistSwitch, $"requires {CheckpointSwitch}", $"Add {CheckpointSwitch}: true");
     }
 
     private static bool IsOn(IReadOnlyDictionary<string, string> flags, string name, string gate, EtcdVersion version) =>
@@ -99,7 +99,7 @@ internal static class EtcdFlagPairs
         && EtcdFlags.Has(version, Deprecation)
         && flags.TryGetValue(Deprecation, out var stage)
         && stage != "not-yet"
-            ? new(FormerApi, $"is not taken beside {Deprecation}: {stage}", "remove this one")
+            ? new(FormerApi, $"cannot be combined with {Deprecation}: {stage}", "Remove this flag")
             : null;
 }
 

@@ -32,7 +32,7 @@ internal static partial class EtcdFlagValues
             EtcdFeatureGates.Flag => EtcdFeatureGates.Refusal(value, version),
             V2Deprecation => OneOf(StagesOf(version), value),
             "compact-hash-check-time" or "experimental-compact-hash-check-time" when IsNothing(value) =>
-                "give a duration above 0, such as 1m",
+                "Specify a duration greater than 0, such as 1m",
             LogLevel when Words[name].Contains(value, StringComparer.OrdinalIgnoreCase) => null,
             _ when Words.GetValueOrDefault(name) is { IsDefault: false } words => value.Length == 0 ? null : OneOf(words, value),
             _ => RefusalByType(EtcdFlags.TypeOf(name), value),
@@ -43,8 +43,8 @@ internal static partial class EtcdFlagValues
         name switch
         {
             "enable-v2" when IsOn(value) =>
-                "what clients of the v2 API store keeps 3.6 from starting (https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/); remove it "
-                    + "once they use v3",
+                "data written through the v2 API prevents etcd 3.6 from starting "
+                    + "(https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/). Remove this flag after all clients have moved to the v3 API",
             EtcdCipherSuites.Flag => EtcdCipherSuites.Caveat(value),
             _ => null,
         };
@@ -58,11 +58,11 @@ internal static partial class EtcdFlagValues
     private static string? RefusalByType(string? type, string value) =>
         type switch
         {
-            "boolean" when !IsBoolean(value) => "give true or false",
-            "count" when !uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _) => "give a whole number, 0 or more",
+            "boolean" when !IsBoolean(value) => "Specify true or false",
+            "count" when !uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _) => "Specify a non-negative integer",
             "integer" when !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _) =>
-                "give a whole number",
-            "duration" when !Duration().IsMatch(value) => "give a duration such as 500ms or 5m",
+                "Specify an integer",
+            "duration" when !Duration().IsMatch(value) => "Specify a duration such as 500ms or 5m",
             _ => null,
         };
 
@@ -87,7 +87,7 @@ internal static partial class EtcdFlagValues
         };
 
     private static string? OneOf(ImmutableArray<string> words, string value) =>
-        words.Contains(value) ? null : $"give one of {string.Join(", ", words)}";
+        words.Contains(value) ? null : $"Valid values: {string.Join(", ", words)}";
 
     private static bool IsNothing(string value) => Duration().IsMatch(value) && !value.Any(digit => digit is >= '1' and <= '9');
 

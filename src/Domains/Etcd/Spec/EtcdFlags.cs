@@ -28,30 +28,30 @@ internal static partial class EtcdFlags
             return null;
         }
 
-        var missing = $"etcd {version.MinorRelease} has no flag --{name}";
+        var missing = $"etcd {version.MinorRelease} does not support --{name}";
         if (flag?.BroughtBy(version) is { } patch)
         {
-            return $"etcd {version} has no flag --{name}, which came with {patch}; give that version or a later one, or remove it";
+            return $"etcd {version} does not support --{name}, which was added in {patch}. Upgrade etcd or remove the flag";
         }
 
         if (Successor(name, version) is { } successor)
         {
-            return $"{missing}; it is called {successor} there";
+            return $"{missing}. In this version, the flag is named {successor}";
         }
 
         if (EtcdFeatureGates.InPlaceOf(name, value, version) is { } gate)
         {
-            return $"{missing} any more, and would not start; it is a feature gate there: give {gate}";
+            return $"{missing} and would fail to start. The flag was replaced by a feature gate. Use {gate}";
         }
 
         if (flag is null)
         {
-            return $"{missing}, and would not start; {Hint(name, version)}";
+            return $"{missing} and would fail to start. {Hint(name, version)}";
         }
 
         return flag.First > version.Minor
-            ? $"{missing}, which came with 3.{flag.First}; {EtcdFeatureGates.AsFlags(name, value, version) ?? "remove it"}"
-            : $"{missing} any more, and would not start; remove it ({EtcdReleases.Find(version)?.Source})";
+            ? $"{missing}, which was added in 3.{flag.First}. {EtcdFeatureGates.AsFlags(name, value, version) ?? "Remove the flag"}"
+            : $"{missing} and would fail to start. Remove this obsolete flag (see {EtcdReleases.Find(version)?.Source})";
     }
 
     /// <summary>
@@ -87,8 +87,8 @@ internal static partial class EtcdFlags
     {
         string[] free = [.. Known.Values.Where(flag => flag.IsIn(version)).Select(flag => flag.Name).Where(IsFree)];
         return Specs.Reading.NearestName.Find(name, free) is { } nearest
-            ? $"did you mean {nearest}?"
-            : "etcd --help lists those that it has";
+            ? $"Did you mean {nearest}?"
+            : "Run etcd --help to list the supported flags";
 
         static bool IsFree(string flag) => EtcdOwnedFlags.Instead(flag) is null;
     }
@@ -116,7 +116,7 @@ internal static partial class EtcdFlags
         static int Minor(Group group) => int.Parse(group.ValueSpan, CultureInfo.InvariantCulture);
 
         static EtcdVersion Patch(string text) =>
-            EtcdVersion.TryParse(text, out var patch) ? patch : throw new FormatException($"flags.txt: {text} is no release");
+            EtcdVersion.TryParse(text, out var patch) ? patch : throw new FormatException($"flags.txt: invalid version {text}");
     }
 
     /// <param name="First">The minor version of etcd 3 that introduced the flag, or 4 if the flag predates 3.4.</param>

@@ -8,17 +8,17 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// </summary>
 internal static class EtcdForeignFieldNames
 {
-    private const string Size = "the number of members is size";
-    private const string Image = "the image is image: {repository: …, tag: …, digest: …}";
-    private const string Storage = "a volume is storage: {size: 8Gi, storageClassName: …}";
+    private const string Size = "use size to set the number of members";
+    private const string Image = "use image: {repository: …, tag: …, digest: …}";
+    private const string Storage = "use storage: {size: 8Gi, storageClassName: …}";
     private const string Pods =
-        "what is said of pods stands in spec itself (podLabels, podAnnotations, nodeSelector, affinity, tolerations, resources), and all "
+        "set podLabels, podAnnotations, nodeSelector, affinity, tolerations and resources directly under spec. For other pod settings, "
         + Template;
-    private const string Template = "further fields of a pod are podTemplate: {spec: {…}}";
-    private const string Container = "fields of etcd's container are podTemplate: {spec: {containers: [{name: etcd, …}]}}";
-    private const string Service = "the Service for clients is clientService: {type: …, annotations: {…}}";
-    private const string Flags = "etcd's settings are options, and any other flag is options.extraFlags";
-    private const string Tls = "certificates are the operator's work: tls: {} asks for them";
+    private const string Template = "use podTemplate: {spec: {…}}";
+    private const string Container = "use podTemplate: {spec: {containers: [{name: etcd, …}]}} to configure the etcd container";
+    private const string Service = "use clientService: {type: …, annotations: {…}} to configure the client Service";
+    private const string Flags = "use options for common etcd settings, and options.extraFlags for other flags";
+    private const string Tls = "set tls: {} to have the operator issue the certificates";
 
     private static readonly FrozenDictionary<string, string> Words = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase)
     {
@@ -29,33 +29,33 @@ internal static class EtcdForeignFieldNames
         ["repository"] = Image,
         ["baseImage"] = Image,
         ["imageRegistry"] = Image,
-        ["tag"] = "the image's tag is image.tag",
-        ["imageTag"] = "the image's tag is image.tag",
-        ["etcdVersion"] = "the release is version",
+        ["tag"] = "use image.tag",
+        ["imageTag"] = "use image.tag",
+        ["etcdVersion"] = "use version to set the etcd version",
         ["storageSpec"] = Storage,
         ["persistence"] = Storage,
         ["volumeClaimTemplate"] = Storage,
         ["volumeClaimTemplates"] = Storage,
         ["persistentVolumeClaimSpec"] = Storage,
-        ["storageCapacity"] = "the size of a volume is storage.size",
-        ["storageClass"] = "the class of a volume is storage.storageClassName",
-        ["storageClassName"] = "the class of a volume is storage.storageClassName",
-        ["emptyDir"] = "storage that goes with its pod is storage: {ephemeral: true}",
+        ["storageCapacity"] = "use storage.size",
+        ["storageClass"] = "use storage.storageClassName",
+        ["storageClassName"] = "use storage.storageClassName",
+        ["emptyDir"] = "use storage: {ephemeral: true}",
         ["pod"] = Pods,
         ["template"] = Pods,
-        ["labels"] = "labels of the pods are podLabels",
-        ["annotations"] = "annotations of the pods are podAnnotations",
-        ["schedulingConstraints"] = "constraints are topologySpreadConstraints and affinity",
-        ["paused"] = "to stop changes is suspend: true",
-        ["pause"] = "to stop changes is suspend: true",
-        ["quota"] = "the quota is options.quotaBackendBytes",
-        ["quotaBackendBytes"] = "the quota is options.quotaBackendBytes",
-        ["autoCompaction"] = "compaction is options.autoCompaction",
-        ["autoCompactionMode"] = "compaction is options.autoCompaction: {mode: …, retention: …}",
-        ["autoCompactionRetention"] = "compaction is options.autoCompaction: {mode: …, retention: …}",
-        ["heartbeatInterval"] = "the interval is options.heartbeatInterval",
-        ["electionTimeout"] = "the timeout is options.electionTimeout",
-        ["snapshotCount"] = "the count is options.snapshotCount",
+        ["labels"] = "use podLabels to set pod labels",
+        ["annotations"] = "use podAnnotations to set pod annotations",
+        ["schedulingConstraints"] = "use topologySpreadConstraints and affinity",
+        ["paused"] = "set suspend: true to pause reconciliation",
+        ["pause"] = "set suspend: true to pause reconciliation",
+        ["quota"] = "use options.quotaBackendBytes",
+        ["quotaBackendBytes"] = "use options.quotaBackendBytes",
+        ["autoCompaction"] = "use options.autoCompaction",
+        ["autoCompactionMode"] = "use options.autoCompaction: {mode: …, retention: …}",
+        ["autoCompactionRetention"] = "use options.autoCompaction: {mode: …, retention: …}",
+        ["heartbeatInterval"] = "use options.heartbeatInterval",
+        ["electionTimeout"] = "use options.electionTimeout",
+        ["snapshotCount"] = "use options.snapshotCount",
         ["etcdOptions"] = Flags,
         ["etcdEnv"] = Flags,
         ["extraArgs"] = Flags,
@@ -64,24 +64,24 @@ internal static class EtcdForeignFieldNames
         ["static"] = Tls,
         ["provider"] = Tls,
         ["issuerRef"] =
-            "cert-manager puts certificates, or an authority, into Secrets, which certificates: {…} or issuer: {secret: …} names "
-            + "(docs/etcd/tls.md)",
-        ["certificates"] = "certificates from elsewhere are tls.certificates: {memberSecret: …, clientSecret: …}",
-        ["peerSecret"] = "peers and clients of a member see one certificate, that of memberSecret",
-        ["serverSecret"] = "peers and clients of a member see one certificate, that of memberSecret",
+            "configure cert-manager to store the certificates or the CA in Secrets. Then reference those Secrets in "
+                + "certificates: {…} or issuer: {secret: …} (see docs/etcd/tls.md)",
+        ["certificates"] = "use tls.certificates: {memberSecret: …, clientSecret: …} for externally issued certificates",
+        ["peerSecret"] = "use memberSecret. A member presents the same certificate to peers and clients",
+        ["serverSecret"] = "use memberSecret. A member presents the same certificate to peers and clients",
         ["peerTLS"] = Tls,
         ["clientTLS"] = Tls,
-        ["passwordSecret"] = "users are known by their certificates, which the operator makes",
-        ["enableAuth"] = "etcd's authentication is auth: {users: […], roles: […]}",
-        ["authSecretRef"] = "etcd's authentication is auth: {users: […], roles: […]}",
-        ["rootSecret"] = "the user root is this operator's, and has no password",
+        ["passwordSecret"] = "passwords are not supported. Users authenticate with client certificates that the operator issues",
+        ["enableAuth"] = "use auth: {users: […], roles: […]} to enable authentication",
+        ["authSecretRef"] = "use auth: {users: […], roles: […]} to enable authentication",
+        ["rootSecret"] = "the root user is reserved for the operator and has no password",
         ["enabled"] =
-            "what a document has is switched on: an empty mapping, such as tls: {}, asks for the defaults, and without it there is none",
-        ["store"] = "snapshots go to an object store by backup.s3: {bucket: …}",
-        ["fullSnapshotSchedule"] = "the schedule is backup.schedule",
-        ["defragmentationSchedule"] = "the schedule is maintenance.schedule",
-        ["retention"] = "how many snapshots are kept is backup.keep",
-        ["bootstrap"] = "the snapshot that a cluster begins with is restore: {file: …, claim: …}",
+            "to enable a feature with its defaults, add an empty mapping such as tls: {}. To disable the feature, omit the mapping",
+        ["store"] = "use backup.s3: {bucket: …} to upload snapshots to an object store",
+        ["fullSnapshotSchedule"] = "use backup.schedule",
+        ["defragmentationSchedule"] = "use maintenance.schedule",
+        ["retention"] = "use backup.keep to set the number of snapshots to keep",
+        ["bootstrap"] = "use restore: {file: …, claim: …} to create the cluster from a snapshot",
         ["securityContext"] = Template,
         ["podSecurityContext"] = Template,
         ["containerSecurityContext"] = Container,
@@ -104,10 +104,11 @@ internal static class EtcdForeignFieldNames
         ["readinessProbe"] = Container,
         ["service"] = Service,
         ["serviceTemplate"] = Service,
-        ["headlessServiceTemplate"] = "the Service that members find each other by is the operator's own",
-        ["metadata"] = "labels and annotations of pods are podLabels and podAnnotations",
-        ["hostNetwork"] = "the network of the node is not supported: members are reached by names of their own",
-        ["podDisruptionBudgetTemplate"] = "a disruption budget is not supported here: the operator keeps one that follows the voters",
+        ["headlessServiceTemplate"] = "the operator manages the headless Service, so you cannot customize it",
+        ["metadata"] = "use podLabels and podAnnotations",
+        ["hostNetwork"] = "host networking is not supported, because each member is reached by its own DNS name",
+        ["podDisruptionBudgetTemplate"] =
+            "the operator manages the PodDisruptionBudget based on the voting members, so you cannot customize it",
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the hint for a third-party field name, or null if the name is unknown.</summary>

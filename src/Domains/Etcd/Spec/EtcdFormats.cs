@@ -28,7 +28,7 @@ internal static partial class EtcdFormats
         Create("object-name", MetadataStyle.Object.IsName),
         Create("release", text => EtcdVersion.TryParse(text, out _)) with
         {
-            Allowed = $"give a release of etcd in three numbers, such as {EtcdReleases.Recommended}",
+            Allowed = $"specify a full etcd version, such as {EtcdReleases.Recommended}",
             TakesNumbers = true,
         },
         Create("repository", text => IsImagePart(text, ImageName())) with
@@ -37,7 +37,7 @@ internal static partial class EtcdFormats
         },
         Create("tag", text => IsImagePart(text, ImageTag())) with
         {
-            Allowed = $"give a tag such as {EtcdReleases.Recommended}-0, or leave it out for that of etcd's own images",
+            Allowed = $"specify a tag such as {EtcdReleases.Recommended}-0, or omit the field to use the official etcd tag",
             TakesNumbers = true,
         },
         Create("digest", text => IsImagePart(text, ImageDigest())) with
@@ -55,7 +55,7 @@ internal static partial class EtcdFormats
         Create("account", text => Account().IsMatch(text)),
         Create("key", text => text.Length <= LongestKey) with
         {
-            Explain = (_, _) => $"is longer than {LongestKey} characters",
+            Explain = (_, _) => $"must be at most {LongestKey} characters long",
         },
         Create("cron", IsSchedule) with
         {
@@ -68,7 +68,7 @@ internal static partial class EtcdFormats
         Create("server", IsServer),
         Create("authorities", text => TrustBundle.Read(text).Count > 0) with
         {
-            Explain = (_, advice) => $"holds no certificate; {advice}",
+            Explain = (_, advice) => $"no certificate found: {advice}",
         },
     ];
 
@@ -89,15 +89,15 @@ internal static partial class EtcdFormats
 
     private static string ExplainRepository(string text, string advice)
     {
-        var fault = $"{Shown.Quoted(text)} is no image repository";
+        var fault = $"invalid image repository {Shown.Quoted(text)}";
         if (text.Contains('@', StringComparison.Ordinal))
         {
-            return $"{fault}; its digest is spec.image.digest; {advice}";
+            return $"{fault}: {advice}. Set the digest in spec.image.digest";
         }
 
         return text.LastIndexOf(':') > text.LastIndexOf('/')
-            ? $"{fault}; its tag is spec.version, or spec.image.tag where etcd's own are tagged otherwise; {advice}"
-            : $"{fault}; {advice}";
+            ? $"{fault}: {advice}. The tag is derived from spec.version. To override the tag, set spec.image.tag"
+            : $"{fault}: {advice}";
     }
 
     [GeneratedRegex(

@@ -18,24 +18,24 @@ internal static class EtcdImageReader
             var known = string.Join(", ", EtcdReleases.Known.Select(r => $"{r.Major}.{r.Minor}"));
             var reason =
                 version < new EtcdVersion(3, 4, 0)
-                    ? "has no learners, without which a new member may cost the quorum"
-                    : "is not known to this release of the operator";
+                    ? "does not support learners, so adding a member could cause a loss of quorum"
+                    : "is not supported by this version of the operator";
             spec.Error(
                 "version",
-                $"etcd {version.Major}.{version.Minor} {reason}; give a release of one of {known}, such as {EtcdReleases.Recommended}",
+                $"etcd {version.Major}.{version.Minor} {reason}. Use a supported version ({known}), such as {EtcdReleases.Recommended}",
                 EtcdRules.EtcdRelease
             );
         }
         else if (EtcdReleases.WithdrawalOf(version) is { } withdrawal)
         {
-            spec.Error("version", $"etcd {version} is not to be used: {withdrawal}; give {release.Latest}", EtcdRules.EtcdRelease);
+            spec.Error("version", $"etcd {version} is unsafe: {withdrawal}. Use {release.Latest}", EtcdRules.EtcdRelease);
         }
         else if (version > release.Latest)
         {
             spec.Warn(
                 "version",
-                $"{version} was not out when this release of the operator was, {release.Latest} being the last; without such a release no "
-                    + "member starts",
+                $"{version} is newer than the latest patch that this operator knows about ({release.Latest}). Check that the "
+                    + "version exists, or members will fail to start",
                 EtcdRules.EtcdRelease
             );
         }
@@ -55,7 +55,8 @@ internal static class EtcdImageReader
         {
             image.Error(
                 "tag",
-                $"{Shown.Quoted(tag)} names etcd {named}, and spec.version, by which upgrades are planned, is {wanted}; give one in both",
+                $"tag {Shown.Quoted(tag)} refers to etcd {named}, but spec.version is {wanted}. The versions must match, "
+                    + "because the operator plans upgrades based on spec.version",
                 EtcdRules.ImageVersion
             );
         }

@@ -14,15 +14,15 @@ internal static class EtcdImportReader
 
         if (spec.Has("restore"))
         {
-            spec.Error("importFrom", "contradicts restore: a cluster begins with one of them; remove the other", EtcdRules.Import);
+            spec.Error("importFrom", "importFrom and restore are mutually exclusive. Remove one of the two fields", EtcdRules.Import);
         }
 
         if (spec.Has("tls"))
         {
             spec.Error(
                 "importFrom",
-                "contradicts tls: the members of both clusters talk in plain text while one takes the other over. Remove tls; once the "
-                    + "cluster has been taken over, remove importFrom and give tls again",
+                "cannot be combined with tls, because the members of both clusters communicate without TLS during the import. "
+                    + "Remove tls for now. After the import has finished, remove importFrom and add tls again",
                 EtcdRules.Import
             );
         }

@@ -38,8 +38,8 @@ internal static partial class EtcdOptionsReader
         {
             options.Error(
                 read.ElectionTimeout is null ? "heartbeatInterval" : "electionTimeout",
-                $"an election timeout of {election} ms is below {EtcdOptions.HeartbeatsPerElection} heartbeats of {heartbeat} ms, "
-                    + "and etcd would not start; raise electionTimeout",
+                $"the election timeout ({election} ms) must be at least {EtcdOptions.HeartbeatsPerElection} times the "
+                    + $"heartbeat interval ({heartbeat} ms), or etcd fails to start. Increase electionTimeout",
                 EtcdRules.OptionValue
             );
         }
@@ -69,7 +69,7 @@ internal static partial class EtcdOptionsReader
 
         compaction.Error(
             mode is "revision" or "periodic" ? "retention" : "mode",
-            $"is no such compaction; {options.GetAdvice("autoCompaction")}",
+            $"invalid compaction setting: {options.GetAdvice("autoCompaction")}",
             EtcdRules.OptionValue
         );
         return null;
@@ -91,7 +91,7 @@ internal static partial class EtcdOptionsReader
                 flags.Findings.Error(
                     entry.Key.Location,
                     flags.PathOf(name),
-                    $"{Shown.Quoted(name)} is no flag; {options.GetAdvice("extraFlags")}",
+                    $"invalid flag name {Shown.Quoted(name)}: {options.GetAdvice("extraFlags")}",
                     EtcdRules.OptionValue
                 );
             }
@@ -100,7 +100,7 @@ internal static partial class EtcdOptionsReader
                 flags.Findings.Error(
                     entry.Key.Location,
                     flags.PathOf(name),
-                    $"is not for documents to set: {instead}",
+                    $"cannot set this flag: {instead}",
                     EtcdRules.OwnedFlag
                 );
             }
@@ -113,7 +113,7 @@ internal static partial class EtcdOptionsReader
                 flags.Findings.Error(
                     entry.Value.Location,
                     flags.PathOf(name),
-                    $"is no value of a flag; give one line of at most {MaxValueLength} characters",
+                    $"invalid flag value. Specify a single line of at most {MaxValueLength} characters",
                     EtcdRules.OptionValue
                 );
             }
@@ -126,7 +126,8 @@ internal static partial class EtcdOptionsReader
 
         foreach (var conflict in version is { } release ? EtcdFlagPairs.Conflicts(read, release) : [])
         {
-            flags.Error(conflict.Flag, $"{conflict.Reason}, and etcd would not start; {conflict.Advice}", EtcdRules.EtcdFlag);
+            flags.Error(conflict.Flag,
+                $"etcd would fail to start, because this flag {conflict.Reason}. {conflict.Advice}", EtcdRules.EtcdFlag);
         }
 
         return read.ToImmutable();
@@ -143,7 +144,7 @@ internal static partial class EtcdOptionsReader
             return EtcdForeignFieldNames.FindFieldHint(field);
         }
 
-        return EtcdOwnedFlags.Instead(flag) is { } instead ? instead : $"a flag of etcd is extraFlags: {{{flag}: …}}";
+        return EtcdOwnedFlags.Instead(flag) is { } instead ? instead : $"use extraFlags: {{{flag}: …}} to set an etcd flag";
     }
 
     /// <summary>
@@ -174,7 +175,7 @@ internal static partial class EtcdOptionsReader
         }
         else if (EtcdFlagValues.Refusal(name, value.Text, release) is { } allowed)
         {
-            flags.Error(name, $"{Shown.Quoted(value.Text)} is not taken by etcd, which would not start; {allowed}", EtcdRules.EtcdFlag);
+            flags.Error(name, $"etcd would fail to start with the value {Shown.Quoted(value.Text)}. {allowed}", EtcdRules.EtcdFlag);
         }
         else if (EtcdFlagValues.Caveat(name, value.Text) is { } caveat)
         {

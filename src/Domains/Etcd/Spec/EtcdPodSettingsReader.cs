@@ -61,7 +61,7 @@ internal static class EtcdPodSettingsReader
                 spec.Findings.Error(
                     key.Location,
                     fields.PathOf(key.Text),
-                    "is set by this operator itself; give another name",
+                    "this key is reserved for the operator. Use a different key",
                     EtcdRules.PodMetadata
                 );
             }

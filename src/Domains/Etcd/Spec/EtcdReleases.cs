@@ -63,8 +63,8 @@ public static class EtcdReleases
             5,
             new(3, 5, 36),
             new(3, 4, 0),
-            "authentication is not enabled: etcd's records of it differ between 3.4 and 3.5, and members cannot be replaced one by "
-                + "one with it",
+            "authentication must be disabled for this upgrade. etcd 3.4 and 3.5 store authentication data differently, so a "
+                + "rolling upgrade is not possible while authentication is enabled",
             "https://etcd.io/docs/v3.5/upgrades/upgrade_3_5/"
         )
         {
@@ -78,7 +78,7 @@ public static class EtcdReleases
             6,
             new(3, 6, 17),
             new(3, 5, 32),
-            "the v2 store was never used: 3.6 does not start on what it left behind (etcdutl check v2store tells)",
+            "the v2 store must be empty, because etcd 3.6 does not start if v2 data exists. Run etcdutl check v2store to verify this",
             "https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/"
         )
         {
@@ -104,12 +104,12 @@ public static class EtcdReleases
     private static readonly ImmutableArray<EtcdAdvisory> Advisories =
     [
         new(
-            "a member that is defragmented while it takes a snapshot from its leader may damage its data",
+            "A member can corrupt its data if it is defragmented while it receives a snapshot from the leader",
             "https://github.com/etcd-io/etcd/pull/20653",
             [new(3, 5, 23), new(3, 6, 5)]
         ),
         new(
-            "whoever reaches a member can keep clients out by TLS handshakes that never end",
+            "An attacker who can reach a member can block clients by opening TLS handshakes that never complete",
             "https://github.com/etcd-io/etcd/security/advisories/GHSA-6vch-q96h-7gc3",
             [new(3, 5, 33), new(3, 6, 14), new(3, 7, 1)]
         )
@@ -124,13 +124,13 @@ public static class EtcdReleases
         (
             new(3, 5, 0),
             new(3, 5, 2),
-            "its members' data may come to differ after a crash (https://etcd.io/docs/v3.5/op-guide/data_corruption/)"
+            "data can become inconsistent between members after a crash (https://etcd.io/docs/v3.5/op-guide/data_corruption/)"
         ),
         (
             new(3, 6, 0),
             new(3, 6, 3),
-            "once a member has left that joined as a learner, as all do here, the others crash when they are restarted "
-                + "(https://github.com/etcd-io/etcd/issues/20340)"
+            "after a member that joined as a learner is removed, the remaining members crash on restart "
+                + "(https://github.com/etcd-io/etcd/issues/20340). The operator adds all new members as learners"
         ),
     ];
 

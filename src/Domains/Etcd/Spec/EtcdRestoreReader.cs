@@ -18,7 +18,7 @@ internal static partial class EtcdRestoreReader
 
         if (storage is EtcdStorage.Ephemeral)
         {
-            spec.Error("restore", "needs a volume to restore to, and the cluster's storage is ephemeral", EtcdRules.Restore);
+            spec.Error("restore", "a restore requires persistent storage, but the cluster's storage is ephemeral", EtcdRules.Restore);
         }
 
         return ReadEtcd(restore) is { } other ? new EtcdRestore(null, "") { Etcd = other } : ReadSnapshot(restore);
@@ -40,7 +40,9 @@ internal static partial class EtcdRestoreReader
 
         foreach (var field in OfSnapshots.Where(restore.Has))
         {
-            restore.Error(field, "contradicts endpoint, which has a snapshot taken there; remove one of the two", EtcdRules.Restore);
+            restore.Error(field,
+                "cannot be combined with endpoint, which takes a new snapshot from a running etcd cluster. Remove one of the two "
+                + "fields", EtcdRules.Restore);
         }
 
         return new(endpoint, secret);
@@ -57,14 +59,15 @@ internal static partial class EtcdRestoreReader
         var pattern = restore.Has("s3") ? ObjectName() : FileName();
         if (file is not null && !pattern.IsMatch(file))
         {
-            restore.Error("file", $"{Shown.Quoted(file)} is no name of a file; {restore.GetAdvice("file")}", EtcdRules.Restore);
+            restore.Error("file", $"invalid file name {Shown.Quoted(file)}: {restore.GetAdvice("file")}", EtcdRules.Restore);
         }
 
         var claim = restore["claim"].Text;
         var store = EtcdObjectStore.Read(restore);
         if (store is not null && claim is not null)
         {
-            restore.Error("claim", "contradicts s3: the snapshot is in one of them; remove the other", EtcdRules.Restore);
+            restore.Error("claim",
+                "claim and s3 are mutually exclusive. Keep only the field that points to the snapshot", EtcdRules.Restore);
         }
 
         return file is null ? null : new(claim, file) { Store = store };

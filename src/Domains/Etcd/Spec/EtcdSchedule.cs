@@ -53,7 +53,7 @@ public sealed record EtcdSchedule
         var read = new EtcdSchedule(schedule, isKnown ? zone : null);
         if (read.Next(DateTimeOffset.UnixEpoch) is null)
         {
-            fields.Error("schedule", $"{Shown.Quoted(schedule)} never comes; {CronTimes.Advice}", rule);
+            fields.Error("schedule", $"schedule {Shown.Quoted(schedule)} never runs: {CronTimes.Advice}", rule);
         }
 
         return isKnown ? read : null;
@@ -73,7 +73,7 @@ internal sealed class EtcdScheduleJsonConverter : JsonConverter<EtcdSchedule>
         }
         catch (CronFormatException e)
         {
-            throw new JsonException($"a schedule that is none: {e.Message}", e);
+            throw new JsonException($"invalid schedule: {e.Message}", e);
         }
     }
 

@@ -27,7 +27,8 @@ internal static class EtcdSpecSize
             spec.Findings.Error(
                 spec.Location,
                 "spec",
-                $"says {size} bytes, and the cluster's record has room for {Most}; shorten annotations, podTemplate or auth",
+                $"the spec is too large for the operator's record (ConfigMap): {size} bytes exceeds the limit of {Most}. "
+                    + "Reduce the size of the annotations, podTemplate or auth",
                 EtcdRules.SpecSize
             );
         }

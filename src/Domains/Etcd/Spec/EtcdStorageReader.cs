@@ -20,7 +20,7 @@ internal static class EtcdStorageReader
             {
                 storage.Error(
                     field,
-                    "contradicts ephemeral: true, which keeps no claim; remove one of the two",
+                    "cannot be combined with ephemeral: true, because ephemeral storage does not use a PVC. Remove one of the two fields",
                     EtcdRules.StorageContradiction
                 );
             }
@@ -39,7 +39,7 @@ internal static class EtcdStorageReader
         {
             storage.Error(
                 "size",
-                $"{volume} is too little for a member, whose log alone takes {EtcdVolumeSizing.Least >> 20}Mi; {advice}",
+                $"{volume} is too small, because the write-ahead log needs {EtcdVolumeSizing.Least >> 20}Mi: {advice}",
                 EtcdRules.StorageSize
             );
         }

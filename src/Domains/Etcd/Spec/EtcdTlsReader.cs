@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <summary>Reads <c>spec.tls</c>.</summary>
 internal static class EtcdTlsReader
 {
-    private const string LabelLimit = "DNS takes at most 63 characters between two dots";
+    private const string LabelLimit = "a DNS label must not exceed 63 characters";
 
     /// <summary>The fields that apply only to certificates that the operator issues.</summary>
     private static readonly string[] OfMaking = ["issuer", "duration", "subjectAltNames", "rotate"];
@@ -34,7 +34,11 @@ internal static class EtcdTlsReader
         };
         if (read is { Issuer: not null, Rotate: not null })
         {
-            tls.Error("rotate", "is for an authority that the operator makes; to change that of issuer, replace its Secret", EtcdRules.Tls);
+            tls.Error(
+                "rotate",
+                "rotate applies only to a CA that the operator generates. To rotate your own CA, update the Secret in tls.issuer",
+                EtcdRules.Tls
+            );
         }
 
         if (read.Certificates is not null)
@@ -43,7 +47,8 @@ internal static class EtcdTlsReader
             {
                 tls.Error(
                     field,
-                    "is for certificates that the operator makes, and certificates names others; remove one of the two",
+                    "cannot be combined with tls.certificates, because this field applies only to certificates that the "
+                        + "operator issues. Remove one of the two fields",
                     EtcdRules.Tls
                 );
             }
@@ -75,7 +80,7 @@ internal static class EtcdTlsReader
         {
             certificates.Error(
                 name,
-                $"{secret} is a Secret that the operator writes itself, from the certificates that are named here; give another name",
+                $"the Secret name {secret} is reserved, because the operator copies your certificates to that Secret. Use a different name",
                 EtcdRules.Tls
             );
         }
@@ -104,19 +109,20 @@ internal static class EtcdTlsReader
         if (normal is null)
         {
             var advice = tls.GetAdvice("subjectAltNames");
-            tls.Error("subjectAltNames", $"{Shown.Quoted(name)} is neither a DNS name nor an IP address; {advice}", EtcdRules.Tls);
+            tls.Error("subjectAltNames", $"{Shown.Quoted(name)} is neither a DNS name nor an IP address: {advice}", EtcdRules.Tls);
         }
         else if (HostName.HasLongLabel(normal))
         {
             tls.Warn(
                 "subjectAltNames",
-                $"{Shown.Quoted(name)} is left out of certificates: {LabelLimit}; give a shorter name",
+                $"{Shown.Quoted(name)} is omitted from certificates, because {LabelLimit}. Use a shorter name",
                 EtcdRules.Tls
             );
         }
         else if (!name.Contains(':', StringComparison.Ordinal) && !normal.Equals(name, StringComparison.OrdinalIgnoreCase))
         {
-            tls.Warn("subjectAltNames", $"{Shown.Quoted(name)} is read as the address {normal}; write that", EtcdRules.Tls);
+            tls.Warn("subjectAltNames",
+                $"{Shown.Quoted(name)} is interpreted as the IP address {normal}. Write the address in that form", EtcdRules.Tls);
         }
     }
 
@@ -131,7 +137,8 @@ internal static class EtcdTlsReader
         {
             tls.Warn(
                 "clusterDomain",
-                $"cannot be in a certificate, so {EtcdTls.DefaultClusterDomain} is used: {LabelLimit}; {tls.GetAdvice("clusterDomain")}",
+                $"certificates use {EtcdTls.DefaultClusterDomain} instead of this domain, because {LabelLimit}. To fix this, "
+                    + $"{tls.GetAdvice("clusterDomain")}",
                 EtcdRules.Tls
             );
         }
@@ -139,7 +146,7 @@ internal static class EtcdTlsReader
         {
             tls.Warn(
                 "clusterDomain",
-                $"is too long for members' full names, which certificates may lack; at most {most} characters fit",
+                $"the domain is too long, so certificates may omit the fully qualified names of members. Use at most {most} characters",
                 EtcdRules.Tls
             );
         }

@@ -53,7 +53,7 @@ internal sealed class EtcdVersionJsonConverter : JsonConverter<EtcdVersion>
     public override EtcdVersion Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         EtcdVersion.TryParse(reader.GetString(), out var version)
             ? version
-            : throw new JsonException("Not a version of etcd, such as 3.6.17");
+            : throw new JsonException("Expected an etcd version, such as 3.6.17");
 
     public override void Write(Utf8JsonWriter writer, EtcdVersion value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.ToString());

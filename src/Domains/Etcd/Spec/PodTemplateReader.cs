@@ -15,15 +15,15 @@ internal static class PodTemplateReader
 {
     private static readonly Dictionary<string, string> OfEtcdsContainer = new(StringComparer.Ordinal)
     {
-        ["image"] = "it is spec.image",
-        ["command"] = "it is spec.image.path",
-        ["args"] = "flags are spec.options",
-        ["resources"] = "they are spec.resources",
-        ["ports"] = "members find each other by them",
-        ["envFrom"] = "a member learns by it whom to join",
-        ["terminationMessagePath"] = "etcd's last words are read there",
-        ["terminationMessagePolicy"] = "etcd's last words are read by it",
-        ["restartPolicy"] = "members are restarted by Kubernetes",
+        ["image"] = "Use spec.image instead",
+        ["command"] = "Use spec.image.path instead",
+        ["args"] = "Use spec.options to set etcd flags",
+        ["resources"] = "Use spec.resources instead",
+        ["ports"] = "Members need these ports to reach each other",
+        ["envFrom"] = "The operator uses envFrom to pass the list of peers to a member",
+        ["terminationMessagePath"] = "The operator reads etcd's termination message from this path",
+        ["terminationMessagePolicy"] = "The operator needs this policy to read etcd's termination message",
+        ["restartPolicy"] = "Kubernetes must restart members automatically",
     };
 
     /// <returns>The partial PodSpec as JSON (null if it is absent), and the images of the containers that it adds.</returns>
@@ -57,7 +57,7 @@ internal static class PodTemplateReader
             {
                 if (NameOf(variable)?.StartsWith("ETCD_", StringComparison.Ordinal) == true)
                 {
-                    Refuse(variable.Location, below, "etcd takes it for a flag, and flags are spec.options");
+                    Refuse(variable.Location, below, "etcd treats ETCD_ variables as flags. Use spec.options instead");
                 }
             }
 
@@ -65,18 +65,18 @@ internal static class PodTemplateReader
             {
                 if (TextOf(mount, "mountPath")?.StartsWith("/var/lib/etcd", StringComparison.Ordinal) == true)
                 {
-                    Refuse(mount.Location, below, "the member's data is there");
+                    Refuse(mount.Location, below, "The path /var/lib/etcd is reserved for the member's data");
                 }
             }
         }
 
         foreach (var (volume, path) in Items(pod, "volumes").Where(volume => NameOf(volume.Item) == "data"))
         {
-            Refuse(volume.Location, path, "the member's volume has this name, and is spec.storage");
+            Refuse(volume.Location, path, "The volume name \"data\" is reserved. Use spec.storage to configure the member's volume");
         }
 
         void Refuse(SourceLocation location, string path, string why) =>
-            pod.Findings.Error(location, path, $"is set by this operator: {why}", EtcdRules.OwnedPodField);
+            pod.Findings.Error(location, path, $"cannot override a setting that the operator manages. {why}", EtcdRules.OwnedPodField);
     }
 
     private static IEnumerable<(string Field, string Image)> Images(Fields pod, string list) =>

@@ -33,7 +33,7 @@ internal sealed class BoltFile(Stream file)
         var meta = Read(HeaderSize, 24);
         if (BinaryPrimitives.ReadUInt32LittleEndian(meta) != Magic)
         {
-            throw new InvalidDataException("It does not begin as a database of bbolt does");
+            throw new InvalidDataException("The file is not a bbolt database");
         }
 
         _pageSize = BinaryPrimitives.ReadInt32LittleEndian(meta.AsSpan(8));
@@ -61,13 +61,13 @@ internal sealed class BoltFile(Stream file)
 
             if ((flags & Branch) == 0 || count == 0)
             {
-                throw new InvalidDataException("A page of the database has no keys");
+                throw new InvalidDataException("A database page has no keys");
             }
 
             page = Page(Below(page, count, key));
         }
 
-        throw new InvalidDataException("The pages of the database lead to each other without end");
+        throw new InvalidDataException("The database pages form a cycle");
     }
 
     private static byte[]? FindInLeaf(byte[] page, int count, ReadOnlySpan<byte> key)
@@ -121,7 +121,7 @@ internal sealed class BoltFile(Stream file)
     {
         if (length is <= 0 or > MostBytes || at < 0 || at + length > file.Length)
         {
-            throw new InvalidDataException("A page of the database is not in the file");
+            throw new InvalidDataException("A database page is outside the bounds of the file");
         }
 
         var bytes = new byte[length];
@@ -135,5 +135,5 @@ internal sealed class BoltFile(Stream file)
     private static ReadOnlySpan<byte> Part(byte[] page, int at, int length) =>
         at >= 0 && length >= 0 && (long)at + length <= page.Length
             ? page.AsSpan(at, length)
-            : throw new InvalidDataException("A key of the database is not in its page");
+            : throw new InvalidDataException("A database key is outside the bounds of its page");
 }

@@ -96,7 +96,7 @@ internal static class ObjectUpload
             var read = await file.ReadAsync(buffer.AsMemory(0, (int)Math.Min(buffer.Length, left)), cancellationToken);
             if (read == 0)
             {
-                throw new EndOfStreamException($"{path} ends {left} bytes before its length of a moment ago");
+                throw new EndOfStreamException($"{path} was truncated during the upload (at least {left} bytes are missing)");
             }
 
             hash.AppendData(buffer, 0, read);

@@ -91,7 +91,7 @@ internal sealed partial class SnapshotStore : IDisposable
                 if (await StoredHashAsync(name, cancellationToken) != hash)
                 {
                     throw new SnapshotStoreException(
-                        $"the store gives {name} back with other content than it was given, and it is deleted"
+                        $"checksum mismatch after uploading {name}. The corrupt object was deleted"
                     );
                 }
             }
@@ -108,7 +108,7 @@ internal sealed partial class SnapshotStore : IDisposable
             }
             catch (AmazonServiceException e)
             {
-                warn($"Older snapshots are not deleted: {e.Message}");
+                warn($"Cannot delete old snapshots: {e.Message}");
             }
 
             return name;
@@ -135,7 +135,7 @@ internal sealed partial class SnapshotStore : IDisposable
 
             return told is null || told == await HashAsync(File.OpenRead(path), cancellationToken)
                 ? name
-                : throw new SnapshotStoreException($"{name} has other content than was stored under that name");
+                : throw new SnapshotStoreException($"checksum mismatch: the content of {name} differs from the snapshot that was uploaded");
         });
 
     private Task<string?> StoredHashAsync(string name, CancellationToken cancellationToken) =>
@@ -157,7 +157,7 @@ internal sealed partial class SnapshotStore : IDisposable
             }
             catch (IOException e)
             {
-                throw new SnapshotStoreException($"{name} could not be read to its end: {e.Message}", e);
+                throw new SnapshotStoreException($"cannot finish reading {name}: {e.Message}", e);
             }
         }
     }
@@ -218,7 +218,7 @@ internal sealed partial class SnapshotStore : IDisposable
         }
         catch (AmazonServiceException e)
         {
-            throw new SnapshotStoreException($"{where}: {e.Message}{Advice(e)}", e);
+            throw new SnapshotStoreException($"{where}: {e.Message.TrimEnd('.')}{Advice(e)}", e);
         }
         catch (Exception e) when (e is AmazonClientException or HttpRequestException or WebException)
         {
@@ -229,11 +229,11 @@ internal sealed partial class SnapshotStore : IDisposable
     private static string Advice(AmazonServiceException e) =>
         e.ErrorCode switch
         {
-            "NoSuchBucket" => "; make the bucket, or name another one",
-            "InvalidAccessKeyId" or "SignatureDoesNotMatch" => "; look at the Secret with the credentials",
-            "AccessDenied" => "; these credentials have to list, read, write and delete objects there",
-            "RequestTimeTooSkewed" => "; the clock of the node is wrong",
-            "PermanentRedirect" or "AuthorizationHeaderMalformed" => "; give the region that the bucket is in",
+            "NoSuchBucket" => ". Create the bucket, or specify an existing bucket",
+            "InvalidAccessKeyId" or "SignatureDoesNotMatch" => ". Check the Secret that contains the credentials",
+            "AccessDenied" => ". The credentials need permission to list, read, write and delete objects in the bucket",
+            "RequestTimeTooSkewed" => ". Check the node's clock",
+            "PermanentRedirect" or "AuthorizationHeaderMalformed" => ". Set region to the bucket's region",
             _ => "",
         };
 

@@ -55,7 +55,7 @@ public sealed class EtcdCallException(string endpoint, string call, EtcdFailure 
     private static (EtcdFailure Failure, string Detail) Classify(Exception e, TimeSpan? passed) =>
         e switch
         {
-            _ when passed is { } limit => (EtcdFailure.TimedOut, $"no answer within {limit.TotalSeconds} s"),
+            _ when passed is { } limit => (EtcdFailure.TimedOut, $"no response within {limit.TotalSeconds} s"),
             RpcException { StatusCode: StatusCode.DeadlineExceeded } rpc => (EtcdFailure.TimedOut, rpc.Status.Detail),
             RpcException { StatusCode: StatusCode.Unauthenticated or StatusCode.PermissionDenied } rpc => (
                 EtcdFailure.NeedsUser,

@@ -13,12 +13,12 @@ public static class EtcdMetrics
     public const string CallsName = "gitops_operator.etcd.calls";
 
     private static readonly Meter Meter = new(MeterName);
-    private static readonly Counter<long> Calls = Meter.CreateCounter<long>(CallsName, "{call}", "Calls sent to members of etcd clusters");
+    private static readonly Counter<long> Calls = Meter.CreateCounter<long>(CallsName, "{call}", "Number of calls to etcd members");
 
     private static readonly Histogram<double> Durations = Meter.CreateHistogram<double>(
         "gitops_operator.etcd.call.duration",
         "s",
-        "Time that calls to members of etcd clusters took, by call and outcome"
+        "Duration of calls to etcd members, by call and outcome"
     );
 
     internal static void Count(string call, string outcome, TimeSpan duration)

@@ -27,8 +27,8 @@ public interface IEtcdEndpoint : IDisposable
     Task<bool> HasHistoryAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Describes the key prefixes that contain the most keys, as in <c>70 % are /registry/events/*</c>. Returns null if the prefixes cannot
-    /// be determined.
+    /// Describes the key prefixes that contain the most keys, as in <c>70% match /registry/events/*</c>. Returns null if the prefixes
+    /// cannot be determined.
     /// </summary>
     Task<string?> MostKeysAsync(CancellationToken cancellationToken);
 

@@ -20,7 +20,7 @@ internal sealed class KeyCensus(EtcdEndpoint endpoint, KV.KVClient keys)
     private static ReadOnlySpan<byte> OtherSeparators => ":-._"u8;
 
     /// <summary>
-    /// Describes the prefixes that contain more than 5% of the keys, largest first, as in <c>70 % are /registry/events/*</c>. Percentages
+    /// Describes the prefixes that contain more than 5% of the keys, largest first, as in <c>70% match /registry/events/*</c>. Percentages
     /// are rounded to the nearest 10, so that the reported status does not change constantly. Returns null if there are too many prefixes
     /// to scan, or if no prefix exceeds 5%.
     /// </summary>
@@ -51,7 +51,7 @@ internal sealed class KeyCensus(EtcdEndpoint endpoint, KV.KVClient keys)
             .Select(group => (group.Keys, Tenths: (int)Math.Round(10.0 * group.Count / all)))
             .Where(group => group.Tenths > 0)
             .OrderByDescending(group => group.Tenths)
-            .Select(group => string.Create(CultureInfo.InvariantCulture, $"{group.Tenths * 10} % are {group.Keys.Display}"));
+            .Select(group => string.Create(CultureInfo.InvariantCulture, $"{group.Tenths * 10}% match {group.Keys.Display}"));
         return string.Join(", ", large) is { Length: > 0 } said ? said : null;
     }
 
