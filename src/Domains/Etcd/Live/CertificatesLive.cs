@@ -63,7 +63,7 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
     internal const string EndOfCertificate = "-----END CERTIFICATE-----\n";
 
     /// <summary>The value of <see cref="Fault"/> while the cluster migrates from TLS to plain text.</summary>
-    internal const string NotNamed = "git names no authority any more";
+    internal const string NotNamed = "the manifest in Git no longer specifies a CA";
 
     /// <summary>
     /// The comma-separated key IDs of previous CAs whose overlap period (<c>spec.tls.overlap</c>) has ended. Null if there are no such CAs.
