@@ -44,7 +44,7 @@ public sealed partial class EtcdDomain
     private async Task<string> ZoneAsync(string node, CancellationToken cancellationToken) =>
         await _nodes.ReadZoneAsync(node, cancellationToken)
         ?? throw new CommandException(
-            $"It is not known in which zone node {node} is. Give it the label {NodeStates.ZoneLabel}, and this account the right to get "
-                + "nodes"
+            $"Cannot determine the zone of node {node}. Make sure that the node has the label {NodeStates.ZoneLabel} and that this "
+            + "account has permission to get nodes"
         );
 }

@@ -16,7 +16,7 @@ public static class DiffText
             return;
         }
 
-        text.Append("\nIn the files that pods read\n");
+        text.Append("\nConfiguration file changes\n");
         foreach (var line in Lines(diffs))
         {
             text.Append($"  {line}\n");
@@ -34,7 +34,7 @@ public static class DiffText
 
         // Make the fence longer than any run of backticks in the diff, so that the diff cannot close the code block.
         var fence = new string('`', Math.Max(3, lines.Max(MaxRun) + 1));
-        text.Append($"\n**In the files that pods read**\n\n{fence}diff\n{string.Join('\n', lines)}\n{fence}\n");
+        text.Append($"\n**Configuration file changes**\n\n{fence}diff\n{string.Join('\n', lines)}\n{fence}\n");
     }
 
     private static IEnumerable<string> Lines(ImmutableArray<TextDiff> diffs)
@@ -57,7 +57,8 @@ public static class DiffText
 
             if (diff.Lines.Length > left)
             {
-                yield return $"# and {diff.Lines.Length - left} more lines of it";
+                var omitted = diff.Lines.Length - left;
+                yield return $"# and {omitted} more {(omitted == 1 ? "line" : "lines")}";
             }
 
             left -= diff.Lines.Length;

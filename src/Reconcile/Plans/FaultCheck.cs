@@ -3,7 +3,9 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>The result of a simulation that injects a single fault at each point of a plan.</summary>
-/// <param name="Verdict">The result, as a sentence without a period.</param>
+/// <param name="Verdict">
+/// The conclusion, without a final period. It must include every finding that a user has to act on, because details are hidden by default.
+/// </param>
 /// <param name="Details">
 /// Descriptions of the simulated faults, their outcomes and the limitations of the simulation, as sentences without periods.
 /// </param>

@@ -3,12 +3,12 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>Renders the result of a fault simulation as a summary line with collapsible details.</summary>
+/// <summary>Renders the result of a fault simulation as a visible conclusion, followed by collapsed details.</summary>
 public static class FaultMarkdown
 {
     public static void Write(StringBuilder text, FaultCheck faults)
     {
-        text.Append($"\n<details><summary>{Html(faults.Verdict)}.</summary>\n\n");
+        text.Append($"\n**Fault analysis:** {Escape(faults.Verdict)}.\n\n<details><summary>Simulation details</summary>\n\n");
         foreach (var detail in faults.Details)
         {
             text.Append($"- {Escape(detail)}.\n");

@@ -91,16 +91,17 @@ public static class Forecast
 
                     return waited is null ? End(PlanVerdict.NothingToDo, null) : End(PlanVerdict.Waits, Waiting(waited));
                 default:
-                    throw new InvalidOperationException("A decision that the forecast does not know");
+                    throw new InvalidOperationException("Unknown decision type");
             }
         }
 
         throw new InvalidOperationException(
-            $"The plan for {cluster} did not end after {limit} decisions; its last steps were "
-                + $"{string.Join("; ", steps.TakeLast(4).Select(step => step.Sentence))}. This is a defect of the planner."
+            $"The plan for {cluster} did not finish after {limit} decisions. This is a bug in the planner. Last steps: "
+                + string.Join("; ", steps.TakeLast(4).Select(step => step.Sentence))
         );
 
-        static Blocker Waiting(string expected) => new(ReconcileBlockers.Waiting, $"waits for {expected}", "It resumes automatically");
+        static Blocker Waiting(string expected) =>
+        new(ReconcileBlockers.Waiting, $"waiting for {expected}", "The operator resumes automatically");
 
         Forecast<TLive, TStep> End(PlanVerdict verdict, Blocker? stop) =>
             new(steps.ToImmutable(), actions.ToImmutable(), live, verdict, stop);

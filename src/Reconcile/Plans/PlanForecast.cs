@@ -66,7 +66,7 @@ public sealed record PlanForecast(
             }
             : this with
             {
-                Warnings = Warnings.Add($"git says something newer, and {newer.Reason}"),
+                Warnings = Warnings.Add($"a newer commit has not been applied yet: {newer.Reason}"),
             };
 }
 

@@ -19,7 +19,7 @@ public static class PlanMarkdown
 
         if (plan.Warnings.Length > 0)
         {
-            text.Append("\nTo look at first:\n");
+            text.Append("\nWarnings:\n");
             foreach (var warning in plan.Warnings)
             {
                 text.Append($"- {Escape(warning)}\n");
@@ -45,8 +45,8 @@ public static class PlanMarkdown
         if (plan.Stop is { } stop)
         {
             text.Append(
-                $"\n**{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waits")}** `{stop.Rule}`: {Escape(stop.Reason)}.\nRemediation: "
-                    + $"{Escape(stop.Remediation)}.\n"
+                $"\n**{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waiting")}** `{stop.Rule}`: {Escape(stop.Reason)}.\n"
+                + $"Remediation: {Escape(stop.Remediation)}.\n"
             );
         }
 

@@ -5,7 +5,9 @@ namespace GitOpsOperator.Reconcile.Plans;
 /// <summary>Renders plans for a terminal.</summary>
 public static class PlanText
 {
-    public static string Write(PlanForecast plan)
+    /// <summary>Renders a plan, with the fault analysis reduced to its conclusion by default.</summary>
+    /// <param name="verbose">Whether to include the details of the fault analysis, such as the numbers of states and faults.</param>
+    public static string Write(PlanForecast plan, bool verbose = false)
     {
         var text = new StringBuilder();
         text.Append($"{plan.Cluster}  ({Printable(plan.Source)} at {ShortCommit(plan.Commit)})\n");
@@ -32,18 +34,21 @@ public static class PlanText
 
         if (plan.Faults is { } faults)
         {
-            text.Append($"\nWith one fault\n  {faults.Verdict}.\n");
-            foreach (var detail in faults.Details)
+            text.Append($"\nFault analysis\n  {faults.Verdict}.\n");
+            if (verbose)
             {
-                text.Append($"  * {Printable(detail)}\n");
+                foreach (var detail in faults.Details)
+                {
+                    text.Append($"  * {Printable(detail)}\n");
+                }
             }
         }
 
         if (plan.Stop is { } stop)
         {
             text.Append(
-                $"\n{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waits")} [{stop.Rule}]: {Printable(stop.Reason)}.\n  Remediation: "
-                    + $"{Printable(stop.Remediation)}.\n"
+                $"\n{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waiting")} [{stop.Rule}]: {Printable(stop.Reason)}.\n"
+                + $"  Remediation: {Printable(stop.Remediation)}.\n"
             );
         }
 
@@ -55,10 +60,10 @@ public static class PlanText
         plan switch
         {
             { Steps.Length: 0, Verdict: PlanVerdict.NothingToDo } => "No changes. The cluster matches the desired state.",
-            { Steps.Length: 0, Verdict: PlanVerdict.Refused } => "Plan: refused, nothing is changed.",
-            { Steps.Length: 0 } => "Plan: waits, nothing is changed.",
+            { Steps.Length: 0, Verdict: PlanVerdict.Refused } => "Plan: refused. No changes will be made.",
+            { Steps.Length: 0 } => "Plan: waiting. No changes will be made yet.",
             { Summary: { Add: 0, Remove: 0, Replace: 0, Restart: 0 } } =>
-                $"Plan: {Count(plan.Steps.Length, "step")}, no {plan.Noun} to add, to remove or to replace{Then(plan)}.",
+                $"Plan: {Count(plan.Steps.Length, "step")}, no {plan.Noun}s to add, remove or replace{Then(plan)}.",
             _ => $"Plan: {plan.Summary.InWords(plan.Noun)}{Then(plan)}.",
         };
 
@@ -68,8 +73,8 @@ public static class PlanText
     private static string Then(PlanForecast plan) =>
         plan.Verdict switch
         {
-            PlanVerdict.Refused => "; then refused",
-            PlanVerdict.Waits => "; then waits",
+            PlanVerdict.Refused => ". The rest of the change is refused",
+            PlanVerdict.Waits => ". The rest of the change must wait",
             _ => "",
         };
 
@@ -106,7 +111,7 @@ public static class PlanText
         var minor = plan.Steps.Length - shown.Length;
         if (minor > 0)
         {
-            text.Append($"  {(shown.Length > 0 ? "  and" : "~")} {Count(minor, "step")} of bookkeeping\n");
+            text.Append($"  {(shown.Length > 0 ? "  and" : "~")} {Count(minor, "bookkeeping step")}\n");
         }
     }
 

@@ -41,7 +41,7 @@ public sealed record PlannedStep(
                 StepSymbol.Add => '+',
                 StepSymbol.Change => '~',
                 StepSymbol.Remove => '-',
-                _ => throw new ArgumentOutOfRangeException(nameof(step), description.Symbol, "A symbol that plans do not know"),
+                _ => throw new ArgumentOutOfRangeException(nameof(step), description.Symbol, "Unknown step symbol"),
             },
             StepKind.GetName(step),
             description.Subject,

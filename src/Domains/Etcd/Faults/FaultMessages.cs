@@ -8,32 +8,46 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 internal static class FaultMessages
 {
     public static FaultCheck Summarize(FaultFindings found) =>
-        new(
-            Headline(found)
-                + (found.StoppedByRepair > 0 ? $"; after {Count(found.StoppedByRepair, "fault")} a later step stops them for a while" : ""),
-            [
-                $"At each of {Count(found.Moments, "moment")} of the plan every member was killed, lost its data and lost its node, and "
-                    + "the operator was killed in the middle of each step",
-                .. Ends(found),
-                .. found.IsComplete ? Array.Empty<string>() : [$"There are more states than the {found.States} that were walked"],
-                "The model knows members, pods, volumes and nodes; it does not know slow disks, networks that fail, or what else runs "
-                    + "there",
-            ],
-            found.States,
-            found.Served,
-            found.IsComplete
-        );
+        new(string.Join(". ", Conclusions(found)), [.. Details(found)], found.States, found.Served, found.IsComplete);
+
+    /// <summary>Returns the effect on writes, followed by each finding that a user has to act on. Counts belong in the details.</summary>
+    private static IEnumerable<string> Conclusions(FaultFindings found)
+    {
+        yield return Headline(found);
+        if (found.StoppedByRepair > 0)
+        {
+            yield return "After some faults, a later step temporarily stops writes";
+        }
+
+        var blockers = found
+            .Ends.Keys.Where(end => end is not (FaultFindings.AsPlanned or FaultFindings.Never or FaultFindings.Unknown))
+            .ToArray();
+        if (blockers.Length > 0)
+        {
+            yield return $"Some faults require manual recovery [{string.Join(", ", blockers)}]";
+        }
+
+        if (found.Ends.ContainsKey(FaultFindings.Never))
+        {
+            yield return "Some faults make the operator loop forever, which is a bug";
+        }
+
+        if (!found.IsComplete)
+        {
+            yield return "The analysis reached its limit and is incomplete";
+        }
+    }
 
     private static string Headline(FaultFindings found)
     {
         if (found.WeakSteps.IsEmpty)
         {
-            return $"Writes go on whichever member fails{(found.IsComplete ? "" : ", as far as was looked")}";
+            return "Writes continue if any single member fails";
         }
 
         return found.WeakSteps.Length == found.Steps + 1
-            ? "Whichever member fails, writes stop until a majority is up again"
-            : $"If a member fails {When(found.WeakSteps)}, writes stop until a majority is up again";
+            ? "If a member fails at any point, writes stop until quorum is restored"
+            : $"If a member fails {When(found.WeakSteps)}, writes stop until quorum is restored";
     }
 
     private static string When(ImmutableArray<int> steps)
@@ -44,24 +58,36 @@ internal static class FaultMessages
         {
             [] => before,
             [var one] => $"{(before.Length > 0 ? $"{before} or " : "")}during step {one}",
-            [.. var first, var last] => $"{(before.Length > 0 ? $"{before} or " : "")}during steps {string.Join(", ", first)} or {last}",
+            [.. var first, var last] => $"{(before.Length > 0 ? $"{before} or " : "")}during step {string.Join(", ", first)} or {last}",
         };
     }
 
-    private static IEnumerable<string> Ends(FaultFindings found)
+    private static IEnumerable<string> Details(FaultFindings found)
     {
-        var all = found.Ends.Values.Sum();
-        var asPlanned = found.Ends.GetValueOrDefault(FaultFindings.AsPlanned);
-        yield return $"After {asPlanned} of {Count(all, "fault")} the cluster gets by itself to where the plan ends";
+        yield return $"Faults were simulated one at a time at {Count(found.Moments, "point")} in the plan: a crash, data loss or node loss "
+            + "for each member, and an operator crash during each step";
+        yield return $"The simulation explored {Count(found.States, "state")} ({found.Served} with quorum)"
+            + (found.IsComplete ? "" : " before it reached its limit");
+
+        var all = Count(found.Ends.Values.Sum(), "fault");
+        yield return $"For {found.Ends.GetValueOrDefault(FaultFindings.AsPlanned)} of {all}, the plan completes without manual recovery";
         foreach (var (end, times) in found.Ends.Where(end => end.Key != FaultFindings.AsPlanned))
         {
             yield return end switch
             {
-                FaultFindings.Never => $"After {times} it never comes to rest, which is a defect of the operator",
-                FaultFindings.Unknown => $"After {times} it was not walked to the end",
-                _ => $"After {times} it waits until a person has done something [{end}]",
+                FaultFindings.Never => $"For {times} of {all}, the operator loops forever, which is a bug",
+                FaultFindings.Unknown => $"For {times} of {all}, the simulation stopped before the outcome was known",
+                _ => $"For {times} of {all}, the cluster requires manual recovery [{end}]",
             };
         }
+
+        if (found.StoppedByRepair > 0)
+        {
+            yield return $"For {found.StoppedByRepair} of {all}, a later step temporarily stops writes";
+        }
+
+        yield return "The simulation covers members, pods, volumes and nodes. It does not cover slow disks, network failures or other "
+            + "workloads";
     }
 
     private static string Count(int count, string noun) =>

@@ -46,9 +46,9 @@ internal static class LossForecast
         PlanForecast After(string what, ImmutableArray<int> lost, Func<MemberLive, MemberLive> fault)
         {
             var after = EtcdModel.Elect(lost.Aggregate(live, (before, index) => EtcdModel.Change(before, index, fault)));
-            var writes = EtcdModel.HasQuorum(after) ? "writes go on" : "there are no writes until a majority is up again";
+            var writes = EtcdModel.HasQuorum(after) ? "writes would continue" : "writes would stop until quorum is restored";
             var plan = EtcdForecast.Unfold(desired, EtcdModel.Observed(after), hashes);
-            return plan with { Change = [$"if {what} were lost now: {writes}", .. plan.Change] };
+            return plan with { Change = [$"if {what} were lost now, {writes}", .. plan.Change] };
         }
     }
 }

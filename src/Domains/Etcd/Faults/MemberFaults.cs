@@ -19,7 +19,7 @@ internal static class MemberFaults
                     }
             );
             yield return (
-                "is evicted and answers a moment longer",
+                "is evicted but briefly keeps responding",
                 m => m with { Pod = m.Pod! with { Terminating = true, Ready = false } }
             );
             yield return ("loses its pod", m => SilentMember.Silence(m) with { Pod = null });
@@ -46,7 +46,7 @@ internal static class MemberFaults
                 "loses its StatefulSet and its volume",
                 m => SilentMember.Silence(m) with { StatefulSet = null, Pod = null, Claim = null }
             );
-            yield return ("loses its StatefulSet, and the pod stays", m => m with { StatefulSet = null });
+            yield return ("loses its StatefulSet but keeps its pod", m => m with { StatefulSet = null });
         }
 
         if (member.Boot is not null)

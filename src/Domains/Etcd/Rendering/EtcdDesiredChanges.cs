@@ -29,7 +29,7 @@ internal static class EtcdDesiredChanges
 
             return
             [
-                new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, @new, old, null, false, "carried out as the plan says"),
+                new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, @new, old, null, false, "applied as planned"),
             ];
         }
     }

@@ -14,8 +14,8 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// </summary>
 internal sealed class EtcdDriftDetection(KubernetesView view)
 {
-    private const string Recreated = "recreated; the member's data is kept";
-    private const string RecreatedByController = "the StatefulSet's controller recreates it";
+    private const string Recreated = "recreated without data loss";
+    private const string RecreatedByController = "recreated by the StatefulSet controller";
 
     public ImmutableArray<DriftFact> DetectDrift(EtcdDesired desired, EtcdLive live)
     {
@@ -46,17 +46,17 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         var minAvailable = VoterBudget.MinAvailable(inForce, live, hashes);
         return
         [
-            .. ObjectDrift.DetectDrift(EtcdRendering.PeerService(inForce), view.Services, "applied again"),
-            .. ObjectDrift.DetectDrift(EtcdRendering.ClientService(inForce), view.Services, "applied again"),
+            .. ObjectDrift.DetectDrift(EtcdRendering.PeerService(inForce), view.Services, "reapplied"),
+            .. ObjectDrift.DetectDrift(EtcdRendering.ClientService(inForce), view.Services, "reapplied"),
             .. minAvailable is { } least
-                ? ObjectDrift.DetectDrift(EtcdRendering.DisruptionBudget(inForce, least), view.DisruptionBudgets, "applied again")
+                ? ObjectDrift.DetectDrift(EtcdRendering.DisruptionBudget(inForce, least), view.DisruptionBudgets, "reapplied")
                 : [],
         ];
     }
 
     private ImmutableArray<DriftFact> NetworkPolicy(EtcdDesired inForce) =>
         view.NetworkPolicies is { } policies
-            ? ObjectDrift.DetectDrift(EtcdRendering.NetworkPolicy(inForce), policies, "applied again")
+            ? ObjectDrift.DetectDrift(EtcdRendering.NetworkPolicy(inForce), policies, "reapplied")
             : [];
 
     private IEnumerable<DriftFact> Member(
@@ -89,7 +89,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
                     there.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } asked
                     && asked == set.GetAnnotation(ObjectLabels.DesiredHashAnnotation)
             ),
-            .. IsUnsealedByUs(boot) ? [] : ObjectDrift.DetectDrift(boot, view.ConfigMaps, "recreated, sealed"),
+            .. IsUnsealedByUs(boot) ? [] : ObjectDrift.DetectDrift(boot, view.ConfigMaps, "recreated and sealed"),
             .. Volume(own, member, names),
             .. member.StatefulSet is null || isRestarting ? [] : PodOf(set, names.Pod(member.Index), member.Pod),
             .. isRestarting ? [] : EtcdStateDrift.Member(inForce, member, names, hashes),
@@ -111,7 +111,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
                 $"{has}",
                 null,
                 Reverts: false,
-                "nothing: Kubernetes makes no volume smaller; with this size in git new members get the same"
+                "not reverted, because Kubernetes cannot shrink a volume. Set this size in Git so that new members also get it"
             );
         }
     }
@@ -153,7 +153,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
                     ? fact with
                     {
                         Reverts = false,
-                        Action = "given back once the member is fit for clients",
+                        Action = "restored when the member can serve clients",
                     }
                     : fact
             );

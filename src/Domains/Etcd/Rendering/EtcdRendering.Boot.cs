@@ -35,8 +35,8 @@ public static partial class EtcdRendering
             return names.IndexOfPeerUrl(member.PeerUrl) is { } known
                 ? names.Member(known)
                 : throw new InvalidOperationException(
-                    $"{desired.Cluster}: etcd lists {member.PeerUrl}, which has never started and is no member of ours, so no initial "
-                        + "cluster can name it"
+                    $"{desired.Cluster}: cannot build the initial cluster list. The member at {member.PeerUrl} has no name, because it "
+                    + "has never started and is not managed by the operator"
                 );
         }
     }

@@ -26,7 +26,7 @@ public static partial class EtcdRendering
     {
         var storage =
             desired.Spec.Storage as EtcdStorage.Persistent
-            ?? throw new InvalidOperationException($"{desired.Cluster}: there are no volumes to restore a snapshot to");
+            ?? throw new InvalidOperationException($"{desired.Cluster}: cannot restore a snapshot without persistent storage");
         var claim = ClaimTemplate(desired, index, storage);
         claim.Metadata = Metadata(desired, new EtcdNames(desired.Cluster).Claim(index), MemberLabels(desired, index));
         return claim;

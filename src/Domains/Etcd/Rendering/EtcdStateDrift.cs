@@ -24,7 +24,7 @@ internal static class EtcdStateDrift
                 status.Version,
                 null,
                 false,
-                "the members are restarted with it, one after the other"
+                "members are restarted one at a time with the version in Git"
             );
         }
 
@@ -35,7 +35,7 @@ internal static class EtcdStateDrift
                 $"{names.Member(member.Index)}.data",
                 DriftClass.Domain,
                 "present",
-                "gone",
+                "missing",
                 null,
                 false,
                 "the member is replaced"
@@ -60,7 +60,7 @@ internal static class EtcdStateDrift
                 $"{(unknown.IsLearner ? "learner" : "voter")} at {unknown.PeerUrl}",
                 null,
                 false,
-                unknown.Started ? "nothing: it runs, and removing it is for a person to decide" : "removed, as it has never started"
+                unknown.Started ? "not removed automatically, because the member has started" : "removed, because the member never started"
             );
         }
 
@@ -78,8 +78,8 @@ internal static class EtcdStateDrift
                 null,
                 null,
                 false,
-                "once a quorum of the members known here confirms it, what is left of it is removed, and a new member joins under a "
-                    + "new index"
+                "after a quorum of known members confirms the removal, the operator deletes the member's remaining objects and adds a "
+                + "replacement with a new index"
             );
         }
 
@@ -112,7 +112,7 @@ internal static class EtcdStateDrift
 
         return
         [
-            .. auth.IsOn ? [] : new[] { Fact("", "on", "off", "switched on again") },
+            .. auth.IsOn ? [] : new[] { Fact("", "on", "off", "re-enabled") },
             .. Differences("user", wanted.Users, auth.Granted.Users, user => user.Name, user => string.Join(", ", user.Roles)),
             .. Differences(
                 "role",
@@ -140,7 +140,7 @@ internal static class EtcdStateDrift
                         $"{kind} {pair.Name}",
                         pair.Git is { } asked ? rights(asked) : null,
                         pair.Etcd is { } there ? rights(there) : null,
-                        pair.Git is null ? "deleted" : "given what git says"
+                        pair.Git is null ? "deleted" : "updated to match Git"
                     )
                 );
 

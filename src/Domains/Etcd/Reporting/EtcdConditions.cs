@@ -17,12 +17,12 @@ internal static class EtcdConditions
                 "Progressing",
                 phase == ClusterPhase.Progressing,
                 phase.ToString(),
-                phase == ClusterPhase.Progressing ? "A step is being taken or waited for" : "Nothing is being changed"
+                phase == ClusterPhase.Progressing ? "A change is in progress" : "No change is in progress"
             ),
             HealthConditions.Degraded(context),
             Refusal(context, decision) is { } refused
                 ? new("Accepted", false, refused.Rule, refused.Reason)
-                : new("Accepted", true, "Accepted", "No rule is against what git says"),
+                : new("Accepted", true, "Accepted", "The manifest in Git is accepted"),
             .. Protection(context.Live),
             .. SnapshotConditions.Snapshot(context.Live),
             .. SnapshotConditions.Backup(context),
@@ -66,7 +66,7 @@ internal static class EtcdConditions
                 "Protected",
                 false,
                 "NoDisruptionBudgets",
-                "This API server has no PodDisruptionBudgets of policy/v1 (Kubernetes 1.21): drain one node at a time"
+                "The API server does not support policy/v1 PodDisruptionBudgets (added in Kubernetes 1.21). Drain one node at a time"
             ),
         ];
     }
@@ -84,8 +84,8 @@ internal static class EtcdConditions
                 "FormerAuthorityTrusted",
                 true,
                 "Overlap",
-                $"Certificates of the authority before are accepted until {RestoreRequest.Shown(end)}; then each member is restarted "
-                    + "once more, without it. spec.tls.overlap: 0s ends it now"
+                $"Certificates from the previous CA are accepted until {RestoreRequest.Shown(end)}. Each member then restarts to stop "
+                + "trusting that CA. To end the overlap now, set spec.tls.overlap to 0s"
             ),
         ];
     }
@@ -103,13 +103,16 @@ internal static class EtcdConditions
         var others = string.Join(", ", import.Members.Select(member => member.Name));
         if (ImportRules.IsUndone(context))
         {
-            var message = $"{joined} members have still to leave the etcd at {from}, which goes on with {others}";
+            var message =
+            $"Reverting the import. {joined} {(joined == 1 ? "member" : "members")} must still leave the etcd cluster at {from}, "
+            + $"which will continue with {others}";
             return [new("TakenOver", false, "GivingBack", message)];
         }
 
+        var progress = $"have joined the etcd cluster at {from}. Original members still to be removed: {others}";
         return joined < size
-            ? [new("TakenOver", false, "Joining", $"{joined} of {size} members have joined the etcd at {from}; then {others} leave")]
-            : [new("TakenOver", false, "Leaving", $"All members have joined the etcd at {from}; still to leave: {others}")];
+        ? [new("TakenOver", false, "Joining", $"{joined} of {size} new members {progress}")]
+        : [new("TakenOver", false, "Leaving", $"All new members {progress}")];
     }
 
     private static ImmutableArray<Condition> Retained(EtcdLive live)
@@ -125,8 +128,8 @@ internal static class EtcdConditions
                 "VolumesRetained",
                 true,
                 "Replacing",
-                $"{string.Join(", ", live.RetainedVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))} of members "
-                    + "that were replaced: they are deleted once as many members vote as are desired, and all are healthy"
+                "The PVCs of replaced members are kept until the cluster has the desired number of voting members and all are healthy: "
+                + string.Join(", ", live.RetainedVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))
             ),
         ];
     }
@@ -144,8 +147,9 @@ internal static class EtcdConditions
                 "FormerVolumesKept",
                 true,
                 "Restored",
-                $"{string.Join(", ", live.FormerVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))} hold what "
-                    + "the cluster had stored before a snapshot took its place. Nothing uses them: delete them when nobody needs them"
+                "The data from before the snapshot restore remains on unused PVCs: "
+                + string.Join(", ", live.FormerVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))
+                + ". Delete these PVCs when you no longer need the data"
             ),
         ];
     }
@@ -171,9 +175,9 @@ internal static class EtcdConditions
                 "Deleted",
                 !context.Live.Members.Any(EtcdReport.Runs),
                 deleted.BeginsAnew ? "DataLost" : "Tombstone",
-                $"members {string.Join(", ", deleted.Members)}"
-                    + (deleted.Volumes.Count > 0 ? $"; volumes {string.Join(", ", deleted.Volumes)}" : "")
-                    + (kept.Length > 0 ? $"; kept: volumes {string.Join(", ", kept)}" : "")
+                $"Deleted members: {string.Join(", ", deleted.Members)}"
+                    + (deleted.Volumes.Count > 0 ? $". Deleted volumes: {string.Join(", ", deleted.Volumes)}" : "")
+                    + (kept.Length > 0 ? $". Retained volumes: {string.Join(", ", kept)}" : "")
             ),
         ];
     }

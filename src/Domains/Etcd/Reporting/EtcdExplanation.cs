@@ -39,7 +39,7 @@ public static class EtcdExplanation
             CultureInfo.InvariantCulture,
             $"{live.Cluster}  ({desired.Source.Path}:{desired.Source.Line} at {PlanText.ShortCommit(desired.Source.Commit)})\n"
         );
-        text.Append("\nSeen\n");
+        text.Append("\nObserved state\n");
         Seen(text, EtcdReport.Create(desired, live, decision, null), live);
         if (note is not null)
         {
@@ -48,29 +48,29 @@ public static class EtcdExplanation
 
         if (heard is var (asked, said))
         {
-            text.Append(CultureInfo.InvariantCulture, $"\nThe gate before: {asked.Describe(live).Sentence}\n");
+            text.Append(CultureInfo.InvariantCulture, $"\nSafety checks for step: {asked.Describe(live).Sentence}\n");
             foreach (var check in said.Checks)
             {
                 text.Append("  ").Append(check).Append('\n');
             }
         }
 
-        text.Append("\nNext\n");
+        text.Append("\nNext action\n");
         Next(text, live, decision, rule);
         return text.ToString();
     }
 
     private static void Seen(StringBuilder text, ClusterReport report, EtcdLive live)
     {
-        text.Append(CultureInfo.InvariantCulture, $"  {report.Summary}; desired: {report.Desired}\n");
+        text.Append(CultureInfo.InvariantCulture, $"  {report.Summary} (desired: {report.Desired})\n");
         text.Append(
             live.Record switch
             {
-                null => "  no record: nothing was ever done for this cluster\n",
+                null => "  no record (ConfigMap): the operator has not acted on this cluster yet\n",
                 { Intent: null, Import.From.Endpoint: var from, Accepted: var accepted } =>
-                    $"  record: {Accepted(accepted)}, under way: the etcd at {from} is taken over\n",
-                { Intent: null, Accepted: var accepted } => $"  record: {Accepted(accepted)}, nothing under way\n",
-                { Intent: var intent, Accepted: var accepted } => $"  record: {Accepted(accepted)}, under way: {Words(intent, live)}\n",
+                    $"  record: {Accepted(accepted)}, in progress: importing the etcd cluster at {from}\n",
+                { Intent: null, Accepted: var accepted } => $"  record: {Accepted(accepted)}, no operation in progress\n",
+                { Intent: var intent, Accepted: var accepted } => $"  record: {Accepted(accepted)}, in progress: {Words(intent, live)}\n",
             }
         );
         foreach (var member in report.Members)
@@ -82,23 +82,23 @@ public static class EtcdExplanation
         {
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"  certificates: {report.Certificates.Length}, the next to be renewed is {next.Name}, on {next.Renews:yyyy-MM-dd}\n"
+                $"  certificates: {report.Certificates.Length}, next renewal: {next.Name} on {next.Renews:yyyy-MM-dd}\n"
             );
         }
     }
 
     private static string Accepted(AcceptedSpec? accepted) =>
-        accepted is null ? "nothing accepted" : $"accepted {PlanText.ShortCommit(accepted.Commit)}";
+        accepted is null ? "no commit accepted yet" : $"accepted commit {PlanText.ShortCommit(accepted.Commit)}";
 
     private static string Words(EtcdIntent intent, EtcdLive live)
     {
         var name = new EtcdNames(live.Cluster).Member(intent.Index);
         return intent switch
         {
-            EtcdIntent.Bootstrap => $"{name} founds the cluster",
-            EtcdIntent.Add => $"{name} joins",
-            EtcdIntent.Remove => $"{name} leaves",
-            EtcdIntent.Update => $"{name} is restarted",
+            EtcdIntent.Bootstrap => $"bootstrapping the cluster with {name}",
+            EtcdIntent.Add => $"adding {name}",
+            EtcdIntent.Remove => $"removing {name}",
+            EtcdIntent.Update => $"restarting {name}",
             _ => intent.ToString(),
         };
     }
@@ -113,14 +113,14 @@ public static class EtcdExplanation
 
         if (Remediation(decision) is { } remediation)
         {
-            text.Append(CultureInfo.InvariantCulture, $"  what would unblock it: {remediation}\n");
+            text.Append(CultureInfo.InvariantCulture, $"  remediation: {remediation}\n");
         }
     }
 
     private static string? Remediation(Decision<EtcdStep> decision) =>
         decision switch
         {
-            Decision<EtcdStep>.Progress => "It resumes automatically",
+            Decision<EtcdStep>.Progress => "The operator resumes automatically",
             _ => decision.Blocker?.Remediation,
         };
 }

@@ -29,7 +29,7 @@ public static class EtcdReport
             Path = desired.Source.Path,
             Desired = desired.Tombstone is not null
                 ? "deleted"
-                : $"{desired.Spec.Size} {(desired.Spec.Size == 1 ? "member" : "members")} of {desired.Spec.Version}",
+                : $"{desired.Spec.Size} {(desired.Spec.Size == 1 ? "member" : "members")}, etcd {desired.Spec.Version}",
             Spec = EtcdSpecFields.Write(desired.Spec),
             Phase = phase,
             Summary = Summary(situation, phase),
@@ -54,21 +54,21 @@ public static class EtcdReport
 
     /// <summary>Annotates each drift entry with the action that the operator takes, based on the cluster's drift mode.</summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
-        ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "nothing while spec.suspend is true" : null);
+        ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "not reverted while spec.suspend is true" : null);
 
     private static string Health(EtcdPlanningContext context)
     {
         if (context.Live.Membership is not null)
         {
-            return $"{context.HealthyCount}/{context.VoterCount} healthy{(context.Live.Alarms.Any() ? ", takes no writes" : "")}";
+            return $"{context.HealthyCount}/{context.VoterCount} healthy{(context.Live.Alarms.Any() ? ", rejecting writes" : "")}";
         }
 
         if (context.Live.Record is not { ClusterId: not null })
         {
-            return "no member yet";
+            return "no members yet";
         }
 
-        return context.Live.Members.Any(MemberHealth.IsUp) ? "no quorum" : "no member answers";
+        return context.Live.Members.Any(MemberHealth.IsUp) ? "no quorum" : "all members unresponsive";
     }
 
     private static string Summary(EtcdPlanningContext context, ClusterPhase phase)
@@ -79,25 +79,25 @@ public static class EtcdReport
         return phase switch
         {
             ClusterPhase.Converged when context.Desired.Tombstone is not null => context.Live.Members.Any(m => m.Claim is not null)
-                ? "deleted, its volumes are kept"
+                ? "deleted, volumes retained"
                 : "deleted",
-            ClusterPhase.Converged when context.Live.Record is { Hibernates: true } => "hibernates, its volumes are kept",
-            ClusterPhase.Progressing when context.Live.Record is { Hibernates: true } => "its members are being stopped",
+            ClusterPhase.Converged when context.Live.Record is { Hibernates: true } => "hibernating, volumes retained",
+            ClusterPhase.Progressing when context.Live.Record is { Hibernates: true } => "stopping all members",
             ClusterPhase.Progressing when context.Live.Record is { Deleted: not null } =>
-                $"being deleted, {context.Live.Members.Count(Runs)} of its members left",
+                $"deleting members, {context.Live.Members.Count(Runs)} remaining",
             ClusterPhase.Progressing when context.Live is { Membership: null, Record: not { ClusterId: not null } } =>
-                "its first member starts",
+                "starting the first member",
             ClusterPhase.Progressing when context.Live.Membership is null => $"{health}, waiting",
             ClusterPhase.Progressing when ImportRules.Progress(context) is { } import => $"{health}, {import}",
             ClusterPhase.Progressing when context.Live.Record is { Voters: var had } && had == size && voters < had =>
                 $"{health}, replacing {(had - voters == 1 ? "a lost member" : $"{had - voters} lost members")}",
             ClusterPhase.Progressing when voters != size => $"{health}, scaling {voters}→{size}",
             ClusterPhase.Progressing when context.Live.Record is not null && context.Voters.Count(context.IsOutdated) is > 0 and var left =>
-                $"{health}, restarting, {left} of {voters} left",
+                $"{health}, restarting, {left} of {voters} remaining",
             ClusterPhase.Progressing
                 when context.Voters.Where(member => !MemberHealth.IsHealthyVoter(member)).ToArray() is { Length: > 0 } others =>
-                $"{health}, {context.NamesOf(others)} {(others.Length == 1 ? "is" : "are")} not",
-            ClusterPhase.Progressing => $"{health}, settling",
+                $"{health}, {context.NamesOf(others)} {(others.Length == 1 ? "is" : "are")} unhealthy",
+            ClusterPhase.Progressing => $"{health}, stabilizing",
             ClusterPhase.Blocked => $"{health}, blocked",
             ClusterPhase.Refused => $"{health}, refused",
             ClusterPhase.Suspended => $"{health}, suspended",
@@ -181,26 +181,26 @@ public static class EtcdReport
             context.ForeignLeader?.Id == member.Id ? "leader" : "voter",
             member.Status?.Version ?? "unknown",
             member.IsHealthy,
-            member.IsHealthy ? "of the cluster that is taken over" : "of the cluster that is taken over, and does not answer"
+            member.IsHealthy ? "original member of the imported cluster" : "unresponsive original member of the imported cluster"
         );
 
     private static string Detail(EtcdPlanningContext context, MemberLive member, EndpointStatus? status) =>
         member switch
         {
-            { Pod.DataLost: true } => "its data is gone",
-            { Entry: null, StatefulSet.Terminating: true } => "has left, its pod is ending",
-            { Entry: null } when context.Live.Membership is not null => "is not in etcd's member list",
-            { Pod: null } => "its pod is missing",
-            { Endpoint: EndpointLive.Closed } => "answers, and asks for a user of etcd",
+            { Pod.DataLost: true } => "data lost",
+            { Entry: null, StatefulSet.Terminating: true } => "removed from etcd, pod is terminating",
+            { Entry: null } when context.Live.Membership is not null => "not in the etcd member list",
+            { Pod: null } => "pod is missing",
+            { Endpoint: EndpointLive.Closed } => "responds but requires etcd authentication",
             _ when MemberCircumstances.Trouble(member) is { Length: > 2 } trouble => trouble[2..],
             _ when status is null && MemberHealth.Hindrance(member) is { } reason => reason,
-            { Pod.Terminating: true } => "its pod is ending",
+            { Pod.Terminating: true } => "pod is terminating",
             _ when status is { Alarms.IsEmpty: false } => $"alarms: {string.Join(", ", status.Alarms)}",
-            _ when status is null && MemberHealth.IsSilentForLong(member) => "has not answered for longer than the grace period",
-            _ when status is null => "does not answer",
+            _ when status is null && MemberHealth.IsSilentForLong(member) => "unresponsive for longer than the grace period",
+            _ when status is null => "does not respond",
             { Entry.IsLearner: true } => "catching up",
-            _ when status is { LinearizableRead: false } => "answers, but serves no linearizable read",
-            _ when context.Live.Settled && MemberHealth.IsUnready(member) => "answers, and Kubernetes finds its pod not ready",
+            _ when status is { LinearizableRead: false } => "responds but cannot serve linearizable reads",
+            _ when context.Live.Settled && MemberHealth.IsUnready(member) => "responds, but its pod is not ready",
             _ => "healthy",
         };
 }

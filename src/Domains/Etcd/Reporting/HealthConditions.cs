@@ -19,24 +19,24 @@ internal static class HealthConditions
         var (status, reason, message) = live switch
         {
             { Record: null or { ClusterId: null } } => (false, "NotFounded", "No member has started yet"),
-            { Record.Hibernates: true } => (false, Hibernating, "The members are stopped, as git says, and their volumes are kept"),
+            { Record.Hibernates: true } => (false, Hibernating, "The cluster is hibernating: members are stopped and volumes are kept"),
             _ when closed.Length > 0 => (
                 closed.Any(member => member.HasQuorum),
                 closed.Any(member => member.HasQuorum) ? "Quorum" : "NoQuorum",
-                "etcd's authentication is on: members say that they have "
-                    + (closed.Any(member => member.HasQuorum) ? "a quorum, and nothing else" : "no quorum")
+                (closed.Any(member => member.HasQuorum) ? "The cluster has quorum" : "The cluster has no quorum")
+                + ". No further details are available because etcd requires authentication"
             ),
             { Membership: null } when live.Members.Any(MemberHealth.IsUp) => (
                 false,
                 "NoQuorum",
-                "The members that answer can reach no majority"
+                "The responding members cannot form a quorum"
             ),
-            { Membership: null } => ((bool?)null, "MembersSilent", "No member answers this operator"),
-            _ when live.Alarms.FirstOrDefault() is { } alarm => (false, Reason(alarm), $"etcd takes no writes: {Names(context)}"),
+            { Membership: null } => ((bool?)null, "MembersSilent", "No member responds to the operator"),
+            _ when live.Alarms.FirstOrDefault() is { } alarm => (false, Reason(alarm), $"etcd is rejecting writes: {Names(context)}"),
             _ => (
                 voters > 0 && healthy >= Quorum.Majority(voters),
                 voters > 0 && healthy >= Quorum.Majority(voters) ? "Quorum" : "NoQuorum",
-                $"{healthy} of {voters} voters are healthy, a quorum is {Quorum.Majority(voters)}"
+                $"{healthy} of {voters} voting members are healthy. Quorum requires {Quorum.Majority(voters)}"
             ),
         };
         return new("Ready", status, reason, message);
@@ -50,44 +50,49 @@ internal static class HealthConditions
         var live = context.Live;
         var voters = context.VoterCount;
         var healthy = context.HealthyCount;
-        var tolerates = Math.Max(0, Quorum.Tolerates(voters, healthy));
+        var tolerates = DescribeTolerance(Quorum.Tolerates(voters, healthy));
         var (status, reason, message) = live switch
         {
             { Record: null or { ClusterId: null } } => (false, "NotFounded", "No member has started yet"),
-            { Record.Hibernates: true } => (false, Hibernating, "The members are stopped, as git says"),
-            { Membership: null } => ((bool?)null, "MembershipUnknown", "The member list cannot be read"),
+            { Record.Hibernates: true } => (false, Hibernating, "The cluster is hibernating, so its members are stopped"),
+            { Membership: null } => ((bool?)null, "MembershipUnknown", "Cannot read the etcd member list"),
             _ when live.Alarms.FirstOrDefault() is { } alarm => (true, Reason(alarm), Names(context)),
             _ when healthy < voters => (
                 true,
                 "VotersUnhealthy",
-                $"{voters - healthy} of {voters} voters are not healthy; {tolerates} more may fail"
+                $"{voters - healthy} of {voters} voting members {(voters - healthy == 1 ? "is" : "are")} unhealthy. {tolerates}"
             ),
             _ when voters < live.Record.Voters => (
                 true,
                 "VotersMissing",
-                $"{voters} of {live.Record.Voters} voters are left; {tolerates} more may fail"
+                $"The cluster has only {voters} of {live.Record.Voters} voting members. {tolerates}"
             ),
 
             // Members briefly disagree about the leader during an election. A lasting disagreement means that their data has diverged.
             _ when context is { Live.Settled: true, Leader: null, ForeignLeader: null } && context.Statuses.Skip(1).Any() => (
                 true,
                 "LeaderUnclear",
-                "The members that answer do not agree on a leader"
+                "The responding members do not agree on a leader"
             ),
             _ when live.Settled && context.Voters.Where(MemberHealth.IsUnready).ToArray() is { Length: > 0 } unready => (
                 true,
                 "PodsNotReady",
-                $"{context.NamesOf(unready)} answer, and Kubernetes finds their pods not ready, so that it sends no clients there"
+                $"Some members respond but receive no client traffic because their pods are not ready: {context.NamesOf(unready)}"
             ),
-            _ => (false, "AllHealthy", $"{healthy} of {voters} voters are healthy; {tolerates} may fail"),
+            _ => (false, "AllHealthy", $"{healthy} of {voters} voting members are healthy. {tolerates}"),
         };
         return new("Degraded", status, reason, message);
     }
 
+    private static string DescribeTolerance(int failures) =>
+    failures > 0
+    ? $"The cluster can tolerate {failures} {(failures == 1 ? "failure" : "failures")}"
+    : "The cluster cannot tolerate a member failure";
+
     private static string Reason(MemberAlarm alarm) => alarm.Name == MemberAlarm.NoSpace ? "NoSpace" : "Corrupt";
 
     private static string Names(EtcdPlanningContext context) =>
-        string.Join(", ", context.Live.Alarms.Select(alarm => $"alarm {alarm.Name} of {NameOfAlarmed(context, alarm)}"));
+        string.Join(", ", context.Live.Alarms.Select(alarm => $"{alarm.Name} alarm on {NameOfAlarmed(context, alarm)}"));
 
     private static string NameOfAlarmed(EtcdPlanningContext context, MemberAlarm alarm)
     {
@@ -96,6 +101,6 @@ internal static class HealthConditions
             return context.Name(member.Index);
         }
 
-        return alarm == MemberAlarm.CorruptSomewhere ? "a member that etcd does not name" : "a member that has left";
+        return alarm == MemberAlarm.CorruptSomewhere ? "an unidentified member" : "a former member";
     }
 }

@@ -22,9 +22,9 @@ internal static class SnapshotConditions
                 "SnapshotKept",
                 true,
                 "Verified",
-                $"{Described(kept)} is on claim {new EtcdNames(live.Cluster).SnapshotClaim}"
-                    + (live.Record.Earlier is { } earlier ? $", after {string.Join(", ", earlier.Files.Select(Described))}" : "")
+                $"{Described(kept)} is stored on PVC {new EtcdNames(live.Cluster).SnapshotClaim}"
                     + (kept.Served is { } served ? $". {Said(served)}" : "")
+                    + (live.Record.Earlier is { } older ? $". Older snapshots: {string.Join(", ", older.Files.Select(Described))}" : "")
             ),
         ];
     }
@@ -32,13 +32,13 @@ internal static class SnapshotConditions
     private static string Said(ServedSnapshot served) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"Restored on trial, it was served by {(served.Content is { By: var by } ? $"etcd {by}" : "an etcd")} after {served.Seconds} s"
+            $"In a test restore, {(served.Content is { By: var by } ? $"etcd {by}" : "etcd")} was ready after {served.Seconds} s"
         )
         + (
             served.Content is { } content
                 ? string.Create(
                     CultureInfo.InvariantCulture,
-                    $": {content.Keys} {(content.Keys == 1 ? "key" : "keys")} at revision {content.Revision}"
+                    $" and reported {content.Keys} {(content.Keys == 1 ? "key" : "keys")} at revision {content.Revision}"
                 )
                 : ""
         );
@@ -53,7 +53,7 @@ internal static class SnapshotConditions
                 kept.Taken is { } taken ? RestoreRequest.Shown(taken) : null,
             }.OfType<string>(),
         ];
-        return $"{kept.File} of etcd {kept.Of}{(details.Length > 0 ? $" ({string.Join(", ", details)})" : "")}";
+        return $"{kept.File} from etcd {kept.Of}{(details.Length > 0 ? $" ({string.Join(", ", details)})" : "")}";
     }
 
     public static ImmutableArray<Condition> Backup(EtcdPlanningContext context)
@@ -66,24 +66,24 @@ internal static class SnapshotConditions
             return [];
         }
 
-        var kept = last?.Kept is { } time ? $"The newest backup is of {RestoreRequest.Shown(time)}" : "There is no backup yet";
+        var kept = last?.Kept is { } time ? $"The latest backup was taken at {RestoreRequest.Shown(time)}" : "There is no backup yet";
         var next = last is null ? null : backup.Next(last.Tried, incarnation);
         return
         [
             last switch
             {
-                null => new("BackedUp", null, "NotYet", "The first backup is taken once a member is healthy"),
+                null => new("BackedUp", null, "NotYet", "The first backup will be taken when a member is healthy"),
                 { Fault: { } fault } => new(
                     "BackedUp",
                     false,
                     "Failed",
-                    $"{kept}. That of {RestoreRequest.Shown(last.Tried)} failed: {fault}{KeptSnapshots.AnotherClaim(context)}"
+                    $"{kept}. The backup attempt at {RestoreRequest.Shown(last.Tried)} failed: {fault}{KeptSnapshots.AnotherClaim(context)}"
                 ),
                 _ => new(
                     "BackedUp",
                     true,
                     "Verified",
-                    $"{kept}, the next is taken at {(next is { } due ? RestoreRequest.Shown(due) : "no time")}"
+                    next is { } due ? $"{kept}. The next backup is due at {RestoreRequest.Shown(due)}" : $"{kept}. No backup is scheduled"
                 ),
             },
         ];

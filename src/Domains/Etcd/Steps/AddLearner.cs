@@ -22,10 +22,10 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Add,
                 Subject = Names(before).Member(Index),
                 Sentence =
-                    $"add member {Names(before).Member(Index)} as a learner{(IsReplacement(before) ? ", in place of a lost one" : "")}",
+                    $"add member {Names(before).Member(Index)} as a learner{(IsReplacement(before) ? " to replace a lost member" : "")}",
                 ClientImpact = "none",
                 Risk = RiskClass.None,
-                Undo = "the learner is removed",
+                Undo = "remove the learner",
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -67,7 +67,7 @@ public abstract partial record EtcdStep
                 }
             }
 
-            return new StepOutcome.NotYet($"no voter takes another member, since a peer does not answer it: {refusal?.Detail}");
+            return new StepOutcome.NotYet($"etcd rejected the new member because a peer is unreachable: {refusal?.Detail}");
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>

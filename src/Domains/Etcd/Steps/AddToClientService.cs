@@ -16,10 +16,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(Index),
-                Sentence = $"send clients to {Names(before).Member(Index)}",
+                Sentence = $"route client traffic to {Names(before).Member(Index)}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the former objects are applied again",
+                Undo = "reapply the previous objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };

@@ -15,9 +15,9 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
                 Sentence = $"apply NetworkPolicy {Names(before).NetworkPolicy}",
-                ClientImpact = "whoever it does not allow can open no connection",
+                ClientImpact = "only clients that the NetworkPolicy allows can open connections",
                 Risk = RiskClass.None,
-                Undo = "the former object is applied again",
+                Undo = "reapply the previous object",
                 IsMinor = before.NetworkPolicy?.Hash is null,
                 IsDisruptive = false,
             };

@@ -17,10 +17,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = has is null ? StepSymbol.Add : StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = $"let role {Role.Name} {Allowed}",
-                ClientImpact = lost.Length == 0 ? "" : $"users with role {Role.Name} may no longer {Describe(lost)}",
+                Sentence = $"grant role {Role.Name} {Allowed}",
+                ClientImpact = lost.Length == 0 ? "" : $"users with role {Role.Name} can no longer {Describe(lost)}",
                 Risk = RiskClass.None,
-                Undo = "the former permissions are given again",
+                Undo = "restore the previous permissions",
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -35,7 +35,7 @@ public abstract partial record EtcdStep
                 granted => EtcdAuth.Create(granted.Users, granted.Roles.Where(role => role.Name != Role.Name).Append(Role))
             );
 
-        private string Allowed => Role.Permissions.IsEmpty ? "do nothing" : Describe(Role.Permissions);
+        private string Allowed => Role.Permissions.IsEmpty ? "no permissions" : $"permission to {Describe(Role.Permissions)}";
 
         private static string Describe(IEnumerable<EtcdPermission> permissions) =>
             string.Join(", ", permissions.Select(permission => $"{Verb(permission.Type)} {permission.Keys.Display}"));

@@ -26,7 +26,7 @@ public abstract partial record EtcdStep
                 Sentence = Sentence(before),
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the former objects are applied again",
+                Undo = "reapply the previous objects",
                 IsMinor = ClientServiceType is null,
                 IsDisruptive = false,
             };
@@ -35,12 +35,12 @@ public abstract partial record EtcdStep
         {
             if (ClientServiceType is { } type)
             {
-                return $"change Service {Names(before).ClientService}, which is of type {type} from then on";
+                return $"update Service {Names(before).ClientService} (type {type})";
             }
 
             return MinAvailable is { } least
-                ? $"apply the Services and the disruption budget (at least {least} voters stay)"
-                : "apply the Services (this API server has no disruption budgets of policy/v1)";
+                ? $"apply the Services and the PodDisruptionBudget (minAvailable: {least})"
+                : "apply the Services (the API server does not support policy/v1 PodDisruptionBudgets)";
         }
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)

@@ -18,15 +18,17 @@ public abstract partial record EtcdStep
                 Symbol = has is null ? StepSymbol.Add : StepSymbol.Change,
                 Subject = before.Cluster.Name,
                 Sentence =
-                    $"give user {User.Name}, who connects with Secret {Names(before).UserCertificate(User.Name)}, "
-                    + (User.Roles.IsEmpty ? "no role" : $"the role {string.Join(", ", User.Roles)}"),
-                ClientImpact = lost.Length == 0 ? "" : $"user {User.Name} loses the role {string.Join(", ", lost)}",
+                    $"grant {(User.Roles.IsEmpty ? "no roles" : DescribeRoles([.. User.Roles]))} to user {User.Name} "
+                    + $"(client certificate in Secret {Names(before).UserCertificate(User.Name)})",
+                ClientImpact = lost.Length == 0 ? "" : $"user {User.Name} loses {DescribeRoles(lost)}",
                 Risk = RiskClass.None,
-                Undo = "the former roles are given again",
+                Undo = "restore the previous roles",
                 IsMinor = false,
                 IsDisruptive = false,
             };
         }
+
+        private static string DescribeRoles(string[] roles) => $"{(roles.Length == 1 ? "role" : "roles")} {string.Join(", ", roles)}";
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
             AskVoterAsync(execution, voter => voter.Users.ApplyAsync(User, cancellationToken));

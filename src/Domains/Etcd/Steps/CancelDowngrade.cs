@@ -18,10 +18,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = $"cancel etcd's downgrade to {To.MinorRelease}, {Why}",
+                Sentence = $"cancel the downgrade to etcd {To.MinorRelease}, {Why}",
                 ClientImpact = "none",
                 Risk = RiskClass.None,
-                Undo = "it is enabled again",
+                Undo = "enable the downgrade again",
                 IsMinor = false,
                 IsDisruptive = false,
             };

@@ -83,7 +83,7 @@ public abstract record CertificateHolder
     {
         internal override string Secret(EtcdNames names) => names.OperatorCertificate;
 
-        internal override string Describe(EtcdNames names) => "this operator";
+        internal override string Describe(EtcdNames names) => "the operator";
 
         internal override LeafRequest Wanted(EtcdDesired desired) => EtcdRendering.UserCertificate(EtcdAuth.Root);
 

@@ -13,8 +13,8 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = "compact: drop all values that were written over since; every key keeps the one that it has",
-                ClientImpact = "clients that watch from an older revision are told to read anew",
+                Sentence = "compact the key history, keeping only the current value of each key",
+                ClientImpact = "clients that watch from a compacted revision must read their keys again",
                 Risk = RiskClass.Data,
                 Undo = null,
                 IsMinor = false,

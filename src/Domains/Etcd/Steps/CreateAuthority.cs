@@ -22,7 +22,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Add,
                 Subject = Names(before).Authority,
-                Sentence = $"make an authority for certificates in Secret {Names(before).Authority}",
+                Sentence = $"create a CA in Secret {Names(before).Authority}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "the Secret is deleted with the cluster",
@@ -37,7 +37,7 @@ public abstract partial record EtcdStep
             var desired = execution.Desired;
             if (!Anew && await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(name), cancellationToken) is not null)
             {
-                return new StepOutcome.NotYet($"Secret {name} is there by now");
+                return new StepOutcome.NotYet($"Secret {name} already exists");
             }
 
             var made = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);

@@ -28,10 +28,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(Index),
-                Sentence = $"defragment {Names(before).Member(Index)}: give back the room that its data does not need",
-                ClientImpact = "the member serves nobody meanwhile, some seconds for each gigabyte",
+                Sentence = $"defragment {Names(before).Member(Index)} to reclaim unused disk space",
+                ClientImpact = "the member is unavailable for a few seconds per gigabyte of data",
                 Risk = before.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
-                Undo = "the room is taken again as data comes",
+                Undo = "not needed, because the database grows again as data is written",
                 IsMinor = false,
                 // The manifest's maintenance schedule counts as a maintenance window.
                 IsDisruptive = before.MaintenanceDue is null,
@@ -52,7 +52,7 @@ public abstract partial record EtcdStep
                 : execution.Live.Record;
             if (record is null || await WriteAsync(record with { Defragmenting = Index }, execution.Live.RecordVersion) is not { } noted)
             {
-                return new StepOutcome.NotYet("the record was changed by another writer since it was read");
+                return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
             }
 
             await execution.Endpoint(Index).DefragmentAsync(cancellationToken);

@@ -15,11 +15,11 @@ public abstract partial record EtcdStep
                 Subject = Holder.Secret(Names(before)),
                 Sentence =
                     $"delete the certificate of {Holder.Describe(Names(before))}, "
-                    + (Holder is CertificateHolder.Member ? "which is gone" : "whom git does not name"),
+                    + (Holder is CertificateHolder.Member ? "which has been removed" : "which is not declared in Git"),
                 ClientImpact =
-                    Holder is CertificateHolder.User ? $"pods that mount Secret {Holder.Secret(Names(before))} start no more" : "",
+                    Holder is CertificateHolder.User ? $"pods that mount Secret {Holder.Secret(Names(before))} cannot start" : "",
                 Risk = RiskClass.None,
-                Undo = "another certificate is issued",
+                Undo = "issue a new certificate",
                 IsMinor = Holder is CertificateHolder.Member,
                 IsDisruptive = false,
             };

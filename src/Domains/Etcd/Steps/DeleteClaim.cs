@@ -16,10 +16,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Names(before).Member(Index),
-                Sentence = $"delete the volume claim of {Names(before).Member(Index)}",
+                Sentence = $"delete the PVC of {Names(before).Member(Index)}",
                 ClientImpact = "",
                 Risk = IsEmpty(before) ? RiskClass.None : RiskClass.Data,
-                Undo = IsEmpty(before) ? "another one is made" : null,
+                Undo = IsEmpty(before) ? "create a new PVC" : null,
                 IsMinor = false,
                 IsDisruptive = false,
             };

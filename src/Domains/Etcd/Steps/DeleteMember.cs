@@ -16,10 +16,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Names(before).Member(Index),
-                Sentence = $"delete the objects of {Names(before).Member(Index)}",
+                Sentence = $"delete the StatefulSet and boot ConfigMap of {Names(before).Member(Index)}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the former objects are applied again",
+                Undo = "reapply the previous objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };

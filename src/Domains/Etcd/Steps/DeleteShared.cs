@@ -18,10 +18,10 @@ public abstract partial record EtcdStep
                 Subject = before.Cluster.Name,
                 Sentence = Peers
                     ? $"delete Service {Names(before).PeerService}"
-                    : $"delete Service {Names(before).ClientService} and the disruption budget: no client is sent there any more",
-                ClientImpact = Peers ? "" : "no client finds the cluster any more",
+                    : $"delete Service {Names(before).ClientService} and the PodDisruptionBudget to stop client traffic",
+                ClientImpact = Peers ? "" : "clients can no longer reach the cluster",
                 Risk = Peers ? RiskClass.None : RiskClass.Outage,
-                Undo = "the former objects are applied again",
+                Undo = "reapply the previous objects",
                 IsMinor = Peers,
                 IsDisruptive = false,
             };

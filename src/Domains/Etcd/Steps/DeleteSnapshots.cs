@@ -13,7 +13,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Names(before).SnapshotClaim,
-                Sentence = $"delete claim {Names(before).SnapshotClaim} and the snapshots on it, as approved; another one takes its place",
+                Sentence = $"delete PVC {Names(before).SnapshotClaim} and its snapshots, as approved, so that a new PVC can be created",
                 ClientImpact = "",
                 Risk = RiskClass.Data,
                 Undo = null,

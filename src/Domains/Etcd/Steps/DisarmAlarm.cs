@@ -18,10 +18,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Index is { } index ? Names(before).Member(index) : before.Cluster.Name,
-                Sentence = $"disarm the alarm {Alarm.Name} {Whose(before)}",
-                ClientImpact = "writes are taken again",
+                Sentence = $"disarm the {Alarm.Name} alarm {Whose(before)}",
+                ClientImpact = "etcd accepts writes again",
                 Risk = RiskClass.None,
-                Undo = "etcd raises it again where its cause is still there",
+                Undo = "etcd raises the alarm again if the cause persists",
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -30,12 +30,12 @@ public abstract partial record EtcdStep
         {
             if (Alarm == MemberAlarm.CorruptSomewhere)
             {
-                return "that names no member: all have the same data";
+                return "on the cluster, because all members have the same data";
             }
 
             return Index is { } index
-                ? $"of {Names(before).Member(index)}"
-                : string.Create(CultureInfo.InvariantCulture, $"of member {Alarm.MemberId:x}, which has left");
+                ? $"on {Names(before).Member(index)}"
+                : string.Create(CultureInfo.InvariantCulture, $"on former member {Alarm.MemberId:x}");
         }
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>

@@ -18,10 +18,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = $"enable etcd's downgrade to {To.MinorRelease}: the members make their data ready for it",
-                ClientImpact = $"what came with {From.MinorRelease} is no longer offered",
+                Sentence = $"enable the downgrade to etcd {To.MinorRelease}, which converts each member's data to the older format",
+                ClientImpact = $"features introduced in etcd {From.MinorRelease} become unavailable",
                 Risk = RiskClass.None,
-                Undo = "put the former version back in git, and the downgrade is cancelled",
+                Undo = "revert the version in Git to cancel the downgrade",
                 IsMinor = false,
                 IsDisruptive = true,
             };

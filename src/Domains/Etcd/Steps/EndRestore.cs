@@ -19,10 +19,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = "remove the pod that restored the snapshot; what it has written stays",
+                Sentence = "delete the restore pod and keep the restored data",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the snapshot is restored again",
+                Undo = "restore the snapshot again",
                 IsMinor = true,
                 IsDisruptive = PrecedesDisruption,
             };

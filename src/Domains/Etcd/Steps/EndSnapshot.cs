@@ -19,10 +19,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = $"remove the pod that took the snapshot; the file stays on claim {Names(before).SnapshotClaim}",
+                Sentence = $"delete the snapshot pod and keep the snapshot file on PVC {Names(before).SnapshotClaim}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the former objects are applied again",
+                Undo = "reapply the previous objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };

@@ -32,7 +32,7 @@ internal sealed record EtcdExecution(
     public string Incarnation =>
         Live.Record?.Incarnation
         ?? throw new InvalidOperationException(
-            $"{Live.Cluster}: a member cannot be started without a record, which holds the cluster's token"
+            $"{Live.Cluster}: cannot start a member without the operator's record (ConfigMap), which holds the cluster token"
         );
 
     public MemberLive? Member(int index) => Live.Members.FirstOrDefault(member => member.Index == index);

@@ -60,7 +60,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         var membership = live.Membership ?? new MembershipLive(NewClusterId, []);
         var index =
             Names(live).IndexOfPeerUrl(entry.PeerUrl)
-            ?? throw new InvalidOperationException($"{entry.PeerUrl} is not an address of {live.Cluster}");
+            ?? throw new InvalidOperationException($"{entry.PeerUrl} is not a peer URL of {live.Cluster}");
         var entries = membership.Entries.RemoveAll(e => Names(live).IndexOfPeerUrl(e.PeerUrl) == index).Add(entry);
         return Change(live, index, m => m with { Entry = entry }) with
         {

@@ -13,7 +13,9 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
 {
     private static readonly StepOutcome Done = new StepOutcome.Done();
 
-    private static readonly StepOutcome NoVoter = new StepOutcome.NotYet("no voter answers a linearizable read, so etcd takes no change");
+    private static readonly StepOutcome NoVoter = new StepOutcome.NotYet(
+    "cannot apply the change because no voting member responds to linearizable reads"
+    );
 
     private EtcdStep() { }
 

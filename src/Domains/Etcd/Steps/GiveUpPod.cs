@@ -17,7 +17,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Names(before).Member(Index),
-                Sentence = $"give up pod {Names(before).Pod(Index)}, whose node is gone for good, as approved",
+                Sentence = $"force-delete pod {Names(before).Pod(Index)}, as approved, because its node is permanently lost",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = null,

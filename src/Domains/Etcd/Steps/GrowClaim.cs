@@ -14,8 +14,8 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(Index),
-                Sentence = $"enlarge the volume of {Names(before).Member(Index)} from {From} to {To}",
-                ClientImpact = "none: it is enlarged while it is in use, where its class can do that",
+                Sentence = $"expand the volume of {Names(before).Member(Index)} from {From} to {To}",
+                ClientImpact = "none if the storage class supports online expansion",
                 Risk = RiskClass.None,
                 Undo = null,
                 IsMinor = false,

@@ -21,9 +21,9 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(FromIndex),
                 Sentence = $"move leadership from {Names(before).Member(FromIndex)} back to {To.Name}",
-                ClientImpact = "writes wait for the hand-over, usually well under a second",
+                ClientImpact = "writes pause during the leadership transfer, usually for much less than a second",
                 Risk = RiskClass.Availability,
-                Undo = "leadership moves again",
+                Undo = "move leadership back",
                 IsMinor = false,
                 IsDisruptive = true,
             };

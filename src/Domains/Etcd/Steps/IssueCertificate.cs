@@ -34,7 +34,7 @@ public abstract partial record EtcdStep
                 Sentence = Sentence(Names(before)),
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "another certificate is issued",
+                Undo = "issue a new certificate",
                 IsMinor = true,
                 IsDisruptive = false,
             };
@@ -43,11 +43,11 @@ public abstract partial record EtcdStep
         {
             if (TrustAlone)
             {
-                return $"tell {Holder.Describe(names)} whom to trust, in Secret {Holder.Secret(names)}";
+                return $"update the trusted CAs for {Holder.Describe(names)} in Secret {Holder.Secret(names)}";
             }
 
             return From is not null
-                ? $"give {Holder.Describe(names)} the certificate in Secret {From}"
+                ? $"copy the certificate for {Holder.Describe(names)} from Secret {From}"
                 : $"issue a certificate for {Holder.Describe(names)} in Secret {Holder.Secret(names)}";
         }
 
@@ -62,7 +62,7 @@ public abstract partial record EtcdStep
                 || (ByFormer ? execution.FormerIn(stored) : CertificateSecret.PairIn(stored)) is not { } pair
             )
             {
-                return new StepOutcome.NotYet($"Secret {source} has no certificate with a key");
+                return new StepOutcome.NotYet($"Secret {source} does not contain a certificate and its private key");
             }
 
             // Validate the certificate again, because the Secret may have changed since the observation.

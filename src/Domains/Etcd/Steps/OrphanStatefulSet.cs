@@ -16,10 +16,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(Index),
-                Sentence = $"delete StatefulSet {Names(before).Member(Index)} and leave its pod and volume, to recreate it around them",
+                Sentence = $"delete StatefulSet {Names(before).Member(Index)} in order to recreate it, keeping its pod and volume",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the former object is applied again",
+                Undo = "reapply the previous object",
                 IsMinor = true,
                 IsDisruptive = false,
             };

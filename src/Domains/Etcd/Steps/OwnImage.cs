@@ -12,7 +12,8 @@ public sealed class OwnImage(IKubernetes client, string? configured)
     private const string NamespaceFile = "/var/run/secrets/kubernetes.io/serviceaccount/namespace";
 
     internal const string UnknownReason =
-        "which image holds this operator is not known, and pods need it to reach the object store: set etcd.image in its configuration";
+        "cannot determine the operator's image, which snapshot pods need to access the object store. "
+        + "Set etcd.image in the operator's configuration";
 
     internal static readonly StepOutcome Unknown = new StepOutcome.NotYet(UnknownReason);
 

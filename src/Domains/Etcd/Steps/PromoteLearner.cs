@@ -20,7 +20,7 @@ public abstract partial record EtcdStep
                 Sentence = $"promote {Names(before).Member(Index)} to voter",
                 ClientImpact = "none",
                 Risk = RiskClass.Availability,
-                Undo = "the member is removed",
+                Undo = "remove the member",
                 IsMinor = false,
                 IsDisruptive = false,
             };

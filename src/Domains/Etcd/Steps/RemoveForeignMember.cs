@@ -22,10 +22,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Member.Name,
-                Sentence = $"remove {Member.Name} of the cluster that is taken over; its etcd ends by itself",
-                ClientImpact = $"whoever is connected to {Member.ClientUrls} has to connect to another member",
+                Sentence = $"remove {Member.Name}, an original member of the imported cluster (its etcd process exits automatically)",
+                ClientImpact = $"clients connected to {Member.ClientUrls} must reconnect to another member",
                 Risk = RiskClass.Availability,
-                Undo = "none is needed: its data is on the members that stay. It cannot come back with what it has stored",
+                Undo = "not needed, because the remaining members have all the data. The removed member cannot rejoin with its old data",
                 IsMinor = false,
                 IsDisruptive = true,
             };

@@ -18,9 +18,9 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Remove,
                 Subject = Names(before).Member(Index),
                 Sentence = $"remove member {Names(before).Member(Index)}",
-                ClientImpact = "none: it serves no new clients since its label was taken away; open connections to it move",
+                ClientImpact = "none: the member no longer receives new connections, and open connections move to other members",
                 Risk = RiskClass.Availability,
-                Undo = "a new member joins under a new index; this one's data is not used again",
+                Undo = "add a new member with a new index. The removed member's data is not reused",
                 IsMinor = false,
                 // A learner serves no clients, so its removal is not disruptive.
                 IsDisruptive = !before.Members.Any(member => member.Entry is { IsLearner: true, Id: var id } && id == MemberId),
@@ -43,8 +43,8 @@ public abstract partial record EtcdStep
             if (execution.Names.IndexOfPeerUrl(victim.PeerUrl) != Index)
             {
                 return new StepOutcome.NotYet(
-                    $"member {MemberId:x} is at {victim.PeerUrl}, which is not {execution.Names.Member(Index)}'s, "
-                        + "so it is not the one that was meant"
+                    $"cannot remove member {MemberId:x} because its peer URL {victim.PeerUrl} does not belong to "
+                    + execution.Names.Member(Index)
                 );
             }
 
@@ -56,7 +56,7 @@ public abstract partial record EtcdStep
                 && await execution.LivesAsync(Index, cancellationToken)
             )
             {
-                return new StepOutcome.NotYet($"{execution.Names.Member(Index)} answers again");
+                return new StepOutcome.NotYet($"{execution.Names.Member(Index)} is responding again");
             }
 
             await execution.RemoveAsync(voter, MemberId, cancellationToken);

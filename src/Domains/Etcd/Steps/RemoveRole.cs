@@ -13,10 +13,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = before.Cluster.Name,
-                Sentence = $"delete role {Role} of etcd",
+                Sentence = $"delete etcd role {Role}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the role is created again where git names it",
+                Undo = "add the role to the manifest in Git",
                 IsMinor = false,
                 IsDisruptive = false,
             };

@@ -21,10 +21,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = PeerUrl,
-                Sentence = $"remove the member at {PeerUrl}, which this cluster has not added and which has never started",
+                Sentence = $"remove the unknown member at {PeerUrl}, which was not added by the operator and has never started",
                 ClientImpact = "",
                 Risk = RiskClass.Availability,
-                Undo = "it is added again with etcdctl; it held no data",
+                Undo = "add the member again with etcdctl. The member had no data",
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -42,11 +42,11 @@ public abstract partial record EtcdStep
                 case null:
                     return Done;
                 case { Started: true }:
-                    return new StepOutcome.NotYet($"the member at {PeerUrl} has started meanwhile");
+                    return new StepOutcome.NotYet($"the member at {PeerUrl} has now started");
                 default:
                     if (execution.Names.IndexOfPeerUrl(PeerUrl) is not null && !await execution.IsRecordCurrentAsync(cancellationToken))
                     {
-                        return new StepOutcome.NotYet("another writer has changed the record meanwhile");
+                        return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
                     }
 
                     await execution.RemoveAsync(voter, MemberId, cancellationToken);

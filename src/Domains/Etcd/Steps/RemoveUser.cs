@@ -13,10 +13,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = before.Cluster.Name,
-                Sentence = $"delete user {User} of etcd",
-                ClientImpact = $"whoever connects as {User} is turned away",
+                Sentence = $"delete etcd user {User}",
+                ClientImpact = $"clients that connect as {User} are rejected",
                 Risk = RiskClass.None,
-                Undo = "the user is created again where git names it, without the password that it may have had",
+                Undo = "add the user to the manifest in Git. The user's password, if any, is not restored",
                 IsMinor = false,
                 IsDisruptive = false,
             };

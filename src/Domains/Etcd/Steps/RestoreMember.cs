@@ -20,10 +20,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(Index),
-                Sentence = $"restore the objects of {Names(before).Member(Index)}; its data is kept",
-                ClientImpact = "none beyond the member's absence",
+                Sentence = $"recreate the Kubernetes objects of {Names(before).Member(Index)}, keeping its data",
+                ClientImpact = "none, except that the member is unavailable until it starts",
                 Risk = RiskClass.None,
-                Undo = "the former objects are applied again",
+                Undo = "reapply the previous objects",
                 IsMinor = false,
                 IsDisruptive = false,
             };

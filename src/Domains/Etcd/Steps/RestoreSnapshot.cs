@@ -17,10 +17,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Add,
                 Subject = Names(before).Claim(Index),
-                Sentence = $"restore {From.Describe(Names(before).SnapshotClaim)} to a new volume, " + Names(before).Claim(Index),
-                ClientImpact = "none: no member uses either of them",
+                Sentence = $"restore {From.Describe(Names(before).SnapshotClaim)} to the new PVC {Names(before).Claim(Index)}",
+                ClientImpact = "none: no member uses the snapshot or the new PVC",
                 Risk = RiskClass.None,
-                Undo = "the new volume goes again",
+                Undo = "delete the new PVC",
                 IsMinor = false,
                 IsDisruptive = false,
             };

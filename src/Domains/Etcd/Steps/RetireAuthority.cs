@@ -21,8 +21,8 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Names(before).Authority,
-                Sentence = "trust the authority before no more",
-                ClientImpact = "clients that still have a certificate of it are turned away",
+                Sentence = "stop trusting the previous CA",
+                ClientImpact = "clients that still use a certificate from the previous CA are rejected",
                 Risk = RiskClass.None,
                 Undo = null,
                 IsMinor = false,
@@ -43,7 +43,7 @@ public abstract partial record EtcdStep
                 || CertificateSecret.PairIn(own) is not { } pair
             )
             {
-                return new StepOutcome.NotYet($"Secret {names.OperatorCertificate} has no certificate with a key");
+                return new StepOutcome.NotYet($"Secret {names.OperatorCertificate} does not contain a certificate and its private key");
             }
 
             // Delete the previous CA's private key first. After the trust history marks the CA as retired, no later step would delete that

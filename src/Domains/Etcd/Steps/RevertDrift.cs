@@ -18,10 +18,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Target,
-                Sentence = $"put {Target} back to what git says",
+                Sentence = $"revert {Target} to match Git",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the change is made again",
+                Undo = "repeat the manual change",
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -30,7 +30,7 @@ public abstract partial record EtcdStep
         {
             if (RevertedObject.Render(execution.Desired, execution.Live, Target, Index, MinAvailable) is not { } rendered)
             {
-                return new StepOutcome.NotYet($"{Target} is not there any more");
+                return new StepOutcome.NotYet($"{Target} is no longer part of the cluster");
             }
 
             await execution.Objects.RevertAsync(rendered, execution.Live.Drifts, execution.Owner, cancellationToken);

@@ -20,10 +20,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Add,
                 Subject = Names(before).Authority,
-                Sentence = $"make another authority in Secret {Names(before).Authority}; the one before stays trusted",
+                Sentence = $"create a new CA in Secret {Names(before).Authority} and keep trusting the previous CA",
                 ClientImpact = "none",
                 Risk = RiskClass.None,
-                Undo = "yet another authority is made",
+                Undo = "rotate the CA again",
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -39,7 +39,7 @@ public abstract partial record EtcdStep
                 || CertificateSecret.PairIn(stored) is not { } former
             )
             {
-                return new StepOutcome.NotYet($"Secret {names.Authority} has another authority by now");
+                return new StepOutcome.NotYet($"the CA in Secret {names.Authority} has already changed");
             }
 
             var made = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);

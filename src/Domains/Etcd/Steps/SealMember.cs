@@ -16,10 +16,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(Index),
-                Sentence = $"seal {Names(before).Member(Index)}: from now on it starts only with its data",
+                Sentence = $"seal {Names(before).Member(Index)} so that it can start only from its existing data",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the former objects are applied again",
+                Undo = "reapply the previous objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };

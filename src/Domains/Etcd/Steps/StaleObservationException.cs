@@ -6,4 +6,4 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 /// Thrown when the observation behind a step is too old to act on, for example because the process was paused or a call was slow.
 /// </summary>
 internal sealed class StaleObservationException(ClusterKey cluster, TimeSpan age, TimeSpan limit)
-    : Exception($"{cluster}: what was seen is {age.TotalSeconds:0.0} s old, and older than {limit.TotalSeconds:0} s is not acted upon");
+    : Exception($"{cluster}: the observed state is too old to act on ({age.TotalSeconds:0.0} s, limit {limit.TotalSeconds:0} s)");

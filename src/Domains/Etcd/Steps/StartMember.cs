@@ -30,7 +30,7 @@ public abstract partial record EtcdStep
                 Sentence = $"start {Names(before).Member(Index)}",
                 ClientImpact = "none",
                 Risk = RiskClass.None,
-                Undo = "the former objects are applied again",
+                Undo = "reapply the previous objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };
@@ -65,7 +65,7 @@ public abstract partial record EtcdStep
         /// <summary>Returns the reason why the pod's DNS name may not be published yet, or null if enough time has passed.</summary>
         private async Task<string?> FindWaitReasonAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
         {
-            const string Unnamed = "its peers accept it only once DNS has the name of its pod";
+            const string Unnamed = "waiting for the pod's DNS record, which peers need to verify the new member";
             if ((member.Pod?.NodeNotReadyReason ?? member.StatefulSet?.PodRefusal) is { } trouble)
             {
                 return trouble;
@@ -81,7 +81,7 @@ public abstract partial record EtcdStep
             var hasAddress = pod is { Status.PodIP.Length: > 0, Metadata.DeletionTimestamp: null };
             if (!hasAddress && member.Pod.WaitingReason is { } waiting)
             {
-                return $"its pod has no address yet: {waiting}";
+                return $"the pod has no IP address yet: {waiting}";
             }
 
             return hasAddress && execution.NewPodNames.HasHadTime(execution.Live.Cluster, pod!.Metadata.Uid) ? null : Unnamed;

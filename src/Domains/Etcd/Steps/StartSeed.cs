@@ -25,10 +25,10 @@ public abstract partial record EtcdStep
                 Subject = Names(before).Member(Index),
                 Sentence =
                     $"start {Names(before).Member(Index)} as the seed of a new cluster"
-                    + (IsRestored ? ", with the data that was restored" : ""),
+                    + (IsRestored ? ", using the restored data" : ""),
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the former objects are applied again",
+                Undo = "reapply the previous objects",
                 IsMinor = false,
                 IsDisruptive = false,
             };

@@ -16,10 +16,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = $"switch etcd's authentication {(On ? "on" : "off")}",
-                ClientImpact = On ? "whoever has no user in etcd is turned away" : "whoever can connect may read and write all keys",
+                Sentence = $"{(On ? "enable" : "disable")} etcd authentication",
+                ClientImpact = On ? "clients without an etcd user are rejected" : "any client that can connect can read and write all keys",
                 Risk = RiskClass.None,
-                Undo = $"it is switched {(On ? "off" : "on")} again",
+                Undo = $"{(On ? "disable" : "enable")} authentication again",
                 IsMinor = false,
                 IsDisruptive = false,
             };

@@ -28,10 +28,10 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Add,
                 Subject = File,
                 Sentence =
-                    $"take a snapshot of {Names(before).Member(Index)} and verify it: {Place} on claim {Names(before).SnapshotClaim}",
+                    $"take and verify a snapshot of {Names(before).Member(Index)} ({Place} on PVC {Names(before).SnapshotClaim})",
                 ClientImpact = "none: one member reads all of its data once",
                 Risk = RiskClass.None,
-                Undo = "the file is written anew by a later snapshot",
+                Undo = "a later snapshot overwrites the file",
                 IsMinor = false,
                 IsDisruptive = false,
             };

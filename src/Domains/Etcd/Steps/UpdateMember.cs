@@ -37,9 +37,9 @@ public abstract partial record EtcdStep
                 Sentence = $"{Sentence(Names(before).Member(Index))}{Turn(before)}",
                 ClientImpact = before.Voters.Count() switch
                 {
-                    1 => "no reads and no writes until it is back: it is the only member",
-                    2 => "no writes until it is back: of two members both are needed",
-                    _ => "open connections to it move to other members",
+                    1 => "reads and writes fail until the cluster's only member has restarted",
+                    2 => "writes fail until the member has restarted, because a two-member cluster needs both members for quorum",
+                    _ => "open connections move to other members",
                 },
                 Risk = before.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
                 Undo = NoReturn ? null : DescribeUndo(before),
@@ -49,8 +49,8 @@ public abstract partial record EtcdStep
 
         private string DescribeUndo(EtcdLive before) =>
             EndsDowngrade(before)
-                ? "an upgrade, as any other"
-                : "put the former version or fields back in git, and it is restarted with them";
+                ? "perform a regular upgrade"
+                : "revert the change in Git, which restarts the member again";
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
@@ -69,18 +69,18 @@ public abstract partial record EtcdStep
                 : await execution.StatusNowAsync(Index, cancellationToken);
             if (voters != 1 && now is not null && now.LeaderId == now.MemberId)
             {
-                return new StepOutcome.NotYet($"{names.Member(Index)} has become the leader meanwhile");
+                return new StepOutcome.NotYet($"{names.Member(Index)} is now the leader");
             }
 
             if (now is not null && MemberHealth.RunsNowhere(member))
             {
-                return new StepOutcome.NotYet($"{names.Member(Index)} runs again");
+                return new StepOutcome.NotYet($"{names.Member(Index)} is running again");
             }
 
             if (now is not null && IsTooNew(now, wasSilent: MemberHealth.IsSilent(member)))
             {
                 return new StepOutcome.NotYet(
-                    $"{names.Member(Index)} answers with etcd {now.Version}, and its data may not be ready for {To.MinorRelease}"
+                    $"{names.Member(Index)} runs etcd {now.Version}, and its data may not be compatible with {To.MinorRelease}"
                 );
             }
 
@@ -119,7 +119,7 @@ public abstract partial record EtcdStep
             {
                 return possible == desired
                     ? Done
-                    : new StepOutcome.NotYet($"{names.Member(Index)} runs all that it can with the volume that it has");
+                    : new StepOutcome.NotYet($"{names.Member(Index)} is up to date except for its volume settings");
             }
 
             var key = execution.Key(names.Pod(Index));
@@ -183,10 +183,9 @@ public abstract partial record EtcdStep
         private string Sentence(string name) =>
             this switch
             {
-                { Pod: not null } => $"restart {name}, so that the members connect anew; its data is kept",
-                { From: { } from } when from == To => $"restart {name} as desired; its data is kept",
-                { NoReturn: true } => $"restart {name} with {To}: the point of no return, since the cluster's version rises to "
-                    + $"{To.MinorRelease} with it",
+                { Pod: not null } => $"restart {name} to re-establish peer connections (data is kept)",
+                { From: { } from } when from == To => $"restart {name} with the desired configuration (data is kept)",
+                { NoReturn: true } => $"restart {name} with {To}, which irreversibly raises the cluster version to {To.MinorRelease}",
                 _ => $"restart {name} with {To}",
             };
 
@@ -198,11 +197,11 @@ public abstract partial record EtcdStep
         {
             if (EndsDowngrade(before))
             {
-                return $": until here the downgrade can be cancelled, and from here on the way to {From?.MinorRelease} is an upgrade";
+                return $", which completes the downgrade (after this step, returning to {From?.MinorRelease} requires an upgrade)";
             }
 
             return !NoReturn && From is { } from && To.IsOfNewerMinorThan(from) && IsLastOfItsMinor(before)
-                ? $": the cluster's version rises to {To.MinorRelease} with it, and the way back is a downgrade"
+                ? $", which raises the cluster version to {To.MinorRelease} (after this step, rolling back requires a downgrade)"
                 : "";
         }
 

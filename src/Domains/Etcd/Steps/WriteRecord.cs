@@ -47,10 +47,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = announced is null ? before.Cluster.Name : Names(before).Member(announced.Index),
-                Sentence = $"note in the record: {Why}",
+                Sentence = $"update the operator's record: {Why}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the former objects are applied again",
+                Undo = "reapply the previous objects",
                 IsMinor = true,
                 // A restart or removal counts as started once it is recorded, so this write must wait for the maintenance window.
                 IsDisruptive = announced is not null || BeginsDeletion(before) || PrecedesDisruption,
@@ -90,9 +90,9 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
                 Sentence =
-                    $"put {from.Describe(Names(before).SnapshotClaim)} in the place of all that the cluster has stored: its members "
-                    + "stop for good",
-                ClientImpact = "no reads or writes until a new member has started with it",
+                    "permanently stop the current members and replace all cluster data with "
+                    + from.Describe(Names(before).SnapshotClaim),
+                ClientImpact = "reads and writes fail until a new member has started from the snapshot",
                 Risk = RiskClass.Data,
                 Undo = null,
                 IsMinor = false,
@@ -104,10 +104,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
-                Sentence = "stop all members, and keep their volumes",
-                ClientImpact = "no reads or writes until git says hibernate: false",
+                Sentence = "stop all members and keep their volumes",
+                ClientImpact = "reads and writes fail until you set hibernate: false in Git",
                 Risk = RiskClass.Outage,
-                Undo = "the members come back with what their volumes hold",
+                Undo = "set hibernate: false to restart the members from their volumes",
                 IsMinor = false,
                 IsDisruptive = true,
             };
@@ -126,7 +126,7 @@ public abstract partial record EtcdStep
             );
             if (written is null)
             {
-                return new StepOutcome.NotYet("the record was changed by another writer since it was read");
+                return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
             }
 
             await execution.Objects.AwaitAsync(written, cancellationToken);
