@@ -41,9 +41,9 @@ public sealed class PrometheusOptions
     {
         if (KubeletService.Length > 0 && KubeletServiceKey is null)
         {
-            return [$"kubeletService: '{KubeletService}' is no namespace and name; write for example kube-system/kubelet"];
+            return [$"kubeletService: invalid value '{KubeletService}'. Use the format NAMESPACE/NAME, such as kube-system/kubelet"];
         }
 
-        return KubeletService.Length > 0 && !Enabled ? ["kubeletService: nothing keeps it while prometheus.enabled is false"] : [];
+        return KubeletService.Length > 0 && !Enabled ? ["kubeletService: this setting requires prometheus.enabled: true"] : [];
     }
 }

@@ -30,7 +30,7 @@ public static class ServerDrift
         return context.IsReached ? [] : [Intent("spec", context.DesiredHash, context.Live.Reached)];
 
         DriftFact Intent(string path, string wanted, string? actual) =>
-            new(target, path, DriftClass.Intent, wanted, actual, null, Reverts: false, "carried out as the plan says");
+            new(target, path, DriftClass.Intent, wanted, actual, null, Reverts: false, "applied according to the plan");
     }
 
     /// <summary>Compares a pod with the pod template of its StatefulSet.</summary>
@@ -80,6 +80,6 @@ public static class ServerDrift
             actual,
             null,
             Reverts: false,
-            "it is told to load what is published"
+            "reloaded with the published configuration"
         );
 }

@@ -75,7 +75,7 @@ public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
         }
         catch (HttpOperationException refused)
         {
-            throw new KubernetesCallException($"list PodDisruptionBudgets of namespace {@namespace}", refused);
+            throw new KubernetesCallException($"list PodDisruptionBudgets in namespace {@namespace}", refused);
         }
     }
 }

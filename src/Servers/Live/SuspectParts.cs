@@ -89,6 +89,6 @@ public sealed record SuspectPart(string Digest, string Template, string? Error)
     [JsonIgnore]
     public string Why =>
         Error is null
-            ? "a running server has refused files with changes of this and of others; each is tried by itself"
-            : $"a running server refuses it: {Error}";
+            ? "a replica rejected a configuration in which several resources changed. The operator is testing the changes separately"
+            : $"a replica rejected this resource: {Error}";
 }

@@ -39,8 +39,8 @@ internal static class DriftRules
     public static Blocked NotDone(ServerComparison context, ServerStep step) =>
         new(
             ReconcileBlockers.ReportOnly,
-            $"the mode is report, so this is not done: {step.Describe(context.Live).Sentence}",
-            $"Set the repository's mode to correct, or change the live {context.Words.Name} back by hand"
+            $"the repository is in report mode, so the operator does not run this step: {step.Describe(context.Live).Sentence}",
+            $"Set mode: correct for the repository, or manually revert the change to the live {context.Words.Name}"
         );
 
     private static Act? Revert(ServerComparison context, Func<DriftFact, bool> isMeant) =>

@@ -71,7 +71,7 @@ internal static class FileRules
             ? new(
                 context.Words.RefusedByServer,
                 rejected.Error,
-                $"Fix {context.Words.ToFix}, or give another version, image or argument; there is no other configuration to go back to"
+                $"Correct {context.Words.ToFix}, or change the version, image or arguments. There is no earlier configuration to restore"
             )
             : null;
 
@@ -123,7 +123,7 @@ internal static class FileRules
         foreach (var (shard, replica) in Settling(context))
         {
             return new Progress(
-                $"{context.Replica(shard, replica)} to find its targets before {context.Names.Shard(due[0].Shard.Index)} drops some"
+                $"{context.Replica(shard, replica)} to discover its targets before {context.Names.Shard(due[0].Shard.Index)} drops them"
             );
         }
 
@@ -163,9 +163,9 @@ internal static class FileRules
         context.IsRejected
             ? new(
                 context.Words.ConfigurationRejected,
-                $"a running {context.Words.Name} has refused what git says: {context.Live.Rejected!.Error}; the configuration that was "
-                    + "last at work is back in force",
-                $"Fix {context.Words.ToFix} that the message names"
+                $"{context.Words.Name} rejected the configuration from Git: {context.Live.Rejected!.Error}. The operator restored the "
+                + "last known good configuration",
+                $"Correct {context.Words.ToFix} named in the error"
             )
             : null;
 

@@ -55,7 +55,7 @@ public static class ReplicaRules
     }
 
     private static Progress WaitForDeletion(ServerComparison context, ShardLive shard, ReplicaLive next) =>
-        new($"somebody to delete pod {context.Replica(shard, next)}, which is outdated: spec.updateStrategy.type is OnDelete");
+        new($"outdated pod {context.Replica(shard, next)} to be deleted manually, because spec.updateStrategy.type is OnDelete");
 
     /// <summary>
     /// Chooses the next replica to restart. Replicas that are down come first, followed by unready replicas, because restarting them is
@@ -70,7 +70,7 @@ public static class ReplicaRules
     /// <summary>Delays the restart of a serving replica until every other replica of the shard can do the work of that replica.</summary>
     private static Decision<ServerStep>? WaitForOthers(ServerComparison context, ShardLive shard, ReplicaLive next)
     {
-        var before = $"before {context.Replica(shard, next)} is restarted";
+        var before = $"before restarting {context.Replica(shard, next)}";
         var others = shard.Replicas.Where(replica => replica.Ordinal != next.Ordinal && !context.IsPassedOver(replica)).ToList();
         if (Unanswered(context, others.Select(other => (shard, other)), before) is { } silent)
         {
@@ -94,7 +94,7 @@ public static class ReplicaRules
         // A restarted pod loads the published configuration, which may assign the pod's current targets to another shard.
         return context.FilesToLoad is { } files && shard.Index < context.ShardsIn(files) && !context.CanLoad(shard, next, files)
             ? Unanswered(context, context.Readers, before)
-                ?? new Progress($"another shard to find the targets of {context.Replica(shard, next)} before that is restarted")
+                ?? new Progress($"another shard to take over the targets of {context.Replica(shard, next)} before restarting that replica")
             : null;
     }
 
@@ -132,7 +132,7 @@ public static class ReplicaRules
 
         return silent.IsOutOfReach
             ? Unreachable(context, shard, silent)
-            : new Progress($"{context.Replica(shard, silent)} to answer {before}");
+            : new Progress($"{context.Replica(shard, silent)} to respond {before}");
     }
 
     /// <summary>Returns a blocker that explains how to restore access to a ready but unresponsive replica.</summary>
@@ -163,7 +163,7 @@ public static class ReplicaRules
 
             if (shard.Replicas.FirstOrDefault(replica => replica.Ordinal >= shard.Set.Replicas) is { } leaving)
             {
-                return new Progress($"{context.Replica(shard, leaving)} to end");
+                return new Progress($"{context.Replica(shard, leaving)} to terminate");
             }
         }
 
@@ -190,10 +190,10 @@ public static class ReplicaRules
         var name = context.Replica(shard, replica);
         if (replica is { Server: { IsAssumed: true, Ready: true } } && !context.RunsPublished(shard, replica))
         {
-            return new Progress($"{name} to have had the time to load its files by itself: nobody outside its pod can ask it");
+            return new Progress($"{name} to reload automatically (the operator cannot verify this, because spec.listenLocal is set)");
         }
 
-        if (Unanswered(context, [(shard, replica)], "before it is known what it runs") is { } silent)
+        if (Unanswered(context, [(shard, replica)], "so that its configuration can be verified") is { } silent)
         {
             return silent;
         }
@@ -203,7 +203,7 @@ public static class ReplicaRules
             return ServerComparison.IsReady(replica) ? null : new Progress($"pod {name} to be ready{Because(replica.NotReadyReason)}");
         }
 
-        return ServerComparison.Serves(replica) && Unanswered(context, context.Current, $"before {name} lets go of targets") is { } holder
+        return ServerComparison.Serves(replica) && Unanswered(context, context.Current, $"before {name} drops any targets") is { } holder
             ? holder
             : new Progress($"{name} {context.Words.ToCatchUp}{Because(replica.NotReadyReason)}");
     }

@@ -16,7 +16,7 @@ internal static class SafetyRules
 
         return new(
             ReconcileBlockers.ForeignObjects,
-            $"objects with this {context.Words.Name}'s names belong to someone else: {string.Join(", ", context.Live.Foreign)}",
+            $"this {context.Words.Name} conflicts with objects that the operator does not own: {string.Join(", ", context.Live.Foreign)}",
             ReconcileBlockers.ForeignObjectsRemediation
         );
     }

@@ -114,7 +114,7 @@ internal static class SetRules
             return new Act(context.ApplySet(shard.Index, replicas, isNew: false));
         }
 
-        return ReplicaRules.Unanswered(context, staying.Select(replica => (shard, replica)), "before others leave")
-            ?? new Progress($"the replicas of {context.Names.Shard(shard.Index)} that stay {context.Words.ToCatchUp} before others leave");
+        return ReplicaRules.Unanswered(context, staying.Select(replica => (shard, replica)), "before scaling down")
+            ?? new Progress($"the remaining replicas of {context.Names.Shard(shard.Index)} {context.Words.ToCatchUp} before scaling down");
     }
 }

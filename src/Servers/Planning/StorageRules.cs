@@ -25,14 +25,14 @@ internal static class StorageRules
                 return Refuse(
                     context,
                     shard,
-                    $"{Text(has)} -> {Text(desired)} would need other volumes for every replica of {context.Names.Shard(shard.Index)}"
+                    $"from {Text(has)} to {Text(desired)}: every volume of {context.Names.Shard(shard.Index)} would have to be replaced"
                 );
             }
 
             // A requested size can be reduced if no volume has grown beyond the new size. This allows users to correct a typo.
             if (desired.Size < has.Size && shard.Claims.Any(claim => (claim.Capacity ?? claim.Size) > desired.Size))
             {
-                return Refuse(context, shard, $"{has.Size} -> {desired.Size} would need smaller volumes, and Kubernetes shrinks none");
+                return Refuse(context, shard, $"from {has.Size} to {desired.Size}: Kubernetes cannot shrink volumes");
             }
         }
 
@@ -41,7 +41,7 @@ internal static class StorageRules
 
     public static Progress? StatefulSetEnding(ServerComparison context) =>
         context.Running.FirstOrDefault(shard => shard.Set!.Terminating) is { } ending
-            ? new($"StatefulSet {context.Names.Shard(ending.Index)} to be gone before it is recreated")
+            ? new($"StatefulSet {context.Names.Shard(ending.Index)} to be deleted before recreating it")
             : null;
 
     public static Act? GrowClaims(ServerComparison context)
@@ -90,8 +90,10 @@ internal static class StorageRules
         return claim.GrowthFault is { } fault
             ? new Blocked(
                 ReconcileBlockers.StorageChange,
-                $"Kubernetes does not get {growth}: {fault}",
-                "Put the former size back in spec.storage, or have the storage class allow larger volumes; it is tried again automatically"
+                $"cannot expand the volume of {context.Live.PodOf(shard.Index, claim.Ordinal)} from {claim.Capacity} to {desired.Size}: "
+                + fault,
+                "Restore the previous size in spec.storage, or configure the storage class to allow larger volumes. "
+                + "The operator retries automatically"
             )
             : new Progress(growth);
     }
@@ -125,14 +127,15 @@ internal static class StorageRules
     private static Refused Refuse(ServerComparison context, ShardLive shard, string why) =>
         new(
             ReconcileBlockers.StorageChange,
-            $"spec.storage {why}; the pods stay as they are",
-            $"Put spec.storage back; another {context.Words.Name} with the other storage can be made beside this one"
+            $"cannot change spec.storage {why}. The pods remain unchanged",
+            $"Revert spec.storage. To use the new storage settings, create a second {context.Words.Name}"
                 + (shard.Claims.All(claim => claim.Capacity is null) ? WithoutVolumes(context, shard) : "")
         );
 
     private static string WithoutVolumes(ServerComparison context, ShardLive shard) =>
-        $". If its claims are Pending, as with a mistyped class, delete StatefulSet {context.Names.Shard(shard.Index)} with "
-        + "--cascade=orphan, then these claims and their pods: all are made anew as git says";
+        ". If the PVCs are Pending, for example because of a mistyped storage class, delete StatefulSet "
+        + $"{context.Names.Shard(shard.Index)} with --cascade=orphan. Then delete the PVCs and their pods, so that they are "
+        + "recreated from the manifest in Git";
 
-    private static string Text(ClaimTemplate? claim) => claim is null ? "without claims" : $"{claim.Size} {claim.Kind}, named {claim.Name}";
+    private static string Text(ClaimTemplate? claim) => claim is null ? "no PVCs" : $"{claim.Size} {claim.Kind} (named {claim.Name})";
 }

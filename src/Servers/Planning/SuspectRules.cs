@@ -50,8 +50,9 @@ internal static class SuspectRules
             new ServerStep.Suspect(
                 known.With(suspects),
                 error is null
-                    ? $"hold back {held.Count} changed documents, to find out which of them are refused: {rejected.Error}"
-                    : $"note that {held[0].Key} is refused: {error}"
+                    ? $"hold back {held.Count} changed {(held.Count == 1 ? "resource" : "resources")} to find the cause of this error: "
+                    + rejected.Error
+                    : $"record that {held[0].Key} was rejected: {error}"
             )
         );
     }
@@ -63,7 +64,7 @@ internal static class SuspectRules
         context.Live.Suspects.IsAnyUntried
         && (context.FilesToPublish ?? context.Files) is { } files
         && context.Live.Confirmed?.Digest == files.Digest
-            ? new(new ServerStep.Suspect(context.Live.Suspects.Released(), "try what was held back together with others"))
+            ? new(new ServerStep.Suspect(context.Live.Suspects.Released(), "retry the resources that were held back as a group"))
             : null;
 
     /// <summary>

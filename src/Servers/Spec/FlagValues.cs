@@ -40,7 +40,8 @@ public sealed partial class FlagValues(Fields spec, SpecNode read, string contai
         IEnumerable<string> texts = value.NonEmptyText is { } single ? [single] : value.Texts;
         foreach (var text in texts.Where(text => !text.Contains("$(", StringComparison.Ordinal) && !isValid(text)))
         {
-            spec.Findings.Error(node.Location, $"spec.{path}", $"the server does not start with {Shown.Quoted(text)}; {remedy}", rule);
+            var message = $"invalid value {Shown.Quoted(text)} would prevent the server from starting. {remedy}";
+            spec.Findings.Error(node.Location, $"spec.{path}", message, rule);
         }
     }
 

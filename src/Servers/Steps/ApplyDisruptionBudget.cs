@@ -9,7 +9,7 @@ public abstract partial record ServerStep
     public sealed record ApplyDisruptionBudget(int Shard) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            Note(before, $"apply PodDisruptionBudget {before.Names.DisruptionBudget(Shard)}: nodes are drained of one replica at a time");
+            Note(before, $"apply PodDisruptionBudget {before.Names.DisruptionBudget(Shard)} to limit evictions to one replica at a time");
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {

@@ -19,7 +19,7 @@ public abstract partial record ServerStep
                 Sentence = Sentence(before),
                 ClientImpact = Impact(before),
                 Risk = RiskClass.None,
-                Undo = IsNew ? $"remove {What}" : "apply the StatefulSet from before",
+                Undo = IsNew ? $"remove {What}" : "apply the previous StatefulSet",
                 IsMinor = false,
                 IsDisruptive = !IsNew,
             };
@@ -57,10 +57,10 @@ public abstract partial record ServerStep
             var name = before.Names.Shard(Shard);
             if (!IsNew)
             {
-                return $"bring {kind} {name} up to date, {Count()}";
+                return $"update {kind} {name} ({Count()})";
             }
 
-            return HasPods(before) ? $"create {kind} {name} around its pods, {Count()}" : $"create {name} with {Count()}";
+            return HasPods(before) ? $"create {kind} {name} to adopt the existing pods ({Count()})" : $"create {name} with {Count()}";
         }
 
         private string Count() => OnEachNode ? "an agent on each node" : $"{Replicas} {(Replicas == 1 ? "replica" : "replicas")}";

@@ -11,7 +11,7 @@ public abstract partial record ServerStep
     /// </summary>
     public sealed record Begin : ServerStep
     {
-        public override StepDescription Describe(ServersLive before) => Note(before, "note that git asks for something else than before");
+        public override StepDescription Describe(ServersLive before) => Note(before, "record the start of a new rollout");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
             execution.RememberAsync(Begun(execution.Live), cancellationToken);

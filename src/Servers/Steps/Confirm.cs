@@ -25,10 +25,10 @@ public abstract partial record ServerStep
         {
             if (before.Shards.SelectMany(shard => shard.Replicas).Any(replica => replica.Server is { IsAssumed: true }))
             {
-                return $"note configuration {Files.Digest} as the one that every replica has had the time to load: nobody can ask them";
+                return $"record configuration {Files.Digest} as last known good (unverified, because spec.listenLocal is set)";
             }
 
-            return $"note that configuration {Files.Digest} is at work {(IsAllSo ? "everywhere" : "in every replica that answers")}";
+            return $"record that {(IsAllSo ? "all replicas" : "all responsive replicas")} have loaded configuration {Files.Digest}";
         }
     }
 }

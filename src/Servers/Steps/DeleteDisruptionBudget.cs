@@ -28,7 +28,7 @@ public abstract partial record ServerStep
 
         private static string Reason(ServersLive before) =>
             before.HasOtherBudget
-                ? "somebody else has one over these pods, and Kubernetes evicts none that has two"
-                : "with it one replica alone would keep its node from being drained";
+                ? "another budget already covers these pods, and Kubernetes cannot evict a pod that has two budgets"
+                : "with a single replica, the budget would block node drains";
     }
 }

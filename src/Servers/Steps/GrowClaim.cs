@@ -14,8 +14,8 @@ public abstract partial record ServerStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Names.Pod(Shard, Ordinal),
-                Sentence = $"enlarge the volume of {before.Names.Pod(Shard, Ordinal)} from {From} to {To}",
-                ClientImpact = "none: it is enlarged while it is in use, where its class can do that",
+                Sentence = $"expand the volume of {before.Names.Pod(Shard, Ordinal)} from {From} to {To}",
+                ClientImpact = "none if the storage class supports online volume expansion",
                 Risk = RiskClass.None,
                 Undo = null,
                 IsMinor = false,
@@ -26,7 +26,7 @@ public abstract partial record ServerStep
         {
             if (execution.Live.Shard(Shard)?.Set?.Claim is not { } template)
             {
-                return new StepOutcome.NotYet("its StatefulSet is not there any more");
+                return new StepOutcome.NotYet("the StatefulSet no longer exists");
             }
 
             var name = template.ClaimOf(execution.Names.Pod(Shard, Ordinal));

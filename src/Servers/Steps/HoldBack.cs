@@ -9,7 +9,7 @@ public abstract partial record ServerStep
     public sealed record HoldBack(HeldChange Held) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            Note(before, $"hold the change back that was shown in {Held.Reviewed.ReviewedIn}");
+            Note(before, $"hold back the change that was reviewed in {Held.Reviewed.ReviewedIn}");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
             execution.RememberAsync(execution.Live with { Held = Held }, cancellationToken);

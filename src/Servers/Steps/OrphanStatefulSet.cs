@@ -16,10 +16,10 @@ public abstract partial record ServerStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Names.Shard(Shard),
-                Sentence = $"delete StatefulSet {before.Names.Shard(Shard)} and leave its pods and volumes, to recreate it around them",
-                ClientImpact = "none: its pods run on",
+                Sentence = $"delete StatefulSet {before.Names.Shard(Shard)} so that it can be recreated, keeping its pods and volumes",
+                ClientImpact = "none: the pods keep running",
                 Risk = RiskClass.None,
-                Undo = "make the StatefulSet from before",
+                Undo = "recreate the previous StatefulSet",
                 IsMinor = false,
                 IsDisruptive = false,
             };

@@ -33,7 +33,7 @@ public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
         cancellationToken.ThrowIfCancellationRequested();
         if (!request.Answer.IsCompleted)
         {
-            throw new ServerCallException("it is still loading its files");
+            throw new ServerCallException("the replica is still loading its configuration");
         }
 
         _byPod.TryRemove(podUid, out _);

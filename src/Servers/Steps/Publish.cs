@@ -24,7 +24,7 @@ public abstract partial record ServerStep
                 Sentence = Sentence(before),
                 ClientImpact = Reason == PublishReason.RollBack ? "none" : "",
                 Risk = RiskClass.None,
-                Undo = Reason == PublishReason.RollBack ? "publish it again" : "put the configuration back that was last at work",
+                Undo = Reason == PublishReason.RollBack ? "republish the new configuration" : "restore the last known good configuration",
                 IsMinor = Reason is not (PublishReason.RollBack or PublishReason.EditLoaded),
                 IsDisruptive = false,
             };
@@ -58,12 +58,12 @@ public abstract partial record ServerStep
         private string Sentence(ServersLive before) =>
             Reason switch
             {
-                PublishReason.RollBack => "put the configuration back that was last at work",
+                PublishReason.RollBack => "restore the last known good configuration",
                 PublishReason.NewShards => $"write the configuration of {string.Join(", ", Shards.Select(before.Names.Shard))}",
                 PublishReason.Change => $"write configuration {Files.Digest}",
                 PublishReason.EditLoaded =>
-                    $"write configuration {Files.Digest} again, since a replica was started with somebody's edit of it",
-                _ => throw new InvalidOperationException($"A reason to publish that has no words: {Reason}"),
+                    $"rewrite configuration {Files.Digest}, because a replica loaded a manually edited copy",
+                _ => throw new InvalidOperationException($"Unknown publish reason: {Reason}"),
             };
     }
 }

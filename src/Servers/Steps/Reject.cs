@@ -9,7 +9,7 @@ public abstract partial record ServerStep
     public sealed record Reject(RejectedFiles Rejected) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            Note(before, $"note that configuration {Rejected.Digest} is refused: {Rejected.Error}");
+            Note(before, $"record that configuration {Rejected.Digest} was rejected: {Rejected.Error}");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
             execution.RememberAsync(

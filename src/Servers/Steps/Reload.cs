@@ -29,10 +29,10 @@ public abstract partial record ServerStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.PodOf(Shard, Ordinal),
-                Sentence = $"have {before.PodOf(Shard, Ordinal)} load configuration {Digest}",
-                ClientImpact = "none: nothing is restarted",
+                Sentence = $"reload {before.PodOf(Shard, Ordinal)} with configuration {Digest}",
+                ClientImpact = "none: no pod is restarted",
                 Risk = RiskClass.None,
-                Undo = "put the configuration back that was last at work",
+                Undo = "restore the last known good configuration",
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -45,7 +45,7 @@ public abstract partial record ServerStep
                 || shard.Replicas.FirstOrDefault(replica => replica.PodUid == PodUid) is not { Address: { } address } replica
             )
             {
-                return new StepOutcome.NotYet("its pod has gone");
+                return new StepOutcome.NotYet("the pod no longer exists");
             }
 
             execution.Leadership.EnsureLeader();
@@ -58,7 +58,7 @@ public abstract partial record ServerStep
             execution.Servers.Note(PodUid, null);
             return await IsRunningAsync(execution, shard, replica, address, cancellationToken)
                 ? Done
-                : new StepOutcome.NotYet("it answered, but its pod still has the files from before");
+                : new StepOutcome.NotYet("the replica reloaded, but the kubelet has not delivered the new files yet");
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
@@ -80,7 +80,7 @@ public abstract partial record ServerStep
             var error = new ReloadError(Digest, execution.Rendering.Mask(words, Shard));
             if (!execution.Refusals.TryNote(execution.Live, PodUid, error))
             {
-                return new StepOutcome.NotYet("its pod may still have the files that were refused before");
+                return new StepOutcome.NotYet("the pod may still have the previously rejected files");
             }
 
             execution.Servers.Note(PodUid, error);

@@ -16,7 +16,7 @@ public abstract partial record ServerStep
                 Sentence = $"restart {before.PodOf(Shard, Ordinal)}",
                 ClientImpact = Impact(before),
                 Risk = Risk(before),
-                Undo = Risk(before) == RiskClass.Data ? null : "restart it with the template from before",
+                Undo = Risk(before) == RiskClass.Data ? null : "restart the replica with the previous pod template",
                 IsMinor = false,
                 IsDisruptive = true,
             };

@@ -14,10 +14,10 @@ public abstract partial record ServerStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Target,
-                Sentence = $"put {Target} back to what git says",
+                Sentence = $"revert {Target} to match Git",
                 ClientImpact = "none",
                 Risk = RiskClass.None,
-                Undo = "the change is made again",
+                Undo = "repeat the manual change",
                 IsMinor = false,
                 IsDisruptive = false,
             };
@@ -27,7 +27,7 @@ public abstract partial record ServerStep
             var generation = HasOtherFiles(execution.Live) ? execution.Generation : null;
             if (execution.Rendering.Reverted(Target, generation) is not { } rendered)
             {
-                return new StepOutcome.NotYet($"{Target} is not there any more");
+                return new StepOutcome.NotYet($"{Target} no longer exists");
             }
 
             await execution.Objects.RevertAsync(rendered, execution.Live.Drifts, execution.Desired.Owner, cancellationToken);

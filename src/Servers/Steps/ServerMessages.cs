@@ -19,9 +19,9 @@ public sealed record ServerMessages(string Name, int Port)
     /// <summary>The blocker for a rejected configuration when the server continues to run the previous configuration.</summary>
     public required BlockerRule ConfigurationRejected { get; init; }
 
-    /// <summary>A phrase for the condition that other replicas must meet before a replica is stopped, such as <c>to serve</c>.</summary>
-    public string ToCatchUp { get; init; } = "to serve";
+    /// <summary>A phrase for the condition that other replicas must meet before a replica is stopped, such as <c>to be ready</c>.</summary>
+    public string ToCatchUp { get; init; } = "to start serving";
 
     /// <summary>A phrase that names the object that the user must fix after a configuration is rejected.</summary>
-    public string ToFix { get; init; } = "the document";
+    public string ToFix { get; init; } = "the manifest";
 }

@@ -33,7 +33,7 @@ public abstract partial record ServerStep : IStep<ServersLive>
             Sentence = sentence,
             ClientImpact = "",
             Risk = RiskClass.None,
-            Undo = "write it again",
+            Undo = "restore the previous state",
             IsMinor = true,
             IsDisruptive = false,
         };

@@ -10,7 +10,7 @@ public abstract partial record ServerStep
     public sealed record TakeApproval(ApprovalLive Approval, string? Digest) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            Note(before, Digest is { } digest ? $"take up approval {digest}" : "note that the approval has been carried out");
+            Note(before, Digest is { } digest ? $"record approval {digest}" : "mark the approval as used");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
             execution.RememberAsync(execution.Live with { Approval = Approval }, cancellationToken);

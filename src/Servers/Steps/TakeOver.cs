@@ -20,11 +20,11 @@ public abstract partial record ServerStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Names.Shard(Shard),
-                Sentence = $"take the {What(before)} of {before.Names.Shard(Shard)} over from prometheus-operator",
-                ClientImpact = "none: its pods run on",
+                Sentence = $"take over the {What(before)} of {before.Names.Shard(Shard)} from prometheus-operator",
+                ClientImpact = "none: the pods keep running",
                 Risk = RiskClass.None,
                 Undo =
-                    $"have prometheus-operator make its {(OnEachNode ? NodeSet.Kind : "StatefulSet")} again, which takes the same "
+                    $"let prometheus-operator recreate its {(OnEachNode ? NodeSet.Kind : "StatefulSet")}, which adopts the same "
                     + What(before),
                 IsMinor = false,
 

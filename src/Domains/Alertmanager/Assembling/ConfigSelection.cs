@@ -21,7 +21,7 @@ internal static class ConfigSelection
         var byLabels = alertmanager.Spec["alertmanagerConfigSelector"];
         if (!byLabels.Exists)
         {
-            return (false, "alertmanagerConfigSelector is not set, which selects nothing; {} would select all");
+            return (false, "alertmanagerConfigSelector is not set, so no resources are selected. Set it to {} to select all resources");
         }
 
         if (NamespaceMismatch(alertmanager, config.Key.Namespace, namespaceLabels) is { } wrongNamespace)
@@ -31,12 +31,14 @@ internal static class ConfigSelection
 
         if (new LabelSelector(byLabels).Mismatch(config.Labels) is { } condition)
         {
-            return (false, $"alertmanagerConfigSelector wants {condition}");
+            return (false, $"the resource's labels do not match alertmanagerConfigSelector ({condition})");
         }
 
         return (
             true,
-            byLabels.IsBlank ? "alertmanagerConfigSelector is empty, which selects all" : "alertmanagerConfigSelector matches its labels"
+            byLabels.IsBlank
+            ? "alertmanagerConfigSelector is empty, so it selects all resources"
+            : "the resource's labels match alertmanagerConfigSelector"
         );
     }
 
@@ -58,8 +60,8 @@ internal static class ConfigSelection
         {
             return @namespace == alertmanager.Key.Namespace
                 ? null
-                : $"it is in namespace {@namespace}, and without alertmanagerConfigNamespaceSelector only {alertmanager.Key.Namespace} is "
-                    + "looked into";
+                : $"the resource is in namespace {@namespace}. Without alertmanagerConfigNamespaceSelector, only resources in "
+                + $"namespace {alertmanager.Key.Namespace} are selected";
         }
 
         if (byNamespace.IsBlank)
@@ -70,11 +72,11 @@ internal static class ConfigSelection
         var selector = new LabelSelector(byNamespace);
         if (labels is null && !NamespaceLabels.Suffice(selector))
         {
-            return $"the labels of namespace {@namespace} are not known, which alertmanagerConfigNamespaceSelector asks for";
+            return $"cannot evaluate alertmanagerConfigNamespaceSelector, because the labels of namespace {@namespace} are unknown";
         }
 
         return selector.Mismatch(labels ?? NamespaceLabels.Known(@namespace)) is { } condition
-            ? $"alertmanagerConfigNamespaceSelector wants {condition} of namespace {@namespace}"
+            ? $"the labels of namespace {@namespace} do not match alertmanagerConfigNamespaceSelector ({condition})"
             : null;
     }
 }

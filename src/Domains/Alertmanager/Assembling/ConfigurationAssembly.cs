@@ -123,7 +123,7 @@ internal sealed class ConfigurationAssembly(
 
         if (await FaultAsync([]) is { } ofBase)
         {
-            return Refuse($"amtool refuses the configuration that AlertmanagerConfigs are merged into: {ofBase}");
+            return Refuse($"amtool rejected the base configuration: {ofBase}");
         }
 
         var former = new FormerConfigs(document, configs, @base, live?.Confirmed);
@@ -136,7 +136,7 @@ internal sealed class ConfigurationAssembly(
         if (await former.TakeInsteadOfRefusedAsync(FaultAsync) is { } together)
         {
             return Refuse(
-                $"amtool refuses the configuration with AlertmanagerConfigs, and takes that which they are merged into: {together}"
+                $"the base configuration is valid, but amtool rejected it after the AlertmanagerConfigs were merged in: {together}"
             );
         }
 
@@ -156,13 +156,13 @@ internal sealed class ConfigurationAssembly(
         // Using AlertmanagerConfigs without a base Secret is a common setup and needs no warning.
         if (@base.Missing is { } gone && (@base.HasSecret || configs.Merged.All(config => config.Route is null)))
         {
-            configs.Note($"{gone}, so that alerts go to nobody but the receivers of AlertmanagerConfigs");
+            configs.Note($"{gone}, so notifications are sent only to receivers that are defined in AlertmanagerConfigs");
         }
 
         return ConfigurationSize.ExcessOf(files) > 0
             ? Refuse(
-                $"the configuration that AlertmanagerConfigs are merged into is larger with its files than {FormerConfigs.MaxSize}, "
-                    + "which a Secret cannot hold; make it or its files smaller"
+                $"the base configuration and its files exceed the Secret size limit of {FormerConfigs.MaxSize}. "
+                + "Reduce the size of the configuration or the files"
             )
             : new(files, null, configs.Verdicts, [.. configs.Notes]) { MissingBase = @base.Missing };
 
@@ -190,8 +190,8 @@ internal sealed class ConfigurationAssembly(
         if (cluster is { KnowsNamespaces: false } && ConfigSelection.NeedsNamespaceLabels(document))
         {
             configs.Note(
-                "alertmanagerConfigNamespaceSelector goes by labels of namespaces, which are not known to an operator that is kept to some "
-                    + "namespaces (namespaces in its configuration): it selects nothing; select by kubernetes.io/metadata.name instead"
+                "alertmanagerConfigNamespaceSelector matches no namespaces, because the operator cannot read namespace labels when "
+                + "its namespaces setting is used. Select by kubernetes.io/metadata.name instead"
             );
         }
 
@@ -199,7 +199,7 @@ internal sealed class ConfigurationAssembly(
         {
             var (isSelected, reason) =
                 config.Name == document.BaseConfig
-                    ? (false, "it is spec.alertmanagerConfiguration, which all others are merged into")
+                    ? (false, "this resource is the base configuration (spec.alertmanagerConfiguration)")
                     : ConfigSelection.Evaluate(document, config, LabelsOf(config.Key.Namespace));
             configs.Judge(config, place, isSelected, reason);
             if (isSelected)

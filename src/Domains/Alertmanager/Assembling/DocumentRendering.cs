@@ -45,7 +45,7 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
         var name = $"{document.Key.Namespace}/{given["name"].Text}";
         var config =
             known.FirstOrDefault(one => one.Name == name)
-            ?? throw new InvalidDataException($"spec.alertmanagerConfiguration: there is no AlertmanagerConfig {name}");
+            ?? throw new InvalidDataException($"spec.alertmanagerConfiguration: AlertmanagerConfig {name} not found");
         var asked = new ReferencedEntries(Nothing, document.Key.Namespace, new());
         BaseConfiguration.OfConfig(ConfigRendering.Render(config, version, Nothing, new()), given, version, asked);
         var entries = new ReferencedEntries(
@@ -63,6 +63,6 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
         string[] missing = [.. rendered.Missing, .. entries.Missing];
         return missing.Length == 0
             ? @base
-            : throw new InvalidDataException($"spec.alertmanagerConfiguration: {string.Join(", ", missing.Distinct())} is missing");
+            : throw new InvalidDataException($"spec.alertmanagerConfiguration: cannot find {string.Join(", ", missing.Distinct())}");
     }
 }

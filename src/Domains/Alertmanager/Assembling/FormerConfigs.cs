@@ -38,7 +38,7 @@ internal sealed class FormerConfigs(
         {
             var refusal = contents.RefusalOf(config.Needed);
             var isMissing = refusal is null && config.Missing.Count > 0;
-            var missing = $"{string.Join(", ", config.Missing.Distinct())} is missing";
+            var missing = $"cannot find {string.Join(", ", config.Missing.Distinct())}";
             if (incomplete.IsOverdue(document.Key, config.Config.Name, isMissing))
             {
                 configs.LeaveOut(config, missing);
@@ -46,7 +46,7 @@ internal sealed class FormerConfigs(
             else if (isMissing || refusal is not null)
             {
                 configs.Postpone(config);
-                lacking.Add(new(config, refusal ?? missing, isMissing ? $", and it is left out {IncompleteParts.Deadline}" : ""));
+                lacking.Add(new(config, refusal ?? missing, isMissing ? $". The resource will be skipped {IncompleteParts.Deadline}" : ""));
             }
         }
 
@@ -111,7 +111,7 @@ internal sealed class FormerConfigs(
 
         foreach (var (config, fault) in refused)
         {
-            await TakeInsteadAsync(config, $"amtool refuses it: {fault}", findFault);
+            await TakeInsteadAsync(config, $"amtool validation failed: {fault}", findFault);
         }
 
         return await findFault(configs.Merged);
@@ -204,7 +204,7 @@ internal sealed class FormerConfigs(
 
     private void GiveWay(ConfigRendering config, ConfigRendering? instead)
     {
-        var why = $"with it the configuration and its files would be larger than {MaxSize}, which a Secret cannot hold";
+        var why = $"this resource would make the configuration and its files exceed the Secret size limit of {MaxSize}";
         if (instead is null)
         {
             configs.LeaveOut(config, why);

@@ -10,7 +10,7 @@ internal sealed class SelectedConfigs
     /// <summary>
     /// The reason that is reported for an AlertmanagerConfig with an invalid manifest. Such a resource keeps its last known good version.
     /// </summary>
-    public const string Unreadable = "its document cannot be read now; see the findings";
+    public const string Unreadable = "the manifest is invalid or unreadable. See the validation errors";
 
     private readonly SortedDictionary<string, SelectedConfig> _verdicts = new(StringComparer.Ordinal);
     private readonly List<ConfigRendering> _merged = [];
@@ -64,7 +64,7 @@ internal sealed class SelectedConfigs
     {
         var verdict = _verdicts[name];
         var note = $"{verdict.Place}: {verdict.Name} stays as it was last at work: {why}";
-        _verdicts[name] = verdict with { Reason = $"as it was last at work: {why}", LeftOut = note };
+        _verdicts[name] = verdict with { Reason = $"using the last known good version: {why}", LeftOut = note };
         _notes.Add(note);
     }
 

@@ -15,7 +15,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 internal static class UnreadConfigs
 {
     /// <summary>The placeholder for a source path that an older operator release did not record.</summary>
-    public const string UnknownFile = "in git";
+    public const string UnknownFile = "in Git";
 
     /// <param name="known">The AlertmanagerConfigs whose manifests were parsed successfully.</param>
     /// <param name="base">The base configuration.</param>

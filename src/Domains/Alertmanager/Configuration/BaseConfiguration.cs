@@ -70,7 +70,9 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         var text = entries?.GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
         if (string.IsNullOrWhiteSpace(text))
         {
-            var missing = entries is null ? $"Secret {secret} is missing" : $"Secret {secret} has no {ConfigurationFiles.ConfigurationKey}";
+            var missing = entries is null
+            ? $"Secret {secret} is missing"
+            : $"key {ConfigurationFiles.ConfigurationKey} in Secret {secret} is missing or empty";
             if (isNamed)
             {
                 throw new InvalidDataException($"spec.configSecret: {missing}");
@@ -130,5 +132,5 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     }
 
     private static BaseConfiguration OfText(string text, IReadOnlyDictionary<string, string> files) =>
-        ConfigParser.Parse(text) is ConfigMapping root ? new(root, text, files) : throw new InvalidDataException("is no mapping");
+        ConfigParser.Parse(text) is ConfigMapping root ? new(root, text, files) : throw new InvalidDataException("is not a YAML mapping");
 }

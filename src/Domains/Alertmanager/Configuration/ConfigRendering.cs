@@ -63,12 +63,15 @@ internal sealed partial record ConfigRendering(
             entries.Files,
             entries.Needed,
             entries.Missing,
-            [.. parts.Notes, .. silent.Select(name => $"receiver {name} has no integration left, and its alerts go to the one above")]
+            [
+            .. parts.Notes,
+            .. silent.Select(name => $"receiver {name} has no supported integrations, so the parent route's receiver is used instead"),
+            ]
         )
         {
             Fault =
                 spec["route"]["receiver"].Text is { } first && silent.Contains(first)
-                    ? $"receiver {first} would notify nobody: Alertmanager {version} knows none of its integrations"
+                    ? $"receiver {first} cannot send notifications: Alertmanager {version} does not support any of its integrations"
                     : null,
         };
     }

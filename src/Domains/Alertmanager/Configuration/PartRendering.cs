@@ -85,7 +85,7 @@ internal sealed partial class PartRendering(ReferencedEntries entries, Alertmana
             return true;
         }
 
-        _notes.Add($"{field} is left out: Alertmanager {version} does not know it, {first} and newer do");
+        _notes.Add($"{field} is ignored, because it requires Alertmanager {first} or later (current version: {version})");
         return false;
     }
 

@@ -31,7 +31,7 @@ public sealed record RenderedConfiguration(
     /// </summary>
     public ConfigurationFiles? Fallback { get; init; }
 
-    public static readonly RenderedConfiguration None = new(null, "nothing has been rendered yet", [], []);
+    public static readonly RenderedConfiguration None = new(null, "the configuration has not been rendered yet", [], []);
 }
 
 /// <summary>The selection result for one AlertmanagerConfig.</summary>

@@ -24,7 +24,7 @@ internal static partial class SensitiveConfigValues
         }
         catch (InvalidDataException unreadable)
         {
-            return $"it {unreadable.Message}";
+            return $"the configuration {unreadable.Message}";
         }
 
         return SecretMask.Hide(words, secrets);

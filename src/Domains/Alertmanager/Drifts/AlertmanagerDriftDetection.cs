@@ -17,7 +17,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Drifts;
 /// </summary>
 internal sealed class AlertmanagerDriftDetection(KubernetesView view)
 {
-    private const string RecreatedByController = "the StatefulSet's controller recreates it";
+    private const string RecreatedByController = "recreated by the StatefulSet controller";
 
     public ImmutableArray<DriftFact> DetectDrift(AlertmanagerDesired desired, AlertmanagerLive live)
     {
@@ -36,11 +36,11 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
             .. ServerDrift.FindDesiredChange(s, "Alertmanager"),
             .. live.ServiceIsOthers
                 ? []
-                : ObjectDrift.DetectDrift(AlertmanagerRendering.GoverningService(desired), view.Services, "applied again"),
+                : ObjectDrift.DetectDrift(AlertmanagerRendering.GoverningService(desired), view.Services, "reapplied"),
             .. live.Shard(0) is { DisruptionBudgetHash: not null } shard && s.WantsDisruptionBudget(shard)
-                ? ObjectDrift.DetectDrift(AlertmanagerRendering.DisruptionBudget(desired), view.DisruptionBudgets, "applied again")
+                ? ObjectDrift.DetectDrift(AlertmanagerRendering.DisruptionBudget(desired), view.DisruptionBudgets, "reapplied")
                 : [],
-            .. ObjectDrift.DetectDrift(set, view.StatefulSets, "recreated; its volumes are kept", _ => s.IsReached),
+            .. ObjectDrift.DetectDrift(set, view.StatefulSets, "recreated with the existing volumes", _ => s.IsReached),
             .. live.Set is { } there
                 ? Enumerable.Range(0, Math.Min(desired.Replicas, there.Replicas)).SelectMany(index => Pod(s, set, index))
                 : [],
@@ -64,7 +64,7 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
         var target = $"Secret/{s.Names.Configuration}";
         if (view.Secrets?.Find(s.Desired.Cluster.Namespace, s.Names.Configuration) is not { } live)
         {
-            return [ObjectDrift.Missing(target, "written again")];
+            return [ObjectDrift.Missing(target, "recreated")];
         }
 
         if (s.PublishedFiles is not { } published)
@@ -90,7 +90,7 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
         return s
             .Live.Replicas.Where(member => member.Server is { IsAssumed: false } && !s.RunsPublished(s.Live.Shard(0)!, member))
             .Select(member =>
-                ServerDrift.DescribeUnloaded("alertmanager/members", s.Names.Pod(member.Ordinal), s.Published, "another one")
+                ServerDrift.DescribeUnloaded("alertmanager/members", s.Names.Pod(member.Ordinal), s.Published, "a different configuration")
             );
     }
 

@@ -33,7 +33,7 @@ public sealed class AlertmanagerObserver(
         var space = desired.Cluster.Namespace;
         var set = view.StatefulSets.Find(space, names.Set);
         var service = view.Services.Find(space, AlertmanagerNames.SharedService);
-        var secrets = view.Secrets ?? throw new InvalidOperationException("Configurations lie in Secrets, which this view does not have");
+        var secrets = view.Secrets ?? throw new InvalidOperationException("Cannot read configurations: Secrets are not being watched");
         var operated = UpstreamSet.Made(set) ? await upstream.ReadAsync(names, cancellationToken) : null;
         var serviceIsOthers = service is not null && !Ownership.IsOurs(service.Metadata, desired.Owner) && UpstreamSet.Made(service);
 

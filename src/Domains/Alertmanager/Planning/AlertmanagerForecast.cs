@@ -13,9 +13,9 @@ namespace GitOpsOperator.Domains.Alertmanager.Planning;
 /// <summary>Computes a plan by applying the planner's decisions to a simulated Alertmanager until no steps remain.</summary>
 public static class AlertmanagerForecast
 {
-    /// <summary>Returns a short description of the desired state, such as <c>3 replicas of 0.28.0</c>.</summary>
+    /// <summary>Returns a short description of the desired state, such as <c>3 replicas, version 0.28.0</c>.</summary>
     public static string InWords(AlertmanagerDesired desired) =>
-        $"{desired.Replicas} {(desired.Replicas == 1 ? "replica" : "replicas")} of {desired.Version}";
+        $"{desired.Replicas} {(desired.Replicas == 1 ? "replica" : "replicas")}, version {desired.Version}";
 
     public static PlanForecast Unfold(AlertmanagerDesired desired, AlertmanagerLive start)
     {
@@ -30,7 +30,7 @@ public static class AlertmanagerForecast
             Changes(desired, start),
             forecast.Steps,
             new(Math.Max(0, has - had), Math.Max(0, had - has), 0, forecast.Actions.Count(step => step is AlertmanagerStep.RestartMember)),
-            ["every running Alertmanager takes the configuration that amtool has taken; otherwise the last one comes back"],
+            ["every replica accepts the configuration that amtool validated (if not, the operator rolls the configuration back)"],
             forecast.Verdict,
             forecast.Stop
         )
@@ -39,7 +39,7 @@ public static class AlertmanagerForecast
             LeftOut = [.. start.Rendered.Selection.Select(item => item.LeftOut).OfType<string>()],
             Warnings =
             [
-                .. release is null ? [] : new[] { $"nothing is begun yet: {release.Reason}. {release.Remediation}" },
+                .. release is null ? [] : new[] { $"the plan cannot start yet: {release.Reason}. {release.Remediation}" },
                 .. WebAdvice.List(desired, start),
                 .. start.Rendered.Notes,
             ],
@@ -95,8 +95,8 @@ public static class AlertmanagerForecast
         return
         [
             $"configuration {confirmed.Digest} -> {files.Digest}",
-            .. has.Except(had).Select(name => $"receiver {name} comes"),
-            .. had.Except(has).Select(name => $"receiver {name} goes"),
+            .. has.Except(had).Select(name => $"receiver added: {name}"),
+            .. had.Except(has).Select(name => $"receiver removed: {name}"),
         ];
     }
 

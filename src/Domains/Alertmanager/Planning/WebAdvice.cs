@@ -14,12 +14,13 @@ internal static class WebAdvice
         var asked = live.Replicas.Select(replica => replica.Address).OfType<ServerAddress>().ToList();
         if (desired.ListensLocally && asked.Count > 0)
         {
-            yield return "from its restart on each replica answers inside its pod alone: alerts reach it by a proxy of spec.containers";
+            yield return "after the restart, each replica listens only on localhost. Alerts must be sent through a proxy "
+            + "in spec.containers";
         }
         else if (asked.Exists(address => encrypts != (address.CertificateFile is not null)))
         {
-            yield return $"from its restart on each replica answers {(encrypts ? "HTTPS" : "plain HTTP")} alone: whoever sends alerts "
-                + $"needs scheme: {(encrypts ? "https" : "http")}, as a Prometheus in spec.alerting.alertmanagers";
+            yield return $"after the restart, each replica serves only {(encrypts ? "HTTPS" : "plain HTTP")}. Update all clients that "
+            + $"send alerts. For a Prometheus, set scheme: {(encrypts ? "https" : "http")} in spec.alerting.alertmanagers";
         }
     }
 }

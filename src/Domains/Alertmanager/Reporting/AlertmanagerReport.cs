@@ -54,7 +54,7 @@ public static class AlertmanagerReport
 
     /// <summary>Annotates each drift entry with the operator's response, which depends on the repository's drift mode.</summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(AlertmanagerDesired desired, ImmutableArray<DriftEntry> entries) =>
-        ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
+        ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "no action while spec.paused is true" : null);
 
     /// <summary>
     /// Returns one line for each AlertmanagerConfig. The line shows the resource's origin, whether the Alertmanager selects the resource,
@@ -66,7 +66,7 @@ public static class AlertmanagerReport
                 $"{(item.IsIn ? "+" : "-")} {item.Name} ({item.Place}): {(item.IsIn ? "selected" : "not selected")}: {item.Reason}"
             ),
             .. rendered.Notes.Select(note => $"! {note}"),
-            .. rendered.Refusal is { } refusal ? new[] { $"! refused: {refusal}" } : [],
+            .. rendered.Refusal is { } refusal ? new[] { $"! rejected: {refusal}" } : [],
         ];
 
     private static string Suffix(ClusterPhase phase) =>
@@ -85,7 +85,7 @@ public static class AlertmanagerReport
             "Ready",
             ready > 0,
             ready > 0 ? "Serves" : "NoneServes",
-            ready > 0 ? "At least one replica takes alerts" : "No replica takes alerts"
+            ready > 0 ? "At least one replica is accepting alerts" : "No replica is accepting alerts"
         );
         var confirmed = s.Live.Confirmed is { } files && files.Digest == s.DesiredFiles?.Digest;
         yield return s.Desired.ListensLocally
@@ -93,8 +93,8 @@ public static class AlertmanagerReport
                 "Confirmed",
                 Status: null,
                 "NotConfirmable",
-                "Each replica answers inside its pod alone (spec.listenLocal), so that nobody can ask it what it runs. It loads what is "
-                    + "published by itself; where it refuses that, only its log says so"
+                "The operator cannot verify the loaded configuration, because the replicas listen only on localhost (spec.listenLocal). "
+                + "Each replica reloads automatically. Reload errors appear only in the pod's log"
             )
             : new("Confirmed", confirmed, confirmed ? "AtWork" : "NotYet", DescribeConfirmation(confirmed, s.Live.Confirmed is not null));
         var refused = decision as Decision<ServerStep>.Refused;
@@ -102,7 +102,7 @@ public static class AlertmanagerReport
             "Accepted",
             refused is null,
             refused?.By.Rule ?? "Accepted",
-            refused?.By.Reason ?? "No rule is against what git says"
+            refused?.By.Reason ?? "The manifest in Git passed all checks"
         );
     }
 
@@ -110,27 +110,27 @@ public static class AlertmanagerReport
     {
         if (isConfirmed)
         {
-            return "Every replica says itself that it runs the configuration that git's documents come to";
+            return "Every replica has loaded the configuration from Git";
         }
 
         return wasAnyConfirmed
-            ? "What runs is what was confirmed before, or on its way to what git says"
-            : "No configuration has been seen at work yet";
+            ? "The replicas are running the last known good configuration or are still loading the configuration from Git"
+            : "No configuration has been confirmed as loaded yet";
     }
 
     private static string Detail(AlertmanagerComparison s, ReplicaLive member) =>
         member switch
         {
-            { Terminating: true } => "its pod is ending",
-            { Running: false } => member.NotReadyReason ?? "its container does not run",
-            { Server: null } => "does not answer",
+            { Terminating: true } => "pod is terminating",
+            { Running: false } => member.NotReadyReason ?? "container is not running",
+            { Server: null } => "does not respond",
             { NotReadyReason: { } reason } => reason,
             { Server.IsAssumed: true } => s.RunsPublished(s.Live.Shard(0)!, member)
-                ? "is ready, and has had the time to load the published configuration; nobody outside its pod can ask it"
-                : "is ready, and may still run an earlier configuration; nobody outside its pod can ask it",
-            { Refusal: { } refusal } when !s.RunsPublished(s.Live.Shard(0)!, member) => $"refuses the configuration: {refusal.Error}",
-            _ when !s.RunsPublished(s.Live.Shard(0)!, member) => "runs an earlier configuration",
-            _ when !s.HasCaughtUp(member) => "runs the published configuration, and is not connected to all others yet",
+                ? "ready and assumed to run the published configuration (cannot be verified, because it listens only on localhost)"
+                : "ready, but may still run an older configuration (cannot be verified, because it listens only on localhost)",
+            { Refusal: { } refusal } when !s.RunsPublished(s.Live.Shard(0)!, member) => $"rejected the configuration: {refusal.Error}",
+            _ when !s.RunsPublished(s.Live.Shard(0)!, member) => "runs an older configuration",
+            _ when !s.HasCaughtUp(member) => "runs the published configuration, but is not connected to all peers yet",
             _ => "runs the published configuration",
         };
 }

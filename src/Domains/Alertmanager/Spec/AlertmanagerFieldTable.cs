@@ -13,9 +13,9 @@ internal static partial class AlertmanagerFieldTable
             typeof(AlertmanagerFieldTable),
             "alertmanager-fields.txt",
             FieldTable.Kubernetes,
-            new TextFormat("duration", Duration().IsMatch, "give a duration such as 30s or 1h30m"),
-            new TextFormat("span", Span().IsMatch, "give a duration such as 30s or 120h; its largest unit is h"),
-            new TextFormat("size", ByteSize().IsMatch, "give a size such as 10MB or 1.5GiB")
+            new TextFormat("duration", Duration().IsMatch, "specify a duration such as 30s or 1h30m"),
+            new TextFormat("span", Span().IsMatch, "specify a duration such as 30s or 120h. The largest supported unit is h"),
+            new TextFormat("size", ByteSize().IsMatch, "specify a size such as 10MB or 1.5GiB")
         )
     );
 

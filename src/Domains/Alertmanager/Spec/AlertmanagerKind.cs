@@ -85,8 +85,8 @@ public sealed class AlertmanagerKind : DocumentKind
         {
             spec.Error(
                 "version",
-                $"{Shown.Quoted(text)} is no supported version of Alertmanager; give a release from "
-                    + $"{AlertmanagerVersion.Oldest} on, such as v{AlertmanagerVersion.Default}",
+                $"unsupported Alertmanager version {Shown.Quoted(text)}. Use {AlertmanagerVersion.Oldest} or later, "
+                + $"such as v{AlertmanagerVersion.Default}",
                 AlertmanagerRules.Version
             );
         }

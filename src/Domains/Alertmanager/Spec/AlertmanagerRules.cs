@@ -8,17 +8,17 @@ public static class AlertmanagerRules
 {
     public static readonly Rule WithoutEffect = new(
         "alertmanager-unsupported-field",
-        "Prometheus-operator knows the field, but this operator does not act on it."
+        "The field is defined by prometheus-operator, but this operator ignores it."
     );
 
     public static readonly Rule Version = new(
         "alertmanager-version",
-        "The version of Alertmanager is a release from 0.22 on, such as v0.28.0."
+        "The Alertmanager version must be 0.22 or later, such as v0.28.0."
     );
 
     public static readonly Rule RefusedByAlertmanager = new(
         "alertmanager-refuses",
-        "Alertmanager would not start with it, or take no configuration that has it."
+        "A setting would prevent Alertmanager from starting or from loading its configuration."
     );
 
     public static readonly ImmutableArray<Rule> All = [WithoutEffect, Version, RefusedByAlertmanager];

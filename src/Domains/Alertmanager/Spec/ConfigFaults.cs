@@ -36,7 +36,7 @@ internal sealed class ConfigFaults(FindingList findings)
         {
             if (route["receiver"] is not YamlScalar { Text.Length: > 0 })
             {
-                Error(route, "spec.route.receiver", "missing; name one of spec.receivers");
+                Error(route, "spec.route.receiver", "missing required field. Specify the name of a receiver from spec.receivers");
             }
 
             FindRoute(route, "spec.route", receivers, intervals);
@@ -47,7 +47,7 @@ internal sealed class ConfigFaults(FindingList findings)
     {
         if (route["receiver"] is YamlScalar { Text: { Length: > 0 } name } at && !receivers.Contains(name))
         {
-            Error(at, $"{path}.receiver", $"{Shown.Quoted(name)} is no receiver of this document; {OneOf(receivers, "receivers")}");
+            Error(at, $"{path}.receiver", $"unknown receiver {Shown.Quoted(name)}. {OneOf(receivers, "receivers")}");
         }
 
         foreach (var field in (string[])["muteTimeIntervals", "activeTimeIntervals"])
@@ -59,7 +59,7 @@ internal sealed class ConfigFaults(FindingList findings)
                     Error(
                         item,
                         $"{path}.{field}[{index}]",
-                        $"{Shown.Quoted(interval)} is no time interval of this document; {OneOf(intervals, "time intervals")}"
+                        $"unknown time interval {Shown.Quoted(interval)}. {OneOf(intervals, "time intervals")}"
                     );
                 }
             }
@@ -70,7 +70,7 @@ internal sealed class ConfigFaults(FindingList findings)
             && labels.Any(label => label is YamlScalar { Text: AllLabels })
         )
         {
-            Error(route["groupBy"]!, $"{path}.groupBy", $"\"{AllLabels}\" stands for all labels; give it alone, or remove it");
+            Error(route["groupBy"]!, $"{path}.groupBy", $"\"{AllLabels}\" means all labels and cannot be combined with other labels");
         }
 
         var grouped = new HashSet<string>(StringComparer.Ordinal);
@@ -78,7 +78,7 @@ internal sealed class ConfigFaults(FindingList findings)
         {
             if (label is YamlScalar { Text: var grouping } && !grouped.Add(grouping))
             {
-                Error(label, $"{path}.groupBy[{index}]", $"{Shown.Quoted(grouping)} is there already; remove it");
+                Error(label, $"{path}.groupBy[{index}]", $"duplicate label {Shown.Quoted(grouping)}. Remove the duplicate");
             }
         }
 
@@ -89,7 +89,7 @@ internal sealed class ConfigFaults(FindingList findings)
                 && interval.All(letter => letter is '0' || char.IsAsciiLetter(letter))
             )
             {
-                Error(zero, $"{path}.{field}", "is zero; give a longer one, or remove it");
+                Error(zero, $"{path}.{field}", "must be greater than zero. Specify a longer interval or remove the field");
             }
         }
 
@@ -106,7 +106,7 @@ internal sealed class ConfigFaults(FindingList findings)
         {
             if (webhook["url"] is null && webhook["urlSecret"] is null)
             {
-                Error(webhook, $"{path}.webhookConfigs[{index}].url", "missing; give url, or urlSecret: {name: …, key: …}");
+                Error(webhook, $"{path}.webhookConfigs[{index}].url", "missing URL. Set either url or urlSecret: {name: …, key: …}");
             }
             else if (
                 webhook["url"] is YamlScalar { Text: var url } at
@@ -114,7 +114,7 @@ internal sealed class ConfigFaults(FindingList findings)
                 && !IsTemplate(url)
             )
             {
-                Error(at, $"{path}.webhookConfigs[{index}].url", $"{Shown.Quoted(url)} has no scheme; begin it with http:// or https://");
+                Error(at, $"{path}.webhookConfigs[{index}].url", $"{Shown.Quoted(url)} must start with http:// or https://");
             }
         }
     }
@@ -125,7 +125,11 @@ internal sealed class ConfigFaults(FindingList findings)
         {
             if (pager["routingKey"] is null && pager["serviceKey"] is null)
             {
-                Error(pager, $"{path}.pagerdutyConfigs[{index}].routingKey", "missing; give routingKey or serviceKey: {name: …, key: …}");
+                Error(
+                    pager,
+                    $"{path}.pagerdutyConfigs[{index}].routingKey",
+                    "missing PagerDuty key. Set routingKey or serviceKey to {name: …, key: …}"
+                );
             }
         }
     }
@@ -143,7 +147,7 @@ internal sealed class ConfigFaults(FindingList findings)
                 Error(
                     at,
                     $"{path}.emailConfigs[{index}].smarthost",
-                    $"{Shown.Quoted(host)} has no port; give {host}:587, or the port that it has"
+                    $"missing port in {Shown.Quoted(host)}. Add the SMTP server's port, for example {host}:587"
                 );
             }
         }
@@ -162,7 +166,7 @@ internal sealed class ConfigFaults(FindingList findings)
                 Error(
                     at,
                     $"{path}.{field}[{index}].value",
-                    $"{Shown.Quoted(regex)} is no regular expression: its parentheses or brackets do not match"
+                    $"invalid regular expression {Shown.Quoted(regex)}: unbalanced parentheses or brackets"
                 );
             }
         }
@@ -178,7 +182,7 @@ internal sealed class ConfigFaults(FindingList findings)
         {
             if (item["name"] is YamlScalar { Text: var name } at && !names.Add(name))
             {
-                Error(at, $"{path}[{index}].name", $"{Shown.Quoted(name)} is there already; each needs a name of its own");
+                Error(at, $"{path}[{index}].name", $"duplicate name {Shown.Quoted(name)}. Each entry must have a unique name");
             }
         }
 
@@ -189,8 +193,8 @@ internal sealed class ConfigFaults(FindingList findings)
 
     private static string OneOf(HashSet<string> names, string what) =>
         names.Count == 0
-            ? $"it has no {what}"
-            : $"name one of {string.Join(", ", names.Order(StringComparer.Ordinal).Select(Shown.Quoted))}";
+            ? $"This manifest defines no {what}"
+            : $"Use one of the {what} in this manifest: {string.Join(", ", names.Order(StringComparer.Ordinal).Select(Shown.Quoted))}";
 
     private void Error(YamlNode at, string path, string message) =>
         findings.Error(at.Location, path, message, AlertmanagerRules.RefusedByAlertmanager);

@@ -50,7 +50,7 @@ internal static class FeatureFaults
             var hint = NearestName.Hint(unknown, [.. offered]);
             spec.Warn(
                 "enableFeatures",
-                $"Alertmanager {version} has no feature {Shown.Quoted(unknown)}, and does not start with it; {hint}",
+                $"unknown feature {Shown.Quoted(unknown)} would prevent Alertmanager {version} from starting ({hint})",
                 AlertmanagerRules.RefusedByAlertmanager
             );
         }
@@ -59,7 +59,7 @@ internal static class FeatureFaults
         {
             spec.Error(
                 "enableFeatures",
-                "Alertmanager does not start with both classic-mode and utf8-strict-mode; remove one of them",
+                "Alertmanager cannot start with both classic-mode and utf8-strict-mode enabled. Remove one of these features",
                 AlertmanagerRules.RefusedByAlertmanager
             );
         }

@@ -26,7 +26,7 @@ internal static partial class FieldsWithoutEffect
             ? new(
                 AlertmanagerRules.WithoutEffect,
                 ImageParts.Advise(path)
-                    ?? "prometheus-operator knows this field, but here it has no effect; remove it if you can do without"
+                    ?? "this field is defined by prometheus-operator but has no effect here. Remove it if possible"
             )
             : null;
 

@@ -19,15 +19,15 @@ internal static class FlagFaults
     public static void Check(Fields spec, SpecNode read)
     {
         var flags = new FlagValues(spec, read, "alertmanager", AlertmanagerRules.RefusedByAlertmanager);
-        flags.Require("externalUrl", IsWebUrl, "give a URL such as https://alerts.example.org");
-        flags.Require("additionalPeers", peer => Split(peer) is not null, "give a host with its port, such as alerts.example.org:9094");
-        flags.Require("clusterAdvertiseAddress", IsAddress, "give an IP address with its port, such as 192.0.2.1:9094");
+        flags.Require("externalUrl", IsWebUrl, "Specify a URL such as https://alerts.example.org");
+        flags.Require("additionalPeers", peer => Split(peer) is not null, "Specify a host and port, such as alerts.example.org:9094");
+        flags.Require("clusterAdvertiseAddress", IsAddress, "Specify an IP address and port, such as 192.0.2.1:9094");
         if (!AlertmanagerVersion.TryParse(read["version"].Text, out var version) || version >= FirstWithLabel)
         {
             flags.Require(
                 "clusterLabel",
                 label => Encoding.UTF8.GetByteCount(label) <= MaxLabelBytes,
-                $"give at most {MaxLabelBytes} bytes"
+                $"Use at most {MaxLabelBytes} bytes"
             );
         }
     }

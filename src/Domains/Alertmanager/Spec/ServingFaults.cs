@@ -34,7 +34,7 @@ internal static class ServingFaults
         {
             spec.Error(
                 "web",
-                $"httpConfig.headers: {Name} {version} does not know them, and would not start; remove them, or give version "
+                $"httpConfig.headers: {Name} {version} does not support this field and would not start. Remove the field or use "
                     + $"v{FirstWithHeaders} or later",
                 AlertmanagerRules.RefusedByAlertmanager
             );
@@ -61,7 +61,7 @@ internal static class ServingFaults
         {
             spec.Error(
                 "clusterTLS",
-                $"{Name} {version} cannot encrypt what replicas tell each other; give version v{FirstWithClusterTls} or later",
+                $"{Name} {version} does not support TLS between replicas. Use v{FirstWithClusterTls} or later",
                 program.Rule
             );
         }
@@ -83,7 +83,7 @@ internal static class ServingFaults
                 spec.Findings.Error(
                     client.Location,
                     $"spec.clusterTLS.client.{field}",
-                    $"missing; replicas show each other a certificate; give {field}: {what}",
+                    $"missing required field. Replicas use mutual TLS, so set {field}: {what}",
                     program.Rule
                 );
             }
@@ -94,8 +94,8 @@ internal static class ServingFaults
             spec.Findings.Error(
                 client.Location,
                 "spec.clusterTLS.client.serverName",
-                "missing; replicas find each other by the addresses of their pods, which no certificate names, and none would trust "
-                    + "another; give a name that the certificate in clusterTLS.server has",
+                "missing required field. Replicas connect to each other by pod IP address, so certificate verification would fail. "
+                + "Specify a name that is listed in the clusterTLS.server certificate",
                 program.Rule
             );
         }

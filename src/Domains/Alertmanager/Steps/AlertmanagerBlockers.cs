@@ -34,7 +34,7 @@ internal static class AlertmanagerBlockers
         RenderingRefused = RenderingRefused,
         RefusedByServer = RefusedByAlertmanager,
         ConfigurationRejected = RefusedByAlertmanager,
-        ToCatchUp = "to serve and to be connected to the others",
-        ToFix = "the document or the Secret",
+        ToCatchUp = "to start serving and join the Alertmanager cluster",
+        ToFix = "the manifest or Secret",
     };
 }

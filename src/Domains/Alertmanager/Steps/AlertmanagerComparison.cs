@@ -69,16 +69,16 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
             if (DesiredFiles is null)
             {
                 return (
-                    live.Rendered.Refusal ?? "no configuration can be made",
+                    live.Rendered.Refusal ?? "cannot render the configuration",
                     DeniedRead.FindRemediation(live.Rendered.Refusal, "gitops-operator-alertmanager")
-                        ?? "Fix the document or the Secret that is named; until then the base configuration and the pods stay as they are"
+                        ?? "Correct the manifest or Secret named in the error. Until then, the base configuration and pods remain unchanged"
                 );
             }
 
             return live is { Confirmed: { } confirmed, Rendered.MissingBase: { } missing } && !BaseConfiguration.IsOfNobody(confirmed)
                 ? (
-                    $"{missing}, and without it nobody would be told of alerts; what is at work stays",
-                    "Put the Secret back, or name another one in spec.configSecret"
+                    $"{missing}. The operator keeps the last known good base configuration, so that notifications are still sent",
+                    "Restore the Secret, or set spec.configSecret to a different Secret"
                 )
                 : null;
         }

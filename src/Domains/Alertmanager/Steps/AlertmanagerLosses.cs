@@ -22,8 +22,8 @@ internal static class AlertmanagerLosses
         return new(
             AlertmanagerBlockers.SilencesInPod,
             string.Join(". ", losses.Select(loss => loss.Loss)),
-            $"Save the silences (amtool silence query -o json), delete StatefulSet {context.Names.Set}, and import them (amtool silence "
-                + $"import) once the new one serves; or put back what was changed. {approval.Remediation}"
+            $"Export the silences (amtool silence query -o json) and delete StatefulSet {context.Names.Set}. When the new pods are "
+            + $"ready, import the silences (amtool silence import). Alternatively, revert the change. {approval.Remediation}"
         )
         {
             Approval = digest,
@@ -44,7 +44,7 @@ internal static class AlertmanagerLosses
             [
                 Forgotten(
                     "no replicas",
-                    "spec.replicas is 0. The replicas have no volumes, so that silences and what was sent go with them"
+                    "spec.replicas is 0 and the replicas have no persistent volumes, so silences and the notification log would be lost"
                 ),
             ];
         }
@@ -68,14 +68,15 @@ internal static class AlertmanagerLosses
     {
         if (runs.IsAlone)
         {
-            return $"silences and what was sent are known to {context.Names.Pod(0)} alone, which has no volume and no connection to others";
+            return $"silences and the notification log would be lost, because {context.Names.Pod(0)} has no persistent volume and no peers";
         }
 
         var why =
             runs.IsEncrypted != wanted.IsEncrypted
-                ? $"spec.clusterTLS {(wanted.IsEncrypted ? "begins" : "ends")}, and replicas with it understand none without"
-                : $"replicas get {Label(wanted.Label)} instead of {Label(runs.Label)}, and understand none of those that run";
-        return $"{why}. They have no volumes, so that silences and what was sent would be forgotten";
+                ? $"spec.clusterTLS is being {(wanted.IsEncrypted ? "enabled" : "disabled")}"
+                : $"the replicas change from {Label(runs.Label)} to {Label(wanted.Label)}";
+        return $"{why}, so restarted replicas cannot synchronize with the old replicas. The replicas have no persistent volumes, "
+        + "so silences and the notification log would be lost";
     }
 
     /// <summary>
@@ -97,8 +98,8 @@ internal static class AlertmanagerLosses
         [
             Forgotten(
                 "first volume",
-                $"{context.Names.Pod(0)} is alone, and silences and what was sent go with its pod when it gets its first volume; with "
-                    + "replicas: 2 in a commit before that one, nothing is forgotten"
+                $"adding a persistent volume restarts the only replica, {context.Names.Pod(0)}, so silences and the notification log "
+                + "would be lost. To keep them, first set replicas: 2 in a separate commit"
             ),
         ];
     }

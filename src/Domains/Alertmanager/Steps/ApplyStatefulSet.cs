@@ -10,6 +10,6 @@ public static partial class AlertmanagerStep
         protected override string What => "the Alertmanager";
 
         /// <inheritdoc/>
-        protected override string Impact(ServersLive before) => IsNew && HasPods(before) ? "none: its pods run on" : "";
+        protected override string Impact(ServersLive before) => IsNew && HasPods(before) ? "none: the pods keep running" : "";
     }
 }

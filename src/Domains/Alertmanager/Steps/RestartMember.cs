@@ -12,11 +12,11 @@ public static partial class AlertmanagerStep
         {
             if (HasOthers(before))
             {
-                return "none: the others take every alert, and know what it has sent";
+                return "none: the other replicas receive all alerts and share the notification log";
             }
 
-            return "a gap: this is the only replica, and nobody is told of alerts until it is back"
-                + (Forgets(before) ? "; it has no volume, so that silences are lost and firing alerts are sent again" : "");
+            return "no notifications are sent while the only replica restarts"
+                + (Forgets(before) ? ". The replica has no persistent volume, so silences are lost and firing alerts are sent again" : "");
         }
 
         /// <inheritdoc/>

@@ -94,7 +94,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         }
         else if (!fault.IsUnknown)
         {
-            faults[monitors[0].Monitor] = $"promtool refuses it: {fault.Text}";
+            faults[monitors[0].Monitor] = $"promtool validation failed: {fault.Text}";
         }
     }
 

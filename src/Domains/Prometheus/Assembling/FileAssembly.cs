@@ -16,8 +16,8 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? referenced, ISelectableObjects? cluster, TimeProvider time)
 {
     private static readonly string TooLarge =
-        $"with it the configuration and its certificates would be larger than {PrometheusLimits.ConfigurationBytes >> 10} KiB, which a "
-        + "Secret cannot hold";
+        "this resource would make the configuration and its certificates exceed the Secret size limit of "
+        + $"{PrometheusLimits.ConfigurationBytes >> 10} KiB";
 
     private static readonly ImmutableDictionary<string, Replacement> None = ImmutableDictionary<string, Replacement>.Empty;
 
@@ -76,7 +76,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             .. candidates.NotesOn(selected.Select(item => item.Key).ToHashSet()),
             .. sound.Notes,
             .. promtool.Reader(input.Version) is null
-                ? new[] { $"there is no promtool of version {input.Version.Major} where this runs, to check what Prometheus gets" }
+                ? new[] { $"cannot validate the configuration and rules: promtool {input.Version.Major}.x is not installed" }
                 : [],
         ];
 
@@ -129,8 +129,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         else if (!canDivide && bytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarnedShare)
         {
             notes = notes.Add(
-                $"the configuration has {bytes >> 10} of {PrometheusLimits.ConfigurationBytes >> 10} KiB, which is all that Prometheus "
-                    + $"{input.Version} can have; {VersionGates.ScrapeConfigFiles.Range} can have any number of monitors"
+                $"the configuration uses {bytes >> 10} KiB of the {PrometheusLimits.ConfigurationBytes >> 10} KiB limit for Prometheus "
+                + $"{input.Version}. With version {VersionGates.ScrapeConfigFiles.Range}, the number of monitors is unlimited"
             );
         }
 
@@ -146,14 +146,14 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         var refusal = RefuseSize(excess, allBytes, shards, canDivide);
         if (refusal is null && fault is { IsUnknown: false } && !promtool.IsOlder(input.Version))
         {
-            refusal = $"promtool refuses the configuration: {fault.Text}";
+            refusal = $"promtool rejected the configuration: {fault.Text}";
         }
 
         if (fault is not null && refusal is null)
         {
             notes = notes.Add(
-                $"promtool {promtool.Reader(input.Version)} does not know all that Prometheus {input.Version} may, so that it "
-                    + $"judges the configuration: {fault.Text}"
+                $"promtool {promtool.Reader(input.Version)} may not support every setting of Prometheus {input.Version}, so the operator "
+                + $"ignores this error and lets Prometheus validate the configuration: {fault.Text}"
             );
         }
 
@@ -197,16 +197,16 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         if (excess > 0)
         {
             var remediation = canDivide
-                ? "certificates, or the jobs of one monitor, are too large"
-                : "select fewer monitors, or give a newer version";
-            return $"the configuration with its certificates is larger than {PrometheusLimits.ConfigurationBytes >> 10} KiB, which a "
-                + $"Secret cannot hold; {remediation}";
+                ? "Reduce the size of the certificates or of the largest monitor"
+                : "Select fewer monitors or use a newer Prometheus version";
+            return "the configuration and its certificates exceed the Secret size limit of "
+            + $"{PrometheusLimits.ConfigurationBytes >> 10} KiB. {remediation}";
         }
 
         if (allBytes > PrometheusLimits.AllFilesBytes)
         {
-            return $"all files of its {shards} shards together are larger than {PrometheusLimits.AllFilesBytes >> 20} MiB, more than "
-                + "is kept to go back to; give fewer shards or rules";
+            return $"the configuration and rule files for {shards} {(shards == 1 ? "shard" : "shards")} exceed the "
+            + $"{PrometheusLimits.AllFilesBytes >> 20} MiB that the operator can store for a rollback. Use fewer shards or rules";
         }
 
         return null;

@@ -56,8 +56,8 @@ internal static class MonitorRules
         var classes = input.Spec["scrapeClasses"].Items.Select(known => known["name"].Text).ToArray();
         if (monitor.Spec["scrapeClass"].Text is { } name && !classes.Contains(name))
         {
-            yield return $"scrapeClass: this Prometheus has no scrape class {name}"
-                + (classes.Length == 0 ? "" : $"; it has {string.Join(", ", classes)}");
+            yield return $"scrapeClass: this Prometheus does not define scrape class {name}"
+                + (classes.Length == 0 ? "" : $". Available classes: {string.Join(", ", classes)}");
         }
 
         foreach (var fault in Within("", monitor.Spec, input.Version))
@@ -69,13 +69,15 @@ internal static class MonitorRules
         {
             if (monitor.Spec[discovery].Items.Any(item => field is null || item[field].Exists))
             {
-                yield return $"{discovery}{(field is null ? "" : $".{field}")}: needs Prometheus {since}, and this is {input.Version}";
+                yield return $"{discovery}{(field is null ? "" : $".{field}")}: requires Prometheus {since} or later "
+                + $"(current version: {input.Version})";
             }
         }
 
         if (input.Version < LoadBalancersSince && monitor.Spec["openstackSDConfigs"].Items.Any(item => item["role"].Text == "LoadBalancer"))
         {
-            yield return $"openstackSDConfigs.role: LoadBalancer needs Prometheus {LoadBalancersSince}, and this is {input.Version}";
+            yield return $"openstackSDConfigs.role: LoadBalancer requires Prometheus {LoadBalancersSince} or later "
+            + $"(current version: {input.Version})";
         }
 
         foreach (var fault in monitor.Spec["azureSDConfigs"].Items.Select(azure => FaultOfAzure(azure, input.Version)).OfType<string>())
@@ -89,12 +91,12 @@ internal static class MonitorRules
     {
         if (node["proxyFromEnvironment"].Boolean == true && node["proxyUrl"].NonEmptyText is not null)
         {
-            yield return $"{path}proxyUrl: contradicts proxyFromEnvironment: true; remove one of the two";
+            yield return $"{path}proxyUrl: cannot be combined with proxyFromEnvironment: true. Remove one of these fields";
         }
 
         if (node["action"].Text is { } action && ActionsSince.TryGetValue(action, out var since) && version < since)
         {
-            yield return $"{path}action: {action} needs Prometheus {since}, and this is {version}";
+            yield return $"{path}action: {action} requires Prometheus {since} or later (current version: {version})";
         }
 
         var below = node
@@ -115,11 +117,11 @@ internal static class MonitorRules
         };
         if (needed.FirstOrDefault(field => azure[field].IsBlank) is { } missing)
         {
-            return $"{missing}: is missing, which OAuth needs";
+            return $"{missing}: this field is required for OAuth authentication";
         }
 
         return azure["authenticationMethod"].Text == "WorkloadIdentity" && version < WorkloadIdentitySince
-            ? $"authenticationMethod: WorkloadIdentity needs Prometheus {WorkloadIdentitySince}, and this is {version}"
+            ? $"authenticationMethod: WorkloadIdentity requires Prometheus {WorkloadIdentitySince} or later (current version: {version})"
             : null;
     }
 }

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// <param name="atWork">The last known good files, or null if no files have been loaded yet.</param>
 internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCandidates candidates, PrometheusFiles? atWork)
 {
-    private const string Unreadable = "its document cannot be read now; see the findings";
+    private const string Unreadable = "the manifest is invalid or unreadable. See the validation errors";
 
     private readonly List<SelectedObject> _objects = [];
 
@@ -64,7 +64,7 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
     /// <summary>Adds resources that remain included although their manifests are unreadable.</summary>
     /// <param name="names">The resource names, in the format <c>Kind namespace/name</c>.</param>
     public void KeepUnread(IEnumerable<string> names) =>
-        _objects.AddRange(names.Select(name => AsItWas(name, atWork?.Sources?.GetValueOrDefault(name) ?? "in git", Unreadable)));
+        _objects.AddRange(names.Select(name => AsItWas(name, atWork?.Sources?.GetValueOrDefault(name) ?? "in Git", Unreadable)));
 
     /// <param name="reasons">The reason that each resource keeps its last known good version, keyed by name.</param>
     public void Keep(IEnumerable<KeyValuePair<string, string>> reasons) =>
@@ -86,7 +86,7 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
     }
 
     private static SelectedObject AsItWas(string name, string place, string fault) =>
-        new(name, place, true, $"as it was last at work: {fault}") { Fault = fault };
+        new(name, place, true, $"using the last known good version: {fault}") { Fault = fault };
 
     private static SelectedObject LeftOut(SelectedObject item, string fault) => item with { IsIn = false, Reason = fault, Fault = fault };
 }

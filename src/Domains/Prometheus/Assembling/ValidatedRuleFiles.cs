@@ -73,8 +73,8 @@ internal sealed record ValidatedRuleFiles(
             [
                 .. from rule in rules
                 from gate in RuleFile.UnknownTo(input.Version, rule)
-                select $"PrometheusRule {rule.Key.Namespace}/{rule.Key.Name}: {gate.Name} of its groups is left out: Prometheus "
-                    + $"{input.Version} does not know it, {gate.Range} do",
+                select $"PrometheusRule {rule.Key.Namespace}/{rule.Key.Name}: the group field {gate.Name} is ignored, because it "
+                + $"requires Prometheus {gate.Range} (current version: {input.Version})",
             ],
         };
 
@@ -85,7 +85,7 @@ internal sealed record ValidatedRuleFiles(
                 return (
                     rule,
                     FormerOf(rule.Key, names[rule]),
-                    $"it is larger than {MaxBytes >> 10} KiB, which a ConfigMap cannot hold; divide its groups among several"
+                    $"the rules exceed the ConfigMap size limit of {MaxBytes >> 10} KiB. Split the groups across several PrometheusRules"
                 );
             }
 
@@ -98,7 +98,7 @@ internal sealed record ValidatedRuleFiles(
 
             // Validate the last known good file too, because the Prometheus version may have changed since that file was loaded.
             var kept = FormerOf(rule.Key, names[rule]);
-            return (rule, kept is not null && await FaultOfAsync(kept) is null ? kept : null, $"promtool refuses it: {fault}");
+            return (rule, kept is not null && await FaultOfAsync(kept) is null ? kept : null, $"promtool validation failed: {fault}");
         }
 
         string? FormerOf(ClusterKey rule, string file) => before.TryGetValue(file, out var text) ? RuleFile.Renew(text, rule, input) : null;

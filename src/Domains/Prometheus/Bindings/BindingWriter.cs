@@ -146,7 +146,7 @@ public sealed partial class BindingWriter(
                 fieldManager: ObjectLabels.FieldManager,
                 cancellationToken: cancellationToken
             );
-            return bindings.Count > 0 && written.Status?["bindings"] is null ? "its definition has no status.bindings" : null;
+            return bindings.Count > 0 && written.Status?["bindings"] is null ? "the CRD has no status.bindings field" : null;
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Conflict)
         {
@@ -154,23 +154,23 @@ public sealed partial class BindingWriter(
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            return "this operator may not patch it";
+            return "the operator does not have permission to patch the status";
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            return objects.Items.Any(known => known.Item == item) ? "its definition has no subresource for the status" : null;
+            return objects.Items.Any(known => known.Item == item) ? "the CRD has no status subresource" : null;
         }
     }
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Kind}: the status of objects in the cluster is not written: {Reason}. It is tried again every 10 minutes"
+        Message = "Cannot update the status of {Kind} objects: {Reason}. The operator retries every 10 minutes"
     )]
     private partial void LogRefused(string kind, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "The status of {Object} could not be written; it is tried again with each pass: {Reason}"
+        Message = "Cannot update the status of {Object}: {Reason}. The operator retries automatically"
     )]
     private partial void LogFailed(string @object, string reason);
 }

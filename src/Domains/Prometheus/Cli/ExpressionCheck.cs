@@ -18,7 +18,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
 {
     private readonly Option<string> _promtool = new("--promtool")
     {
-        Description = "Folder with VERSION/promtool, which checks the expressions and templates of rules",
+        Description = "Directory that contains VERSION/promtool, used to validate rule expressions and templates",
         DefaultValueFactory = _ => new PrometheusOptions().Promtool,
     };
 
@@ -63,8 +63,8 @@ internal sealed class ExpressionCheck : IDocumentCheck
             findings.DrainToImmutable(),
             unread == 0
                 ? null
-                : $"Expressions of {ReviewMessages.Count(unread, "PrometheusRule")} were not read; --promtool FOLDER names a folder with "
-                    + "VERSION/promtool of their Prometheus."
+                : $"The expressions in {ReviewMessages.Count(unread, "PrometheusRule")} were not validated. Set --promtool to a "
+                + "directory that contains VERSION/promtool for your Prometheus version."
         );
     }
 
@@ -78,7 +78,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
             FindingSeverity.Error,
             document.Location,
             "spec.groups",
-            $"promtool refuses it: {fault.Text}",
+            $"promtool validation failed: {fault.Text}",
             PrometheusRules.RefusedByPrometheus.Id,
             document.Key
         );

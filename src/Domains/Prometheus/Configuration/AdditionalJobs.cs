@@ -33,7 +33,7 @@ internal static class AdditionalJobs
             }
             else
             {
-                context.Refuse($"{Rules} is no list");
+                context.Refuse($"{Rules} must be a list");
             }
         }
 

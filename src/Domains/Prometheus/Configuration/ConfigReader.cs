@@ -21,7 +21,7 @@ internal static class ConfigReader
                 null => [],
                 ConfigSequence list when list.All(item => item is ConfigMapping) => [.. list.Cast<ConfigMapping>()],
                 ConfigScalar { IsText: false, Text: "" or "~" or "null" } => [],
-                _ => Refused(context, $"{field} is no list of mappings"),
+                _ => Refused(context, $"{field} must be a list of mappings"),
             };
         }
         catch (InvalidDataException unreadable)

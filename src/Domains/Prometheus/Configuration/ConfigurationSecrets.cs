@@ -46,7 +46,7 @@ public static partial class ConfigurationSecrets
     {
         if (ConfigReader.Read(configuration) is not { } node)
         {
-            return "(what was said of it is not shown, since what is secret in it is not known)";
+            return "(the error message is hidden, because it may contain secrets that could not be masked)";
         }
 
         var secrets = new HashSet<string>(StringComparer.Ordinal);

@@ -83,7 +83,7 @@ internal static partial class GlobalSection
         {
             if (!labels.TryAdd(label, context.Version.Major < 3 ? WithLiteralDollars(value.Text ?? "") : value.Text ?? ""))
             {
-                context.Warn($"the external label {label} is left out: it is set by the operator; name that one otherwise, or this one");
+                context.Warn($"external label {label} is ignored, because the operator sets a label with that name. Rename either label");
             }
         }
 

@@ -30,7 +30,7 @@ internal sealed record LackingMonitors(ClusterKey Prometheus, PrometheusFiles? A
             return null;
         }
 
-        return (kept, isMissing ? $"{lack.Reason}, and it is left out {IncompleteParts.Deadline}" : lack.Reason);
+        return (kept, isMissing ? $"{lack.Reason}. The resource will be skipped {IncompleteParts.Deadline}" : lack.Reason);
     }
 }
 

@@ -46,8 +46,8 @@ internal static class OtlpSection
         if (strategy == "NoUTF8EscapingWithSuffixes" && context.Spec["nameValidationScheme"].Text == "Legacy")
         {
             context.Refuse(
-                "nameValidationScheme Legacy allows no names that translationStrategy NoUTF8EscapingWithSuffixes makes; change one of "
-                    + "the two"
+                "translationStrategy NoUTF8EscapingWithSuffixes produces names that nameValidationScheme Legacy rejects. "
+                + "Change one of these fields"
             );
         }
 
@@ -59,12 +59,12 @@ internal static class OtlpSection
         var promotesAll = settings["promoteAllResourceAttributes"].Boolean == true;
         if (promotesAll && settings["promoteResourceAttributes"].Count > 0)
         {
-            context.Refuse("promoteAllResourceAttributes leaves nothing for promoteResourceAttributes to name; remove one of the two");
+            context.Refuse("promoteAllResourceAttributes cannot be combined with promoteResourceAttributes. Remove one of these fields");
         }
 
         if (!promotesAll && settings["ignoreResourceAttributes"].Count > 0)
         {
-            context.Refuse("ignoreResourceAttributes means something only with promoteAllResourceAttributes: true; set that, or remove it");
+            context.Refuse("ignoreResourceAttributes can be used only with promoteAllResourceAttributes: true");
         }
     }
 
@@ -72,7 +72,7 @@ internal static class OtlpSection
     {
         if (desired && !gate.Admits(context.Version))
         {
-            context.Refuse($"{gate.Name} needs Prometheus {gate.Since}; this is {context.Version}");
+            context.Refuse($"{gate.Name} requires Prometheus {gate.Since} or later (current version: {context.Version})");
         }
     }
 }

@@ -67,7 +67,7 @@ public static class PrometheusConfiguration
         context.Job = "global";
         if (context.Version.Major is not (2 or 3))
         {
-            context.Refuse($"Prometheus {context.Version} is not supported; give a version 2 or 3");
+            context.Refuse($"Prometheus {context.Version} is not supported. Use a 2.x or 3.x release");
         }
 
         ScrapeClasses.Check(context);
@@ -79,11 +79,11 @@ public static class PrometheusConfiguration
         var interval = spec["scrapeInterval"].Text;
         if (!PrometheusDuration.TryParse(timeout, out var timeoutSpan))
         {
-            context.Refuse($"scrapeTimeout {timeout} is no duration, such as 30s or 1m30s");
+            context.Refuse($"invalid scrapeTimeout {timeout}. Specify a duration such as 30s or 1m30s");
         }
         else if (!PrometheusDuration.TryParse(interval, out var intervalSpan))
         {
-            context.Refuse($"scrapeInterval {interval} is no duration, such as 30s or 1m30s");
+            context.Refuse($"invalid scrapeInterval {interval}. Specify a duration such as 30s or 1m30s");
         }
         else if (timeoutSpan > intervalSpan)
         {

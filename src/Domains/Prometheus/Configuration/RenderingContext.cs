@@ -52,7 +52,7 @@ internal sealed class RenderingContext(RenderingInput input)
             return true;
         }
 
-        Warn($"{gate.Name} is left out: Prometheus {Version} does not know it, {gate.Range} do");
+        Warn($"{gate.Name} is ignored, because it requires Prometheus {gate.Range} (current version: {Version})");
         return false;
     }
 

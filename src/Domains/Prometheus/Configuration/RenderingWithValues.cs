@@ -152,7 +152,7 @@ internal sealed record RenderingWithValues(
             return "is missing";
         }
 
-        return use.File is not null && !PemEncoding.TryFind(value, out _) ? "holds no certificate or key in PEM" : null;
+        return use.File is not null && !PemEncoding.TryFind(value, out _) ? "does not contain a PEM certificate or key" : null;
     }
 
     private static Lack LackOf(ValueUse use, ReferencedValues values, HashSet<ValueReference> forbidden)

@@ -26,7 +26,7 @@ internal static class ScrapeClasses
             .ToArray();
         if (defaults.Length > 1)
         {
-            context.Refuse($"scrape classes {string.Join(" and ", defaults)} are all the default; leave default: true at one");
+            context.Refuse($"multiple default scrape classes: {string.Join(", ", defaults)}. Set default: true on only one class");
         }
     }
 }

@@ -57,8 +57,8 @@ internal sealed class SelectionCandidates
             takes: cluster is { WatchesObjects: true } && document.TakesFromCluster != false,
             knowsNamespaces: cluster is not { KnowsNamespaces: false },
             refusal: cluster is { WatchesObjects: false } && document.TakesFromCluster == true
-                ? $"{PrometheusDocument.ObjectsFromAnnotation} asks for monitors and rules of the cluster, which this operator is not "
-                    + "configured to watch (prometheus.objectsFromCluster)"
+                ? $"{PrometheusDocument.ObjectsFromAnnotation} requests monitors and rules from the Kubernetes cluster, but the "
+                + "operator is not configured to watch them. Enable prometheus.objectsFromCluster"
                 : null
         );
 
@@ -89,8 +89,8 @@ internal sealed class SelectionCandidates
         [
             .. _refusal is { } refusal ? new[] { refusal } : [],
             .. _byNamespaceLabels.Select(field =>
-                $"{field} goes by labels of namespaces, which are not known to an operator that is kept to some namespaces "
-                + "(namespaces in its configuration): it selects nothing by them"
+                $"{field} matches no namespaces, because the operator cannot read namespace labels when its namespaces setting "
+                + "is used"
             ),
             .. _live
                 .Findings.Where(finding =>

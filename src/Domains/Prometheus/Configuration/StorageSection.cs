@@ -57,7 +57,9 @@ internal static class StorageSection
         {
             if (floats == "Xor" && context.Spec["enableFeatures"].Texts.Contains("st-storage"))
             {
-                context.Refuse("chunk encoding Xor keeps no start timestamps, which the feature st-storage needs; remove one of the two");
+                context.Refuse(
+                "the st-storage feature requires start timestamps, which chunk encoding Xor does not store. Remove either setting"
+                );
             }
 
             if (context.Admits(VersionGates.Storage.ChunkEncoding))

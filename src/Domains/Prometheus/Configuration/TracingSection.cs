@@ -18,7 +18,7 @@ internal static class TracingSection
         {
             if (fraction is < 0 or > 1)
             {
-                context.Refuse($"samplingFraction {fraction} is no fraction; give 0 to 1");
+                context.Refuse($"invalid samplingFraction {fraction}. Specify a value from 0 to 1");
             }
 
             tracing.Add("sampling_fraction", fraction);

@@ -13,6 +13,6 @@ public sealed record VersionGate(string Name, PrometheusVersion Since, Prometheu
 {
     public bool Admits(PrometheusVersion version) => version >= Since && (Until is null || version < Until);
 
-    /// <summary>The range as text for messages, such as <c>3.4.0 and later</c>.</summary>
-    public string Range => Until is { } until ? $"{Since} up to but not {until}" : $"{Since} and later";
+    /// <summary>The range as text for messages, such as <c>3.4.0 or later</c>.</summary>
+    public string Range => Until is { } until ? $"{Since} or later, but earlier than {until}" : $"{Since} or later";
 }

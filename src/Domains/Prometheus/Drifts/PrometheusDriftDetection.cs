@@ -20,7 +20,7 @@ namespace GitOpsOperator.Domains.Prometheus.Drifts;
 /// </summary>
 internal sealed class PrometheusDriftDetection(KubernetesView view)
 {
-    private const string RecreatedByController = "the controller of its set recreates it";
+    private const string RecreatedByController = "recreated by the StatefulSet or DaemonSet controller";
 
     public ImmutableArray<DriftFact> DetectDrift(PrometheusDesired desired, PrometheusLive live)
     {
@@ -38,7 +38,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
                 : ObjectDrift.DetectDrift(
                     PrometheusRendering.GoverningService(desired, live.ServiceHash),
                     view.Services,
-                    "applied again",
+                    "reapplied",
                     _ => situation.IsReached && desired.RepositoryMode == DriftMode.Report
                 ),
             .. Shards(situation),
@@ -66,7 +66,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
             var facts =
                 s.Desired.OnEachNode && view.DaemonSets is { } daemonSets
                     ? ObjectDrift.DetectDrift(NodeSet.ToDaemonSet(set), daemonSets, "recreated", _ => s.IsReached)
-                    : ObjectDrift.DetectDrift(set, view.StatefulSets, "recreated; its volumes are kept", _ => s.IsReached);
+                    : ObjectDrift.DetectDrift(set, view.StatefulSets, "recreated with the existing volumes", _ => s.IsReached);
             foreach (var fact in facts)
             {
                 yield return fact;
@@ -107,7 +107,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
                 ObjectDrift.DetectDrift(
                     PrometheusRendering.DisruptionBudget(s.Desired, shard.Index),
                     view.DisruptionBudgets,
-                    "applied again"
+                    "reapplied"
                 )
             );
 
@@ -200,7 +200,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
     {
         if (digest is null || live is null)
         {
-            return expected ? [ObjectDrift.Missing(target, "written again")] : [];
+            return expected ? [ObjectDrift.Missing(target, "recreated")] : [];
         }
 
         if (written is null)
@@ -241,7 +241,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
                     replica.Server.Version,
                     null,
                     false,
-                    "the replicas are restarted with it, one of a shard after the other"
+                    "restarted with the version from Git, one replica per shard at a time"
                 );
             }
 
@@ -251,7 +251,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
                     "prometheus/replicas",
                     s.Replica(shard, replica),
                     shard.ConfigurationMark(),
-                    replica.Process()!.ConfigurationMark ?? "one that is not from here"
+                    replica.Process()!.ConfigurationMark ?? "a configuration that the operator did not write"
                 );
             }
         }

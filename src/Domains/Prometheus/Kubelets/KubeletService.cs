@@ -63,7 +63,7 @@ public sealed partial class KubeletService(
                     || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
                 )
             {
-                Report($"it could not be kept up: {(e as HttpOperationException)?.Response.Content ?? e.Message}");
+                Report($"update failed: {(e as HttpOperationException)?.Response.Content ?? e.Message}");
             }
 
             await Task.Delay(Interval, time, cancellationToken);
@@ -80,10 +80,10 @@ public sealed partial class KubeletService(
         var (addresses, without) = KubeletAddress.FromNodes(await NodesAsync(cancellationToken));
         if (addresses.IsEmpty)
         {
-            return "no node has an address, so nothing is changed";
+            return "no node has an address, so the Service was not updated";
         }
 
-        var note = without.IsEmpty ? null : $"these nodes have no address, and are left out: {string.Join(", ", without)}";
+        var note = without.IsEmpty ? null : $"skipped nodes that have no address: {string.Join(", ", without)}";
         if (addresses.SequenceEqual(_written) && time.GetElapsedTime(_writtenAt) < Renewal)
         {
             return note;
@@ -95,7 +95,7 @@ public sealed partial class KubeletService(
             _written = addresses;
             _writtenAt = time.GetTimestamp();
             _yielded = true;
-            return $"{other} keeps it, too; start that one without --kubelet-service";
+            return $"{other} also manages this Service. Restart {other} without --kubelet-service";
         }
 
         leadership.EnsureLeader();
@@ -200,6 +200,6 @@ public sealed partial class KubeletService(
         _reported = note;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Service {Service} of the kubelets: {Note}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Kubelet Service {Service}: {Note}")]
     private partial void LogNote(ObjectKey service, string note);
 }

@@ -158,7 +158,7 @@ public static class ConfirmedFiles
             content.Write(buffer, 0, read);
             if (content.Length > MaxFilesLength)
             {
-                throw new InvalidDataException("more than any configuration has");
+                throw new InvalidDataException("the decompressed configuration exceeds the size limit");
             }
         }
 

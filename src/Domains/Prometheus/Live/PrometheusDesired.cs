@@ -94,7 +94,7 @@ public sealed record RenderedFiles(
     ImmutableArray<string> Notes
 )
 {
-    public static readonly RenderedFiles None = new(null, "nothing has been rendered yet", [], []);
+    public static readonly RenderedFiles None = new(null, "the configuration has not been rendered yet", [], []);
 
     /// <summary>
     /// The files for the same monitors and rules as <see cref="Files"/>, but with the version, shard count and retention of the running

@@ -31,7 +31,7 @@ public sealed class PrometheusObserver(
     private readonly ReplicaObserver _replicas = new(view, endpoints, certificates, time);
 
     private CachedKind<V1Secret> Secrets =>
-        view.Secrets ?? throw new InvalidOperationException("Configurations lie in Secrets, which this view does not have");
+        view.Secrets ?? throw new InvalidOperationException("Cannot read configurations: Secrets are not being watched");
 
     public async Task<PrometheusLive> ObserveAsync(PrometheusDesired desired, CancellationToken cancellationToken)
     {

@@ -17,16 +17,16 @@ public static partial class ConfigurationChanges
         var rulesAfter = RuleFiles(desired);
         return
         [
-            .. jobsAfter.Except(jobsBefore).Order(StringComparer.Ordinal).Select(job => $"job gained: {job}"),
-            .. jobsBefore.Except(jobsAfter).Order(StringComparer.Ordinal).Select(job => $"job lost: {job}"),
-            .. rulesAfter.Keys.Except(rulesBefore.Keys).Order(StringComparer.Ordinal).Select(file => $"rules gained: {file}"),
-            .. rulesBefore.Keys.Except(rulesAfter.Keys).Order(StringComparer.Ordinal).Select(file => $"rules lost: {file}"),
+            .. jobsAfter.Except(jobsBefore).Order(StringComparer.Ordinal).Select(job => $"job added: {job}"),
+            .. jobsBefore.Except(jobsAfter).Order(StringComparer.Ordinal).Select(job => $"job removed: {job}"),
+            .. rulesAfter.Keys.Except(rulesBefore.Keys).Order(StringComparer.Ordinal).Select(file => $"rules added: {file}"),
+            .. rulesBefore.Keys.Except(rulesAfter.Keys).Order(StringComparer.Ordinal).Select(file => $"rules removed: {file}"),
             .. rulesAfter
                 .Where(file => rulesBefore.TryGetValue(file.Key, out var text) && text != file.Value)
                 .Select(file => $"rules changed: {file.Key}"),
             .. was.Shards.Length != desired.Shards.Length ? new[] { $"shards {was.Shards.Length} -> {desired.Shards.Length}" } : [],
             .. was.Shards[0].Digest != desired.Shards[0].Digest && jobsBefore.SetEquals(jobsAfter)
-                ? new[] { "the configuration of jobs or of the whole changes" }
+                ? new[] { "job settings or global settings changed" }
                 : [],
         ];
     }

@@ -20,10 +20,10 @@ internal static class ModeRules
         var asked = context.Desired.OnEachNode ? NodeSet.Kind : "StatefulSet";
         return new(
             PrometheusBlockers.OtherMode,
-            $"prometheus-operator has made {other.Kind} {other.Name}, and spec.mode in {context.Desired.Document.Location.Path} asks for a "
-                + asked,
-            $"Set spec.mode to {other.Kind}, and change it once this operator has taken the pods over; or delete {other.Kind} {other.Name} "
-                + "where its pods are not needed"
+            $"cannot take over {other.Kind} {other.Name} from prometheus-operator, because spec.mode in "
+            + $"{context.Desired.Document.Location.Path} requires a {asked}",
+            $"Set spec.mode to {other.Kind} until the takeover is complete. If you no longer need the existing pods, "
+            + $"delete {other.Kind} {other.Name} instead"
         );
     }
 }

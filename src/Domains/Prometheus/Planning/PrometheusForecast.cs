@@ -17,16 +17,17 @@ public static class PrometheusForecast
 
     public static PlanForecast Unfold(PrometheusDesired desired, PrometheusLive live) => Unfold(desired, live, PrometheusHashes.Rendered);
 
-    /// <summary>Summarizes the desired state, for example as <c>2 shards of 2 replicas of 3.5.0</c>.</summary>
+    /// <summary>Summarizes the desired state, for example as <c>2 shards of 2 replicas, version 3.5.0</c>.</summary>
     internal static string InWords(PrometheusDesired desired)
     {
         if (desired.OnEachNode)
         {
-            return $"an agent of {PrometheusRendering.VersionOf(desired)} on each node";
+            return $"one agent per node, version {PrometheusRendering.VersionOf(desired)}";
         }
 
         var replicas = desired.Replicas == 1 ? "1 replica" : $"{desired.Replicas} replicas";
-        return $"{(desired.Shards == 1 ? replicas : $"{desired.Shards} shards of {replicas}")} of {PrometheusRendering.VersionOf(desired)}";
+        var size = desired.Shards == 1 ? replicas : $"{desired.Shards} shards of {replicas}";
+        return $"{size}, version {PrometheusRendering.VersionOf(desired)}";
     }
 
     internal static PlanForecast Unfold(PrometheusDesired desired, PrometheusLive start, PrometheusHashes hashes)
@@ -52,12 +53,12 @@ public static class PrometheusForecast
             LeftOut = [.. start.Rendered.Selection.Select(item => item.LeftOut).OfType<string>()],
             Warnings =
             [
-                .. release is null ? [] : new[] { $"nothing is begun yet: {release.Reason}. {release.Remediation}" },
+                .. release is null ? [] : new[] { $"the plan cannot start yet: {release.Reason}. {release.Remediation}" },
                 .. UpgradeAdvice.List(desired, start),
                 .. ThanosAdvice.List(desired, start),
                 .. ShardingAdvice.ListZoneChangeWarnings(desired, start),
                 .. WebAdvice.List(desired, start),
-                .. others > 0 ? new[] { $"{others} more agents are restarted in the same way, one after the other" } : [],
+                .. others > 0 ? new[] { $"the operator also restarts {others} more {(others == 1 ? "agent" : "agents")} in sequence" } : [],
                 .. start.Rendered.Notes,
             ],
             Diffs = start is { Confirmed: { } confirmed, Rendered.Files: { } files } ? ConfigurationDiff.Between(confirmed, files) : [],
@@ -153,8 +154,8 @@ public static class PrometheusForecast
         steps.Any(step => step is PrometheusStep.ApplyShard)
             ?
             [
-                "the nodes have room for every new pod and its volume",
-                "every running Prometheus takes the configuration that promtool has taken; otherwise the last one comes back",
+                "the nodes have enough capacity for every new pod and its volume",
+                "every replica accepts the configuration that promtool validated (if not, the operator rolls the configuration back)",
             ]
-            : ["every running Prometheus takes the configuration that promtool has taken; otherwise the last one comes back"];
+            : ["every replica accepts the configuration that promtool validated (if not, the operator rolls the configuration back)"];
 }

@@ -13,7 +13,7 @@ internal static class ShardRules
     /// </summary>
     public static Progress? Shares(PrometheusComparison context) =>
         context.WaitsForShards && !context.IsRejected
-            ? new($"{context.Names.Shard(context.Desired.Shards - 1)} to find its targets before {context.Names.Shard(0)} drops some")
+            ? new($"{context.Names.Shard(context.Desired.Shards - 1)} to discover its targets before {context.Names.Shard(0)} drops them")
             : null;
 
     /// <summary>
@@ -32,8 +32,8 @@ internal static class ShardRules
         if (context.Current.Any(entry => !context.HasCaughtUp(entry.Replica)))
         {
             var leaving = other?.Name ?? context.Names.Shard(shard!.Index);
-            return ReplicaRules.Unanswered(context, context.Current, $"before the pods of {leaving} end")
-                ?? new Progress($"others to find their targets before the pods of {leaving} end");
+            return ReplicaRules.Unanswered(context, context.Current, $"before stopping the pods of {leaving}")
+                ?? new Progress($"the remaining replicas to discover their targets before stopping the pods of {leaving}");
         }
 
         return new Act(

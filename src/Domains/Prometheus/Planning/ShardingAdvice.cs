@@ -20,8 +20,9 @@ internal static class ShardingAdvice
             && !ZonesOf(before.Spec).SequenceEqual(ZonesOf(desired.Spec))
         )
         {
-            yield return "spec.shardingStrategy divides the targets in another way, and the shards load that one after the other: "
-                + "until the last one has found its targets, which may take minutes, some are scraped twice and some not at all";
+            yield return "the change to spec.shardingStrategy moves targets between shards, and the shards reload one at a time. "
+            + "Until all shards have discovered their targets, some targets are scraped twice and others are not scraped. "
+            + "This can take several minutes";
         }
     }
 

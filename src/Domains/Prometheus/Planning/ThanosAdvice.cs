@@ -19,11 +19,12 @@ internal static class ThanosAdvice
         var did = replicas.Any(replica => Uploads(replica));
         if (!uploads && did)
         {
-            yield return "the sidecar that uploads history goes: what it has not uploaded yet, two to three hours at least, is in the "
+            yield return "this change stops Thanos uploads. At least the last two to three hours of data have not been uploaded. "
                 + (
                     PrometheusRendering.Claim(desired) is null
-                        ? "replicas alone, which have no volumes: it is lost with their restart"
-                        : $"replicas' volumes alone, and is deleted after {desired.Retention.Text}; raise spec.retention to keep it longer"
+                        ? "The replicas have no persistent volumes, so this data is lost when they restart"
+                        : $"This data exists only on the replicas' volumes and is deleted after {desired.Retention.Text}. "
+                        + "Increase spec.retention to keep it longer"
                 );
         }
 
@@ -35,21 +36,21 @@ internal static class ThanosAdvice
         if (!did && replicas.Length > 0)
         {
             yield return ThanosBlocks.CompactionOf(desired.Spec) == Compaction.Never
-                ? "Prometheus compacts no more, so that blocks can be uploaded: queries of long ranges read more of them; blocks that were "
-                    + "compacted before stay here alone, unless thanos.additionalArgs has shipper.upload-compacted"
-                : "blocks that were compacted before are not uploaded, and are deleted here with spec.retention";
+                ? "Thanos uploads disable local compaction, so long-range queries read more blocks. Blocks that are already compacted "
+                + "are not uploaded unless you add shipper.upload-compacted to thanos.additionalArgs"
+                : "blocks that are already compacted are not uploaded. Prometheus deletes them when spec.retention expires";
         }
 
         var block = desired.Spec["thanos"]["blockSize"].NonEmptyText ?? "2h";
         if (Spec.PrometheusDuration.TryParse(block, out var length) && desired.Retention.Time is { } kept && kept < LeastBlocks * length)
         {
-            yield return $"a retention of {desired.Retention.Text} deletes blocks that wait to be uploaded while the object storage is "
-                + $"out of reach; give at least {LeastBlocks * length.TotalHours:0.#}h";
+            yield return $"with a retention of {desired.Retention.Text}, an object storage outage can cause blocks to be deleted before "
+            + $"they are uploaded. Set spec.retention to at least {LeastBlocks * length.TotalHours:0.#}h";
         }
 
         if (desired.Replicas > 1 && desired.Spec["replicaExternalLabelName"] is { Exists: true, NonEmptyText: null })
         {
-            yield return "all replicas upload under the same labels, which Thanos' compactor takes for damage and stops; remove "
+            yield return "all replicas upload blocks with identical labels, which causes the Thanos compactor to halt. Remove "
                 + "spec.replicaExternalLabelName";
         }
     }

@@ -82,7 +82,8 @@ internal static partial class UpgradeAdvice
             yield return At(
                 prometheus,
                 "spec.enableFeatures",
-                $"native-histograms does nothing from {NativeHistogramsSince} on; scrapeNativeHistograms: true goes on with them"
+                $"native-histograms has no effect in Prometheus {NativeHistogramsSince} and later. "
+                + "Set scrapeNativeHistograms: true to keep scraping native histograms"
             );
         }
     }
@@ -91,8 +92,8 @@ internal static partial class UpgradeAdvice
     {
         if (running.Minor < 55)
         {
-            yield return $"from {running} go to 2.55 first and check it: it is the only release 2 that is meant to read what "
-                + "release 3 has written, so the only way back";
+            yield return $"upgrade from {running} to 2.55 first and verify that it works. You can roll back from Prometheus 3 only to "
+            + "2.55, because earlier releases cannot read the new data format";
         }
     }
 
@@ -104,7 +105,7 @@ internal static partial class UpgradeAdvice
             yield return At(
                 prometheus,
                 "spec.enableFeatures",
-                $"{feature} is no feature of version 3 any more: it is always on or has a field of its own"
+                $"the {feature} feature flag was removed in Prometheus 3. The feature is now always enabled or has its own field"
             );
         }
 
@@ -114,7 +115,7 @@ internal static partial class UpgradeAdvice
                 .Where(entry => !entry.write["enableHTTP2"].Exists)
         )
         {
-            yield return At(prometheus, $"spec.remoteWrite[{index}]", "version 3 uses HTTP/2 only where enableHTTP2 says so");
+            yield return At(prometheus, $"spec.remoteWrite[{index}]", "Prometheus 3 uses HTTP/2 only if enableHTTP2 is true");
         }
 
         if (!spec["nameValidationScheme"].Exists)
@@ -122,7 +123,7 @@ internal static partial class UpgradeAdvice
             yield return At(
                 prometheus,
                 "spec.nameValidationScheme",
-                "version 3 takes any UTF-8 in names; Legacy keeps what version 2 took"
+                "Prometheus 3 accepts any UTF-8 characters in metric and label names. Set Legacy to keep the Prometheus 2 behavior"
             );
         }
     }
@@ -140,7 +141,8 @@ internal static partial class UpgradeAdvice
                     yield return At(
                         rule,
                         field,
-                        "holt_winters is double_exponential_smoothing in version 3, and needs the feature promql-experimental-functions"
+                        "Prometheus 3 renames holt_winters to double_exponential_smoothing, which requires the "
+                        + "promql-experimental-functions feature flag"
                     );
                 }
 
@@ -149,8 +151,8 @@ internal static partial class UpgradeAdvice
                     yield return At(
                         rule,
                         field,
-                        $"version 3 writes whole bounds of classic histograms with .0: {bound.Value} matches nothing that it scrapes; "
-                            + $"write {bound.Groups[1].Value}=\"{bound.Groups[2].Value}.0\""
+                        $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Value} does not match newly scraped series. "
+                        + $"Use {bound.Groups[1].Value}=\"{bound.Groups[2].Value}.0\""
                     );
                 }
 
@@ -159,7 +161,7 @@ internal static partial class UpgradeAdvice
                     yield return At(
                         rule,
                         field,
-                        $"version 3 writes whole bounds of classic histograms with .0: {bound.Value} misses them; write "
+                        $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Value} does not match those values. Use "
                             + $"{bound.Groups[2].Value}(\\.0)? instead of {bound.Groups[2].Value}"
                     );
                 }
@@ -169,13 +171,13 @@ internal static partial class UpgradeAdvice
                     yield return At(
                         rule,
                         field,
-                        $"{subquery.Value} holds one point less in version 3, which leaves out the range's left end"
+                        $"{subquery.Value} returns one fewer sample in Prometheus 3, because ranges now exclude their start time"
                     );
                 }
 
                 if (DotInRegex().IsMatch(expression))
                 {
-                    yield return At(rule, field, "a dot in a regular expression matches line breaks, too, in version 3; [^\\n] does not");
+                    yield return At(rule, field, "in Prometheus 3, a dot in a regex also matches newlines. Use [^\\n] to exclude them");
                 }
             }
         }
@@ -185,8 +187,8 @@ internal static partial class UpgradeAdvice
     {
         if (!desired.Spec["scrapeClasses"].Items.Any(one => one["default"].Boolean == true && one["fallbackScrapeProtocol"].Exists))
         {
-            yield return "version 3 refuses a target that does not say which text it answers with (Content-Type), unless its monitor "
-                + "or a default scrape class has fallbackScrapeProtocol";
+            yield return "Prometheus 3 fails to scrape targets that do not return a valid Content-Type header. For such targets, set "
+            + "fallbackScrapeProtocol in the monitor or in a default scrape class";
         }
     }
 

@@ -17,8 +17,9 @@ internal static class WebAdvice
                 .Any(replica => replica.Address is { } address && encrypts != (address.CertificateFile is not null))
         )
         {
-            yield return $"from its restart on each replica answers {(encrypts ? "HTTPS" : "plain HTTP")} alone: monitors of this "
-                + $"Prometheus need scheme: {(encrypts ? "https" : "http")}, and dashboards and others that query it another address";
+            yield return $"after the restart, each replica serves only {(encrypts ? "HTTPS" : "plain HTTP")}. "
+            + $"Set scheme: {(encrypts ? "https" : "http")} in the monitors that scrape this Prometheus, and update the URL in "
+            + "dashboards and other clients";
         }
     }
 }

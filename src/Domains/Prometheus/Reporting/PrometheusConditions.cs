@@ -15,8 +15,8 @@ internal static class PrometheusConditions
     {
         var live = situation.Live;
         var (serves, files, objects) = situation.Desired.IsAgent
-            ? ("sends", "the configuration", "monitors")
-            : ("answers", "the configuration and the rules", "monitors and rules");
+            ? ("sends samples", "the configuration", "monitors")
+            : ("serves queries", "the configuration and rules", "monitors and rules");
         var silent = situation
             .ActiveShards.Where(shard => live.Shard(shard)?.Replicas.Any(ServerComparison.Serves) != true)
             .Select(situation.Names.Shard)
@@ -26,8 +26,8 @@ internal static class PrometheusConditions
             silent.Length == 0,
             silent.Length == 0 ? "EveryShardServes" : "ShardsDown",
             silent.Length == 0
-                ? $"Every shard has a replica that scrapes and {serves}"
-                : $"No replica serves of {string.Join(", ", silent)}"
+                ? $"Every shard has a replica that scrapes targets and {serves}"
+                : $"No replica is serving in {string.Join(", ", silent)}"
         );
         var faults = live.Rendered.Selection.Where(item => item.Fault is not null).ToArray();
         yield return Degraded(situation, faults);
@@ -37,8 +37,8 @@ internal static class PrometheusConditions
                 "Confirmed",
                 Status: null,
                 "NotConfirmable",
-                "Each replica answers inside its pod alone (spec.listenLocal), so that nobody can ask it what it runs. It loads what is "
-                    + "published by itself; where it refuses that, only the log of its container config-reloader says so"
+                "The operator cannot verify the loaded configuration, because the replicas listen only on localhost (spec.listenLocal). "
+                + "Each replica reloads automatically. Reload errors appear only in the log of the config-reloader container"
             )
             : new(
                 "Confirmed",
@@ -50,12 +50,12 @@ internal static class PrometheusConditions
         var all = live.Rendered.Selection.Length;
         yield return faults.Length > 0
             ? new("Selected", false, "ObjectsWithFaults", Named(faults))
-            : new("Selected", isIn > 0, isIn > 0 ? "Selected" : "NothingSelected", $"{isIn} of {all} {objects} in the repository are in");
+            : new("Selected", isIn > 0, isIn > 0 ? "Selected" : "NothingSelected", $"{isIn} of {all} {objects} are selected");
         yield return new(
             "Accepted",
             decision is not Decision<ServerStep>.Refused,
             decision is Decision<ServerStep>.Refused refused ? refused.By.Rule : "Accepted",
-            decision is Decision<ServerStep>.Refused why ? why.By.Reason : "No rule is against what git says"
+            decision is Decision<ServerStep>.Refused why ? why.By.Reason : "The manifest in Git passed all checks"
         );
     }
 
@@ -63,12 +63,12 @@ internal static class PrometheusConditions
     {
         if (isConfirmed)
         {
-            return $"Every replica says itself that it runs {files} that git's documents come to";
+            return $"Every replica has loaded {files} from Git";
         }
 
         return wasAnyConfirmed
-            ? "What runs is what was confirmed before, or on its way to what git says"
-            : "No configuration has been seen at work yet";
+            ? "The replicas are running the last known good configuration or are still loading the configuration from Git"
+            : "No configuration has been confirmed as loaded yet";
     }
 
     /// <summary>
@@ -94,7 +94,7 @@ internal static class PrometheusConditions
 
         return faults.Length > 0
             ? new("Degraded", true, "ObjectsWithFaults", Named(faults))
-            : new("Degraded", false, "AllHealthy", "Every replica serves, and no monitor or rule has a fault");
+            : new("Degraded", false, "AllHealthy", "All replicas are serving, and all selected monitors and rules are valid");
     }
 
     private static string Named(SelectedObject[] faults) =>

@@ -14,6 +14,6 @@ public static class PrometheusExplanation
                 $"{(item.IsIn ? "+" : "-")} {item.Name} ({item.Place}): {(item.IsIn ? "selected" : "not selected")}: {item.Reason}"
             ),
             .. rendered.Notes.Select(note => $"! {note}"),
-            .. rendered.Refusal is { } refusal ? new[] { $"! refused: {refusal}" } : [],
+            .. rendered.Refusal is { } refusal ? new[] { $"! rejected: {refusal}" } : [],
         ];
 }

@@ -48,7 +48,7 @@ public static class PrometheusReport
 
     /// <summary>Annotates each drift entry with the operator's response, which depends on the repository's drift mode.</summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(PrometheusDesired desired, ImmutableArray<DriftEntry> entries) =>
-        ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
+        ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "no action while spec.paused is true" : null);
 
     /// <summary>
     /// Truncates the list of warnings, because thousands of resources can be invalid. Each invalid resource already has a row in the
@@ -57,7 +57,7 @@ public static class PrometheusReport
     private static ImmutableArray<string> Bounded(ImmutableArray<string> notes) =>
         notes.Length <= MaxFindings
             ? notes
-            : [.. notes.Take(MaxFindings), $"and {notes.Length - MaxFindings} more, in the file of its parts"];
+            : [.. notes.Take(MaxFindings), $"and {notes.Length - MaxFindings} more (see the selected resources on the status branch)"];
 
     /// <summary>
     /// Returns the most important fields of the spec. The full spec can have thousands of fields and is available in Git.
@@ -114,19 +114,19 @@ public static class PrometheusReport
     private static string Detail(PrometheusComparison situation, ShardLive shard, ReplicaLive replica) =>
         replica switch
         {
-            { Terminating: true } => "its pod is ending",
-            { IsNodeSilent: true } => "its node does not answer",
+            { Terminating: true } => "pod is terminating",
+            { IsNodeSilent: true } => "node does not respond",
             { NotReadyReason: { } reason } => reason,
-            { Running: false } => "its container does not run",
-            { Server: null, Address.CertificateFile: { } file } => $"does not answer with the certificate that belongs to {file}",
-            { Server: null } => "does not answer",
-            { Server.Ready: false } => situation.Desired.IsAgent ? "reads what it has not sent yet" : "replays its history",
-            { Refusal: { } refusal } when !situation.RunsPublished(shard, replica) => $"refuses the configuration: {refusal.Error}",
+            { Running: false } => "container is not running",
+            { Server: null, Address.CertificateFile: { } file } => $"does not respond with the certificate from {file}",
+            { Server: null } => "does not respond",
+            { Server.Ready: false } => situation.Desired.IsAgent ? "replaying unsent samples" : "replaying the write-ahead log",
+            { Refusal: { } refusal } when !situation.RunsPublished(shard, replica) => $"rejected the configuration: {refusal.Error}",
             { Server.IsAssumed: true } => situation.RunsPublished(shard, replica)
-                ? "is ready, and has had the time to load the published configuration; nobody outside its pod can ask it"
-                : "is ready, and loads the published configuration by itself",
-            _ when !situation.RunsPublished(shard, replica) => "runs an earlier configuration",
-            _ when situation.HasReadAnEdit(shard, replica) => "runs somebody's edit of the configuration",
+                ? "ready and assumed to run the published configuration (cannot be verified, because it listens only on localhost)"
+                : "ready, and will load the published configuration automatically",
+            _ when !situation.RunsPublished(shard, replica) => "runs an older configuration",
+            _ when situation.HasReadAnEdit(shard, replica) => "runs a manually edited configuration",
             _ when situation.Desired.IsAgent => "runs the published configuration",
             _ => WithRuleGroups(replica.Process()!.RuleGroups),
         };

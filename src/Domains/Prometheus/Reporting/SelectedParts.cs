@@ -31,7 +31,7 @@ internal static partial class SelectedParts
     {
         if (!item.IsIn)
         {
-            return $"{(item.Fault is null ? "not selected" : "left out")}: {item.Reason}";
+            return $"{(item.Fault is null ? "not selected" : "skipped")}: {item.Reason}";
         }
 
         if (item.Fault is not null)
@@ -41,12 +41,12 @@ internal static partial class SelectedParts
 
         if (!isLoaded)
         {
-            return "not at work yet";
+            return "not loaded yet";
         }
 
         return desired.PartCommits.GetValueOrDefault(PathOf(item.Place)) is { } commit
-            ? $"at work since {commit[..Math.Min(ShownDigits, commit.Length)]}"
-            : "at work";
+            ? $"active since {commit[..Math.Min(ShownDigits, commit.Length)]}"
+            : "active";
     }
 
     /// <summary>Removes the line number from a <c>path:line</c> location.</summary>

@@ -27,7 +27,8 @@ internal static class AgentFaults
     /// <summary>Returns the error message for a field that only servers support, or null for any other field.</summary>
     public static string? WordsOfServers(string path) =>
         MonitoringFieldTable.Table.GetFields("PrometheusSpec").Any(field => path == $"spec.{field.Name}")
-            ? "only kind Prometheus has it: an agent keeps no history, evaluates no rules and answers no queries; remove it"
+            ? "a PrometheusAgent does not support this field, because it does not store data, evaluate rules or serve queries. "
+            + "Remove the field"
             : null;
 
     /// <param name="read">The spec with the API server's defaults applied.</param>
@@ -50,7 +51,7 @@ internal static class AgentFaults
         {
             spec.Error(
                 "version",
-                $"Prometheus {version} cannot be an agent; give {PrometheusMode.AgentSince} or later",
+                $"Prometheus {version} does not support agent mode. Use {PrometheusMode.AgentSince} or later",
                 PrometheusRules.Agent
             );
         }
@@ -60,7 +61,7 @@ internal static class AgentFaults
             spec.Findings.Warn(
                 spec.Location,
                 spec.PathOf("remoteWrite"),
-                "missing; an agent keeps nothing, so that all that it scrapes is lost; name where it is to be sent",
+                "missing remote write endpoint. An agent does not store data, so all scraped samples would be lost. Add an endpoint",
                 PrometheusRules.Agent
             );
         }
@@ -69,8 +70,8 @@ internal static class AgentFaults
     private static void Refuse(Fields spec, string field) =>
         spec.Error(
             field,
-            $"contradicts mode: {DaemonSet}: one agent runs on each node, keeps nothing, and scrapes what PodMonitors select there; remove "
-                + "one of the two",
+            $"cannot be used in {DaemonSet} mode. In this mode, each node runs one agent that has no storage and scrapes only "
+            + "the PodMonitor targets on that node. Remove this field or change the mode",
             PrometheusRules.Agent
         );
 }

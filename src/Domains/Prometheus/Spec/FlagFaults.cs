@@ -22,11 +22,11 @@ internal static class FlagFaults
         flags.Require(
             "externalUrl",
             url => !IsQuoted(url) && FlagValues.MayBeUrl(url),
-            "give a URL such as https://prometheus.example.org"
+            "Specify a URL such as https://prometheus.example.org"
         );
         foreach (var field in Durations)
         {
-            flags.Require(field, text => PrometheusDuration.TryParse(text, out _), "give a duration such as 30s or 1h30m");
+            flags.Require(field, text => PrometheusDuration.TryParse(text, out _), "Specify a duration such as 30s or 1h30m");
         }
     }
 

@@ -69,8 +69,8 @@ internal static class LogFiles
             }
 
             var fault =
-                $"{Shown.Quoted(file)} is where Prometheus cannot write, and it refuses a configuration that names it; give a name "
-                + "without a folder, such as query.log, or mount a volume there by spec.volumes and spec.volumeMounts";
+                $"Prometheus cannot write to {Shown.Quoted(file)} and would reject the configuration. Specify a file name without a "
+                + "directory, such as query.log, or mount a volume at that path with spec.volumes and spec.volumeMounts";
 
             // Report an error only if Prometheus will definitely fail to open the file. Otherwise, only warn. A custom image may declare a
             // writable volume, and Prometheus does not open the scrape failure log if no jobs exist.

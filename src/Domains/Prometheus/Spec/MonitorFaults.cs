@@ -81,7 +81,7 @@ internal sealed class MonitorFaults(FindingList findings)
             Error(
                 at,
                 "spec.prober.url",
-                $"{Shown.Quoted(url)} has a scheme; give the host and port alone, and prober.scheme: http or https"
+                $"{Shown.Quoted(url)} must not include a scheme. Specify only the host and port, and set prober.scheme to http or https"
             );
         }
     }
@@ -93,12 +93,12 @@ internal sealed class MonitorFaults(FindingList findings)
         {
             if ((endpoint as YamlMapping)?["name"] is YamlScalar { Text.Length: > 0 } name && !names.Add(name.Text))
             {
-                Error(name, $"{path}[{index}].name", $"{Shown.Quoted(name.Text)} is there already; each needs a name of its own");
+                Error(name, $"{path}[{index}].name", $"duplicate name {Shown.Quoted(name.Text)}. Each entry must have a unique name");
             }
 
             if ((endpoint as YamlMapping)?["url"] is YamlScalar url && !IsWeb(url.Text))
             {
-                Error(url, $"{path}[{index}].url", $"{Shown.Quoted(url.Text)} is no address of the web; begin it with http:// or https://");
+                Error(url, $"{path}[{index}].url", $"invalid URL {Shown.Quoted(url.Text)}: must start with http:// or https://");
             }
         }
     }
@@ -112,11 +112,11 @@ internal sealed class MonitorFaults(FindingList findings)
         var key = mapping["keySecret"];
         if (cert is YamlMapping { Entries.Count: > 0 } && key is null && mapping["keyFile"] is null)
         {
-            Error(cert, $"{path}.cert", "a certificate needs its key; give keySecret: {name: …, key: …}");
+            Error(cert, $"{path}.cert", "missing private key for this certificate. Set keySecret: {name: …, key: …}");
         }
         else if (key is not null && cert is null && mapping["certFile"] is null)
         {
-            Error(key, $"{path}.keySecret", "a key needs its certificate; give cert: {secret: {name: …, key: …}}");
+            Error(key, $"{path}.keySecret", "missing certificate for this key. Set cert: {secret: {name: …, key: …}}");
         }
     }
 
@@ -125,7 +125,7 @@ internal sealed class MonitorFaults(FindingList findings)
         var given = WaysToAuthenticate.Where(way => mapping[way] is YamlMapping { Entries.Count: > 0 }).ToArray();
         if (given.Length > 1)
         {
-            Error(mapping[given[1]]!, $"{path}.{given[1]}", $"contradicts {given[0]}: Prometheus takes one of them; remove the others");
+            Error(mapping[given[1]]!, $"{path}.{given[1]}", $"cannot be combined with {given[0]}. Use only one authentication method");
         }
     }
 
@@ -142,7 +142,7 @@ internal sealed class MonitorFaults(FindingList findings)
             Error(
                 timeout,
                 $"{path}.scrapeTimeout",
-                $"{timeout.Text} is longer than the interval of {interval.Text}; give no more than that"
+                $"{timeout.Text} is longer than the scrape interval of {interval.Text}. Reduce the timeout or increase the interval"
             );
         }
     }
@@ -159,7 +159,7 @@ internal sealed class MonitorFaults(FindingList findings)
 #pragma warning restore CA1308
         if (WithTarget.Contains(action) && rule["targetLabel"] is not YamlScalar { Text.Length: > 0 })
         {
-            Error(rule, $"{path}.targetLabel", $"missing; {action} writes its result to a label");
+            Error(rule, $"{path}.targetLabel", $"missing target label, which the {action} action requires");
         }
 
         if (action == "hashmod" && rule["modulus"] is not YamlScalar { Text: not "0" })
@@ -167,13 +167,13 @@ internal sealed class MonitorFaults(FindingList findings)
             Error(
                 rule["modulus"] ?? rule,
                 $"{path}.modulus",
-                "missing; hashmod divides by it, and no target is taken without one above zero"
+                "the hashmod action requires a modulus greater than zero"
             );
         }
 
         if (rule["regex"] is YamlScalar regex && UnclosedGroup.In(regex.Text))
         {
-            Error(regex, $"{path}.regex", $"{Shown.Quoted(regex.Text)} is no regular expression: its parentheses or brackets do not match");
+            Error(regex, $"{path}.regex", $"invalid regular expression {Shown.Quoted(regex.Text)}: unbalanced parentheses or brackets");
         }
     }
 

@@ -36,7 +36,7 @@ public static class MonitorSelection
         var byLabels = prometheus.Spec[$"{field}Selector"];
         if (!byLabels.Exists)
         {
-            return new(false, $"{field}Selector is not set, which selects nothing; {{}} would select all");
+            return new(false, $"{field}Selector is not set, so no resources are selected. Set it to {{}} to select all resources");
         }
 
         if (NamespaceMismatch(prometheus, candidate.Key.Namespace, field, namespaceLabels) is { } wrongNamespace)
@@ -46,12 +46,15 @@ public static class MonitorSelection
 
         if (new LabelSelector(byLabels).Mismatch(candidate.Labels) is { } condition)
         {
-            return new(false, $"{field}Selector wants {condition}");
+            return new(false, $"the resource's labels do not match {field}Selector ({condition})");
         }
 
         return FileAccess(prometheus, candidate) is { } forbidden
             ? new(false, forbidden)
-            : new(true, byLabels.IsBlank ? $"{field}Selector is empty, which selects all" : $"{field}Selector matches its labels");
+            : new(
+            true,
+            byLabels.IsBlank ? $"{field}Selector is empty, so it selects all resources" : $"the resource's labels match {field}Selector"
+            );
     }
 
     /// <summary>Returns true if the Prometheus can select resources with the given kind and namespace.</summary>
@@ -97,8 +100,8 @@ public static class MonitorSelection
         {
             return @namespace == prometheus.Key.Namespace
                 ? null
-                : $"it is in namespace {@namespace}, and without {field}NamespaceSelector only "
-                    + $"{prometheus.Key.Namespace} is looked into";
+                : $"the resource is in namespace {@namespace}. Without {field}NamespaceSelector, only resources in "
+                + $"namespace {prometheus.Key.Namespace} are selected";
         }
 
         if (byNamespace.IsBlank)
@@ -113,11 +116,11 @@ public static class MonitorSelection
 
         if (labels is null)
         {
-            return $"the labels of namespace {@namespace} are not known, which {field}NamespaceSelector asks for";
+            return $"cannot evaluate {field}NamespaceSelector, because the labels of namespace {@namespace} are unknown";
         }
 
         return new LabelSelector(byNamespace).Mismatch(labels) is { } condition
-            ? $"{field}NamespaceSelector wants {condition} of namespace {@namespace}"
+            ? $"the labels of namespace {@namespace} do not match {field}NamespaceSelector ({condition})"
             : null;
     }
 
@@ -139,7 +142,7 @@ public static class MonitorSelection
                 .Items.SelectMany((endpoint, index) => FilesOf(endpoint).Select(file => $"endpoints[{index}].{file}"))
                 .FirstOrDefault()
                 is { } first
-            ? $"arbitraryFSAccessThroughSMs.deny is true, and {first} names a file in Prometheus' own container; name a Secret instead"
+            ? $"{first} refers to a file in the Prometheus container, which arbitraryFSAccessThroughSMs.deny forbids. Use a Secret instead"
             : null;
     }
 
@@ -157,6 +160,6 @@ public static class MonitorSelection
             "Probe" => "probe",
             "PrometheusRule" => "rule",
             "ScrapeConfig" => "scrapeConfig",
-            _ => throw new ArgumentException($"A Prometheus selects no {kind}", nameof(kind)),
+            _ => throw new ArgumentException($"A Prometheus cannot select resources of kind {kind}", nameof(kind)),
         };
 }

@@ -14,8 +14,8 @@ internal static partial class MonitoringFieldTable
             typeof(MonitoringFieldTable),
             "prometheus-fields.txt",
             FieldTable.Kubernetes,
-            new TextFormat("duration", text => PrometheusDuration.TryParse(text, out _), "give a duration such as 30s or 1h30m"),
-            new TextFormat("size", ByteSize().IsMatch, "give a size such as 10MB or 1.5GiB")
+            new TextFormat("duration", text => PrometheusDuration.TryParse(text, out _), "specify a duration such as 30s or 1h30m"),
+            new TextFormat("size", ByteSize().IsMatch, "specify a size such as 10MB or 1.5GiB")
         )
     );
 

@@ -97,7 +97,7 @@ public sealed class MonitoringKind : DocumentKind
     /// <summary>The other kinds in the same API group, which the Prometheus module does not manage.</summary>
     public override ImmutableArray<RelatedKind> Related =>
         this == Prometheus
-            ? [new(ApiGroup, ["Alertmanager", "AlertmanagerConfig", "ThanosRuler"], "prometheus-operator", "let that one go on with it")]
+            ? [new(ApiGroup, ["Alertmanager", "AlertmanagerConfig", "ThanosRuler"], "prometheus-operator", "keep using that operator")]
             : [];
 
     /// <inheritdoc/>
@@ -220,8 +220,8 @@ public sealed class MonitoringKind : DocumentKind
                     FindingSeverity.Warning,
                     at,
                     "spec.scrapeClass",
-                    $"{prometheus.Kind} {prometheus.Key.Namespace}/{prometheus.Key.Name} selects this and has no scrape class "
-                        + $"{Shown.Quoted(name)}, so that it scrapes nothing of it; name one of its spec.scrapeClasses, or add it there",
+                    $"{prometheus.Kind} {prometheus.Key.Namespace}/{prometheus.Key.Name} does not define scrape class "
+                    + $"{Shown.Quoted(name)}, so it will skip this monitor. Add the class to spec.scrapeClasses or use an existing class",
                     PrometheusRules.RefusedByPrometheus.Id,
                     monitor.Key
                 );

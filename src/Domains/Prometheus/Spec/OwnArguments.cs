@@ -83,7 +83,7 @@ internal static class OwnArguments
         IsTableTried = true,
         FaultOfMode = name =>
             PrometheusFlags.IsOfAgents(name)
-                ? "is for the agent alone, and this is a server, which does not start with it; remove it"
+                ? "is valid only in agent mode and would prevent this server from starting. Remove the flag"
                 : null,
     };
 
@@ -91,7 +91,9 @@ internal static class OwnArguments
     {
         IsTableTried = true,
         FaultOfMode = name =>
-            PrometheusFlags.IsOfServers(name) ? "is for a server alone, and an agent does not start with it; remove it" : null,
+            PrometheusFlags.IsOfServers(name)
+            ? "is valid only in server mode and would prevent this agent from starting. Remove the flag"
+            : null,
     };
 
     private static readonly AddedArguments OfSidecars = new(PrometheusFlags.Sidecar, GivenToSidecars, PrometheusRules.RefusedByPrometheus);

@@ -12,8 +12,8 @@ internal static class PartlyFollowed
         {
             spec.Warn(
                 "reloadStrategy",
-                "has no effect: the operator has replicas reload over HTTP, so that whoever reaches their port can have them reload or "
-                    + "end; keep others out by a NetworkPolicy, or give HTTP",
+                "has no effect, because the operator always reloads replicas over HTTP. Any client that can reach a replica can "
+                + "reload or stop it. Restrict access with a NetworkPolicy, or set this field to HTTP to dismiss this warning",
                 PrometheusRules.UnsupportedField
             );
         }
@@ -22,8 +22,8 @@ internal static class PartlyFollowed
         {
             spec.Warn(
                 "otlp",
-                "has no effect without enableOTLPReceiver: true, which has Prometheus receive over OTLP; give that, or false to say that "
-                    + "it is not to",
+                "has no effect unless the OTLP receiver is enabled. Set enableOTLPReceiver to true to receive OTLP metrics, "
+                + "or to false to dismiss this warning",
                 PrometheusRules.UnsupportedField
             );
         }
@@ -32,8 +32,9 @@ internal static class PartlyFollowed
         {
             spec.Warn(
                 "shardRetentionPolicy",
-                "has no effect: pods of removed shards are kept until somebody deletes them, since their history would go with them; give "
-                    + "storage.volumeClaimTemplate, and no persistentVolumeClaimRetentionPolicy.whenScaled: Delete",
+                "has no effect, because deleting the pods of a removed shard would also delete their data. The pods are kept until you "
+                + "delete them. Set storage.volumeClaimTemplate, and do not set persistentVolumeClaimRetentionPolicy.whenScaled to "
+                + "Delete",
                 PrometheusRules.UnsupportedField
             );
         }

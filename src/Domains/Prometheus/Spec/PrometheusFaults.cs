@@ -108,8 +108,8 @@ internal static partial class PrometheusFaults
             spec.Findings.Warn(
                 spec.LocationOf("serviceMonitorSelector"),
                 spec.PathOf("serviceAccountName"),
-                "missing; the namespace's default ServiceAccount has no right to find targets unless somebody gave it one; name one that "
-                    + "may list services, endpoints and pods (examples/prometheus has one)",
+                "missing ServiceAccount. The default ServiceAccount usually lacks permission to discover targets. Specify a "
+                + "ServiceAccount that can list services, endpoints and pods (see examples/prometheus)",
                 PrometheusRules.ServiceAccount
             );
         }
@@ -130,8 +130,8 @@ internal static partial class PrometheusFaults
         {
             spec.Error(
                 "scrapeTimeout",
-                $"{read["scrapeTimeout"].Text} is longer than the interval, which is {read["scrapeInterval"].Text} by default; give "
-                    + "scrapeInterval, too",
+                $"{read["scrapeTimeout"].Text} is longer than the default scrape interval of {read["scrapeInterval"].Text}. "
+                + "Reduce the timeout or set a longer scrapeInterval",
                 PrometheusRules.RefusedByPrometheus
             );
         }
@@ -143,7 +143,7 @@ internal static partial class PrometheusFaults
         {
             spec.Error(
                 "version",
-                $"{Shown.Quoted(text)} is no supported version of Prometheus; give a release of 2 or 3, such as v3.5.0",
+                $"unsupported Prometheus version {Shown.Quoted(text)}. Use a 2.x or 3.x release, such as v3.5.0",
                 PrometheusRules.PrometheusVersion
             );
         }
@@ -154,7 +154,7 @@ internal static partial class PrometheusFaults
             {
                 spec.Error(
                     "externalLabels",
-                    $"{Shown.Quoted(label)} is no name of a label before Prometheus 3; give letters, digits and underscores",
+                    $"invalid label name {Shown.Quoted(label)} for Prometheus 2. Use only letters, digits and underscores",
                     PrometheusRules.RefusedByPrometheus
                 );
             }
@@ -163,7 +163,7 @@ internal static partial class PrometheusFaults
             {
                 spec.Warn(
                     "enforcedNamespaceLabel",
-                    $"{Shown.Quoted(enforced)} is no name of a label before Prometheus 3, so that monitors and rules are left out; give "
+                    $"{Shown.Quoted(enforced)} is not a valid label name in Prometheus 2, so monitors and rules will be skipped. Use only "
                         + "letters, digits and underscores",
                     PrometheusRules.RefusedByPrometheus
                 );
@@ -174,7 +174,7 @@ internal static partial class PrometheusFaults
         {
             spec.Error(
                 "thanos",
-                $"version {Shown.Quoted(sidecar)} is no release of Thanos; give one such as v0.42.4",
+                $"invalid Thanos version {Shown.Quoted(sidecar)}. Specify a version such as v0.42.4",
                 DocumentRules.FieldValue
             );
         }

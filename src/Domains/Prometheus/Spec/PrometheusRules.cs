@@ -8,27 +8,27 @@ public static class PrometheusRules
 {
     public static readonly Rule UnsupportedField = new(
         "unsupported-field",
-        "Prometheus-operator knows the field, but this operator does not act on it."
+        "The field is defined by prometheus-operator, but this operator ignores it."
     );
 
     public static readonly Rule PrometheusVersion = new(
         "prometheus-version",
-        "The version of Prometheus is a release of 2 or 3, such as v3.5.0."
+        "The Prometheus version must be a 2.x or 3.x release, such as v3.5.0."
     );
 
     public static readonly Rule RefusedByPrometheus = new(
         "prometheus-refuses",
-        "Prometheus would not start with it, or take no configuration that has it."
+        "A setting would prevent Prometheus from starting or from loading its configuration."
     );
 
     public static readonly Rule ServiceAccount = new(
         "prometheus-service-account",
-        "A Prometheus finds targets by the rights of a ServiceAccount, which its document names."
+        "A Prometheus manifest should specify a ServiceAccount that has permission to discover targets."
     );
 
     public static readonly Rule Agent = new(
         "prometheus-agent",
-        "Agents are told where to send what they scrape, and nothing that their mode or version cannot do."
+        "A PrometheusAgent needs a remote write endpoint and can use only settings that its mode and version support."
     );
 
     public static readonly ImmutableArray<Rule> All = [UnsupportedField, PrometheusVersion, RefusedByPrometheus, ServiceAccount, Agent];

@@ -22,7 +22,7 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
     public string PreRelease { get; }
 
     public static PrometheusVersion Parse(string text) =>
-        TryParse(text, out var version) ? version : throw new FormatException($"'{text}' is no version of Prometheus, such as 3.5.0");
+        TryParse(text, out var version) ? version : throw new FormatException($"Invalid Prometheus version '{text}' (example: 3.5.0)");
 
     /// <param name="text">
     /// The version text. As in prometheus-operator, the minor and patch numbers are optional (<c>v2</c>, <c>2.53</c>). Build metadata such

@@ -21,7 +21,7 @@ internal sealed class RuleFaults(FindingList findings)
             var path = $"spec.groups[{index}]";
             if (item["name"] is YamlScalar name && !names.Add(name.Text))
             {
-                Error(name, $"{path}.name", $"{Shown.Quoted(name.Text)} is there already; each group needs a name of its own");
+                Error(name, $"{path}.name", $"duplicate group name {Shown.Quoted(name.Text)}. Each group must have a unique name");
             }
 
             foreach (var (number, rule) in Items(item, "rules"))
@@ -39,22 +39,22 @@ internal sealed class RuleFaults(FindingList findings)
             Error(
                 key,
                 $"{path}.labels.{key.Text}",
-                "is the operator's own, by which it knows what a Prometheus runs; remove it, or choose another name"
+                "this label name is reserved, because the operator uses it to track loaded rules. Remove or rename the label"
             );
         }
 
         switch (rule["record"], rule["alert"])
         {
             case (null, null):
-                Error(rule, $"{path}.alert", "missing; a rule has the name of an alert, or of the series that it records (record)");
+                Error(rule, $"{path}.alert", "missing rule name. Set alert for an alerting rule, or record for a recording rule");
                 break;
             case ({ } record, not null):
-                Error(record, $"{path}.record", "contradicts alert: a rule is one of them; give two rules");
+                Error(record, $"{path}.record", "a rule cannot set both record and alert. Split it into two rules");
                 break;
             case (not null, null):
                 foreach (var field in OfAlerts.Where(field => rule[field] is not (null or YamlMapping { Entries.Count: 0 })))
                 {
-                    Error(rule[field]!, $"{path}.{field}", "only alerts have it, and this rule records a series; remove it");
+                    Error(rule[field]!, $"{path}.{field}", "this field is not allowed in a recording rule. Remove the field");
                 }
 
                 break;

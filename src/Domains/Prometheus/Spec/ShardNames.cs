@@ -25,7 +25,7 @@ internal static partial class ShardNames
         var last = (int)Math.Clamp(read["shards"].WholeNumber ?? 1, 1, 1000) - 1;
         if (StatefulSetName.Fault(StatefulSet(cluster, last), cluster.Name) is { } fault)
         {
-            spec.Warn("shards", $"{fault}, or fewer shards", DocumentRules.Name);
+            spec.Warn("shards", $"{fault}, or use fewer shards", DocumentRules.Name);
         }
     }
 

@@ -65,15 +65,15 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
         {
             return new(
                 PrometheusRules.UnsupportedField,
-                "has no effect, neither here nor with prometheus-operator, and the sidecar would answer everybody in plain text; give "
-                    + "certFile, keyFile and caFile, of a volume that thanos.volumeMounts names",
+                "both this operator and prometheus-operator ignore this field, so the sidecar would accept unencrypted connections from "
+                + "any client. Set certFile, keyFile and caFile to files on a volume in thanos.volumeMounts",
                 FindingSeverity.Error
             );
         }
 
         return new(
             PrometheusRules.UnsupportedField,
-            ImageParts.Advise(path) ?? "prometheus-operator knows this field, but here it has no effect; remove it if you can do without"
+            ImageParts.Advise(path) ?? "this field is defined by prometheus-operator but has no effect here. Remove it if possible"
         );
     }
 

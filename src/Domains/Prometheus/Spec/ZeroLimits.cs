@@ -12,7 +12,7 @@ internal static class ZeroLimits
     private static readonly (string Part, string Field, string Flag, string Waiting, int Default)[] Limits =
     [
         ("query", "maxConcurrency", "query.max-concurrency", "every query", 20),
-        ("web", "maxConnections", "web.max-connections", "every connection, also of the kubelet's probes,", 512),
+        ("web", "maxConnections", "web.max-connections", "every connection, including the kubelet's probes", 512),
     ];
 
     public static void Check(Fields spec)
@@ -20,7 +20,7 @@ internal static class ZeroLimits
         var arguments = (spec.Mapping["additionalArgs"] as YamlSequence)?.Items ?? [];
         foreach (var (part, field, flag, waiting, usual) in Limits)
         {
-            var fault = $"is 0, with which {waiting} waits for ever; give 1 or more, or remove it for the {usual} of Prometheus itself";
+            var fault = $"a limit of 0 blocks {waiting}. Specify at least 1, or remove the setting to use the default of {usual}";
             if ((spec.Mapping[part] as YamlMapping)?[field] is YamlScalar { Text: "0" } limit)
             {
                 spec.Findings.Error(limit.Location, $"spec.{part}.{field}", fault, PrometheusRules.RefusedByPrometheus);

@@ -50,17 +50,17 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
 
         if (zones.Length == 0)
         {
-            return "names no zone in topology.values, so that nothing would be scraped; name those of the nodes";
+            return "topology.values is empty, so no targets would be scraped. List the zones of your nodes";
         }
 
         if (zones.Distinct().Count() < zones.Length)
         {
-            return "names a zone twice, so that its targets would be scraped twice; name each once";
+            return "duplicate zone in topology.values. The zone's targets would be scraped twice, so list each zone only once";
         }
 
         return shards % zones.Length != 0
-            ? $"divides {shards} shards among {zones.Length} zones, so that some targets would be scraped by none or by two; give "
-                + $"spec.shards {zones.Length} or a multiple of it"
+            ? $"cannot divide {shards} {(shards == 1 ? "shard" : "shards")} evenly among {zones.Length} zones. Some targets would be "
+            + $"missed or scraped twice. Set spec.shards to a multiple of {zones.Length}"
             : null;
     }
 

@@ -17,15 +17,15 @@ public static partial class PrometheusStep
             var isAgent = ((PrometheusLive)before).Names.Mode.IsAgent;
             if (!IsNew)
             {
-                return Replicas == 0 && !isAgent ? "queries miss its history from now on, which stays on its volumes" : "";
+                return Replicas == 0 && !isAgent ? "the shard's data remains on its volumes but can no longer be queried" : "";
             }
 
             if (HasPods(before))
             {
-                return "none: its pods run on";
+                return "none: the pods keep running";
             }
 
-            return isAgent ? "none" : "none; its replicas begin without history";
+            return isAgent ? "none" : "none: the new replicas start without historical data";
         }
     }
 }

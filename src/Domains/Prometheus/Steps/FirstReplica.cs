@@ -34,20 +34,20 @@ internal static class FirstReplica
             return null;
         }
 
-        var name = $"{context.Replica(shard, first)} of {young.Version}";
-        var other = $"{context.Replica(shard, before)} of {old.Version}";
+        var name = $"{context.Replica(shard, first)} (version {young.Version})";
+        var other = $"{context.Replica(shard, before)} (version {old.Version})";
         if (has.Known < had.Known * LeastShare)
         {
-            return new Progress($"{name} to have scraped as many targets as {other} ({has.Known} of {had.Known})");
+            return new Progress($"{name} to scrape as many targets as {other}: {has.Known} of {had.Known} so far");
         }
 
         if (has.Up < had.Up * LeastShare)
         {
-            return Worse($"{name} can scrape {has.Up} targets, {other} {had.Up}");
+            return Worse($"{name} has fewer healthy targets than {other}: {has.Up} compared with {had.Up}");
         }
 
         return young.FailingRules > old.FailingRules
-            ? Worse($"{name} fails to evaluate {young.FailingRules} rules, {other} {old.FailingRules}")
+            ? Worse($"{name} has more failing rules than {other}: {young.FailingRules} compared with {old.FailingRules}")
             : null;
     }
 
@@ -56,7 +56,7 @@ internal static class FirstReplica
     private static Blocked Worse(string what) =>
         new(
             PrometheusBlockers.CanaryWorse,
-            $"{what}; no further replica is restarted",
-            "See what its page of targets or rules says and fix it, or put spec.version back"
+            $"{what}. The operator has paused the rollout",
+            "Fix the errors shown on the upgraded replica's Targets or Rules page, or revert spec.version"
         );
 }

@@ -43,9 +43,9 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public override (string Reason, string Remediation)? RenderingFault =>
         DesiredFiles is null
             ? (
-                live.Rendered.Refusal ?? "no configuration can be made",
+                live.Rendered.Refusal ?? "cannot render the configuration",
                 DeniedRead.FindRemediation(live.Rendered.Refusal, "gitops-operator-prometheus")
-                    ?? "Fix the document that is named; until then its own settings and its pods stay as they are"
+                    ?? "Correct the manifest named in the error. Until then, the Prometheus settings and pods remain unchanged"
             )
             : null;
 

@@ -44,8 +44,8 @@ internal static class PrometheusLosses
         yield return new(
             desired.Effect,
             before.Text,
-            $"history beyond {desired.Text} is deleted, where {before.Text} was "
-                + $"kept{(holds.Length > 0 ? $" ({string.Join("; ", holds)})" : "")}"
+            $"reducing the retention from {before.Text} to {desired.Text} deletes all data beyond the new "
+            + $"limit{(holds.Length > 0 ? $" ({string.Join("; ", holds)})" : "")}"
         );
     }
 
@@ -57,17 +57,17 @@ internal static class PrometheusLosses
     {
         var beyond = desired.Time is { } time && held.Age > time ? held.Age - time : TimeSpan.Zero;
         var bytes = Math.Max((long)(held.Bytes * (beyond / held.Age)), desired.Bytes is { } most ? held.Bytes - most : 0);
-        return $"{replica} holds {Days(held.Age)} in {Size(held.Bytes)} now, of which {DescribeLoss(beyond, bytes)}";
+        return $"{replica} stores {Days(held.Age)} of data in {Size(held.Bytes)} and {DescribeLoss(beyond, bytes)}";
     }
 
     private static string DescribeLoss(TimeSpan time, long bytes)
     {
         if (time > TimeSpan.Zero)
         {
-            return $"{Days(time)} and about {Size(bytes)} go";
+            return $"would lose {Days(time)}, or about {Size(bytes)}";
         }
 
-        return bytes > 0 ? $"about {Size(bytes)} go" : "nothing goes yet";
+        return bytes > 0 ? $"would lose about {Size(bytes)}" : "would not lose any data yet";
     }
 
     /// <summary>
@@ -126,7 +126,8 @@ internal static class PrometheusLosses
             yield return new(
                 "storage on volumes",
                 "in the pods",
-                $"the history of {string.Join(", ", without)} goes with their pods: each begins anew on its volume, one after the other"
+                $"moving to persistent volumes deletes the data of {string.Join(", ", without)}. The replicas restart one at a time "
+                + "with empty volumes"
             );
         }
     }
@@ -154,11 +155,11 @@ internal static class PrometheusLosses
                 yield return new(
                     $"replicas of {s.Names.Shard(shard.Index)} {s.Desired.Replicas}",
                     "more",
-                    $"the history of {names} goes with "
+                    $"scaling down deletes the data of {names}, because "
                         + (
                             claims
-                                ? "their volumes (persistentVolumeClaimRetentionPolicy.whenScaled is Delete)"
-                                : "their pods, which have no volumes"
+                                ? "persistentVolumeClaimRetentionPolicy.whenScaled is Delete"
+                                : "the replicas have no persistent volumes"
                         )
                 );
             }
@@ -182,7 +183,7 @@ internal static class PrometheusLosses
             yield return new(
                 $"version {desired}",
                 newer.Max().ToString(),
-                $"{desired} may be unable to read the history that {newer.Max()} has written, and then does not start"
+                $"Prometheus {desired} may fail to start if it cannot read the data written by version {newer.Max()}"
             );
         }
     }

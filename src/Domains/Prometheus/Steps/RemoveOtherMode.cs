@@ -13,10 +13,10 @@ public static partial class PrometheusStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Other.Name,
-                Sentence = $"delete {Other.Kind} {Other.Name} with its pods: the agents of the other mode have their targets",
-                ClientImpact = "none: others scrape the same",
+                Sentence = $"delete {Other.Kind} {Other.Name} and its pods, because the new agents have discovered their targets",
+                ClientImpact = "none: the new agents scrape the same targets",
                 Risk = RiskClass.None,
-                Undo = "put spec.mode back",
+                Undo = "revert spec.mode",
                 IsMinor = false,
                 IsDisruptive = true,
             };

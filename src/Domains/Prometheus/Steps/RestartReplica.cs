@@ -13,13 +13,13 @@ public static partial class PrometheusStep
         {
             if (LosesHistory(before))
             {
-                var gap = HasOthers(before) ? "the other replicas of the shard scrape meanwhile" : "nothing is scraped until it is back";
-                return $"its history is lost, since it has no volume; {gap}";
+                var gap = HasOthers(before) ? "The shard's other replicas keep scraping" : "Scraping stops until the replica is ready";
+                return $"the replica loses its data, because it has no persistent volume. {gap}";
             }
 
             return HasOthers(before)
-                ? "none while the other replicas of the shard scrape; its own series have a gap"
-                : "a gap: this is the only replica of its shard, and nothing is scraped until it is back";
+                ? "none: the shard's other replicas keep scraping, but this replica's data will have a gap"
+                : "the shard's targets are not scraped while its only replica restarts";
         }
 
         /// <inheritdoc/>

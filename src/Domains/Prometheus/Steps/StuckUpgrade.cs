@@ -19,9 +19,10 @@ internal static class StuckUpgrade
 
         return new(
             PrometheusBlockers.UpgradeStuck,
-            $"no pod of Prometheus {context.Live.Version} can start ({Cause(context)}), and the configuration is already for that "
-                + $"release: replicas of {older} load no new monitors and rules, and do not come back if they restart",
-            $"Make the new pod start, or set spec.version to v{older} and take back spec.image if it changed; until then restart no replica"
+            $"no pod of Prometheus {context.Live.Version} can start ({Cause(context)}), but the configuration already requires that "
+            + $"version. Replicas that run {older} cannot load new monitors or rules, and would fail to start after a restart",
+            $"Fix the new pod's startup error, or set spec.version to v{older} and revert any change to spec.image. "
+            + "Until then, do not restart any replica"
         );
     }
 
@@ -30,5 +31,5 @@ internal static class StuckUpgrade
             .Current.Where(entry => entry.Replica.CannotStart)
             .Select(entry => $"{context.Replica(entry.Shard, entry.Replica)}: {entry.Replica.NotReadyReason}")
             .Concat(context.Running.Select(shard => shard.Set!.PodRefusal).OfType<string>())
-            .FirstOrDefault("it is not ready");
+            .FirstOrDefault("the new pod is not ready");
 }

@@ -229,7 +229,7 @@ internal static class Clouds
                 entry.Rendered.Add("service", "dedicated_server");
                 break;
             case var other:
-                entry.Context.Warn($"service {other} is left out: Prometheus knows VPS and DedicatedServer");
+                entry.Context.Warn($"unknown service {other} is ignored. Use VPS or DedicatedServer");
                 break;
         }
     }

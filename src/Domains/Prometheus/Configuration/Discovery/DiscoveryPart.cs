@@ -77,7 +77,7 @@ internal static class DiscoveryParts
             }
             else
             {
-                entry.Context.Refuse($"{field} cannot be read from its Secret; create it, or remove the discovery");
+                entry.Context.Refuse($"cannot read {field} from its Secret. Create the Secret key or remove the service discovery entry");
             }
         };
 
@@ -98,7 +98,7 @@ internal static class DiscoveryParts
 
             foreach (var field in fields.Where(field => entry.Source[field].Exists))
             {
-                entry.Context.Warn($"{field} is left out: it is rendered for Prometheus {release} and later");
+                entry.Context.Warn($"{field} is ignored, because the operator applies it only for Prometheus {release} or later");
             }
         };
 
@@ -111,7 +111,7 @@ internal static class DiscoveryParts
         {
             foreach (var field in fields.Where(field => entry.Source[field].Exists))
             {
-                entry.Context.Warn($"{field} is not rendered for this service discovery, as prometheus-operator does not render it");
+                entry.Context.Warn($"{field} is ignored for this type of service discovery, as it is in prometheus-operator");
             }
         };
 

@@ -77,7 +77,7 @@ internal static class KubernetesObjects
         };
         if (gate is null)
         {
-            entry.Context.Warn("attachMetadata is left out: only pods, endpoints and endpointslices can have metadata attached");
+            entry.Context.Warn("attachMetadata is ignored, because it is supported only for the Pod, Endpoints and EndpointSlice roles");
         }
         else if (entry.Context.Admits(gate))
         {

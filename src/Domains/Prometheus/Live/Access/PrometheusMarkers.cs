@@ -82,7 +82,7 @@ public static class PrometheusMarkers
         var at = text.IndexOf(digest, StringComparison.Ordinal);
         if (at < 0)
         {
-            throw new ArgumentException($"The file does not bear its digest {digest}", nameof(text));
+            throw new ArgumentException($"The file does not contain its digest {digest}", nameof(text));
         }
 
         var start = text.LastIndexOf('\n', at) + 1;
