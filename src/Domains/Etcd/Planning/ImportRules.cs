@@ -24,16 +24,16 @@ internal static class ImportRules
     {
         if (context.Live.Import is not { IsAskedAfterMerge: false } import)
         {
-            return new Progress($"the etcd at {from.Endpoint} to be asked for its members");
+            return new Progress($"the member list of the source cluster at {from.Endpoint}");
         }
 
         if (import.Fault is { } fault)
         {
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
-                $"the etcd at {from.Endpoint}, which is to be taken over, cannot be asked: {fault}",
-                "Give the URL at which this operator reaches it, and clientSecret where it serves clients over TLS; or remove "
-                    + "spec.importFrom, and an empty cluster begins"
+                $"cannot query the source cluster at {from.Endpoint} for the import: {fault}",
+                "In spec.importFrom, set an endpoint that the operator can reach. If the source cluster uses TLS, also set clientSecret. "
+                + "To create an empty cluster instead, remove spec.importFrom"
             );
         }
 
@@ -43,25 +43,26 @@ internal static class ImportRules
             return silent.Any(m => m.IsSilentForLong)
                 ? new Blocked(
                     EtcdBlockers.ImportUnreachable,
-                    $"of the etcd at {from.Endpoint}, which is to be taken over, {NamesOf(silent)} does not answer this operator at "
+                    $"cannot import the cluster at {from.Endpoint}: no response from {NamesOf(silent)} at "
                         + string.Join(", ", silent.Select(m => m.Member.ClientUrls)),
-                    "Have each of its members run, and list an address for clients at which it is reached (--advertise-client-urls)"
+                    "Make sure that every source member is running and advertises a client URL that the operator can reach "
+                    + "(--advertise-client-urls)"
                 )
-                : new Progress($"all members of the etcd at {from.Endpoint} to answer");
+                : new Progress($"all members of the source cluster at {from.Endpoint} to respond");
         }
 
         if (Unsuitable(context, import, context.Live.Membership) is var (why, remediation))
         {
             return new Blocked(
                 EtcdBlockers.ImportUnsuitable,
-                $"the etcd at {from.Endpoint} is not taken over as it is: {why}",
-                $"{remediation}; or copy it into a new cluster (docs/etcd/migration.md)"
+                $"cannot import the cluster at {from.Endpoint}: {why}",
+                $"{remediation}. Alternatively, copy the data into a new cluster (docs/etcd/migration.md)"
             );
         }
 
         if (!context.Live.Settled)
         {
-            return new Progress($"the members of the etcd at {from.Endpoint} to be steady");
+            return new Progress($"the source cluster at {from.Endpoint} to stabilize");
         }
 
         return new Act(
@@ -73,7 +74,7 @@ internal static class ImportRules
                     NextIndex = Math.Max(record.Intent!.Index, FreeIndex(context, import)),
                     Import = new(from, [.. import.Members.Select(m => m.Member)]),
                 },
-                $"cluster {context.Live.Membership.ClusterId:x} of {NamesOf(import.Members)} is taken over"
+                $"importing cluster {context.Live.Membership.ClusterId:x} (members: {NamesOf(import.Members)})"
             )
         );
     }
@@ -92,8 +93,8 @@ internal static class ImportRules
         if (import.Members.Any(m => m.Endpoint is EndpointLive.Closed || m.Status is { NeedsUser: true }))
         {
             return (
-                "its authentication is on, and this operator has no user there",
-                "Have somebody with its root user run etcdctl auth disable"
+                "the source cluster has authentication enabled, and the operator has no etcd user",
+                "Run etcdctl auth disable as the root user of the source cluster"
             );
         }
 
@@ -101,7 +102,7 @@ internal static class ImportRules
         {
             return (
                 $"the member at {joining.PeerUrl} is still joining",
-                "Promote it (etcdctl member promote), or remove it (etcdctl member remove)"
+                "Promote the member (etcdctl member promote) or remove it (etcdctl member remove)"
             );
         }
 
@@ -113,23 +114,22 @@ internal static class ImportRules
         if (list.Entries.FirstOrDefault(entry => entry.PeerUrl.Contains("https://", StringComparison.Ordinal)) is { } encrypted)
         {
             return (
-                $"its members talk to each other over TLS ({encrypted.PeerUrl}), and those that join would have to be known to its "
-                    + "authority",
-                "Have them talk in plain text first (etcdctl member update, --listen-peer-urls)"
+                $"the source cluster uses peer TLS ({encrypted.PeerUrl}), so new members would need certificates from its CA",
+                "Switch the source members to plain-text peer URLs first (etcdctl member update, --listen-peer-urls)"
             );
         }
 
         if (import.Members.FirstOrDefault(m => m.Status!.Version != version.ToString()) is { } other)
         {
             return (
-                $"{other.Member.Name} runs etcd {other.Status!.Version}, and spec.version is {version}",
-                "Give the version that it runs"
+                $"{other.Member.Name} runs etcd {other.Status!.Version}, but spec.version is {version}",
+                "Set spec.version to the version that the source cluster runs"
             );
         }
 
         if (import.Members.SelectMany(m => m.Status!.Alarms.Concat(m.Status.OtherAlarms.Select(a => a.Name))).FirstOrDefault() is { } alarm)
         {
-            return ($"it has raised the alarm {alarm}", "Cure that first, and disarm it (etcdctl alarm disarm)");
+            return ($"the source cluster has an active {alarm} alarm", "Fix the cause of the alarm, then run etcdctl alarm disarm");
         }
 
         if (import.Members.FirstOrDefault(m => m.Status!.DbSizeBytes >= quota) is { } large)
@@ -137,9 +137,9 @@ internal static class ImportRules
             return (
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{large.Member.Name} has stored {large.Status!.DbSizeBytes >> 20}Mi, and the quota here is {quota >> 20}Mi"
+                    $"{large.Member.Name} stores {large.Status!.DbSizeBytes >> 20}Mi, but the new cluster's quota is {quota >> 20}Mi"
                 ),
-                "Raise options.quotaBackendBytes, and storage.size with it"
+                "Increase options.quotaBackendBytes and storage.size"
             );
         }
 
@@ -170,20 +170,20 @@ internal static class ImportRules
 
         return new Blocked(
             EtcdBlockers.ImportUnsuitable,
-            $"the etcd at {import.From.Endpoint} is not taken over any further: {why}",
+            $"cannot continue importing the cluster at {import.From.Endpoint}: {why}",
             remediation
         );
     }
 
     private static Blocked NotAsked(EtcdPlanningContext context, OtherEtcd from)
     {
-        var git = context.Desired.IsFromGit ? $"{context.Desired.Source.Path} does not ask for that" : "the document in git cannot be read";
+        var git = context.Desired.IsFromGit ? $"{context.Desired.Source.Path} does not request it" : "the manifest in Git cannot be read";
         return new(
             EtcdBlockers.ImportNotAsked,
-            $"the record of the cluster says that the etcd at {from.Endpoint} is being taken over, and {git}; nothing is changed, and "
-                + "members of both keep running",
-            $"Have the document give spec.importFrom with the endpoint {from.Endpoint} until the cluster has been taken over; or if nobody "
-                + $"has ever asked for that, remove import from the ConfigMap {context.Names.Record}"
+            $"the operator's record (ConfigMap) shows an unfinished import from {from.Endpoint}, but {git}. The operator makes no "
+            + "changes, and the members of both clusters keep running",
+            $"Keep spec.importFrom with the endpoint {from.Endpoint} in the manifest until the import is complete. If this import was "
+            + $"never requested, remove the import field from ConfigMap {context.Names.Record}"
         );
     }
 
@@ -197,8 +197,8 @@ internal static class ImportRules
             .FirstOrDefault(known => known is not null && known != context.Live.Cluster)
             is { } managed
             ? (
-                $"its members are those of cluster {managed}, which has an operator like this one, and that would put back whoever leaves",
-                "Change that cluster by its own document"
+                $"GitOps Operator already manages its members as cluster {managed} and would replace each member that the import removes",
+                "To change that cluster, edit its own manifest"
             )
             : null;
 
@@ -212,9 +212,8 @@ internal static class ImportRules
         && context.Live.Record?.Import?.From.Endpoint != from.Endpoint
             ? new(
                 EtcdBlockers.ImportIntoExisting,
-                $"spec.importFrom names {from.Endpoint}, and this cluster is there already, with data of its own; nothing of this commit "
-                    + "is applied",
-                "Give importFrom in the document of a new cluster, with another metadata.name; or remove it"
+                $"cannot import {from.Endpoint} into an existing cluster that has its own data. No changes from this commit are applied",
+                "Remove spec.importFrom, or move it to the manifest of a new cluster with a different metadata.name"
             )
             : null;
 
@@ -240,12 +239,12 @@ internal static class ImportRules
                 {
                     Import = import with { IsGivenBack = true },
                 },
-                "the import is undone by a tombstone"
+                "reverting the import because a tombstone was added"
             );
         }
 
         return context is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var joining }, IntentIsUntouched: true }
-            ? Write(context, context.Record with { Intent = null }, $"{context.Name(joining)} does not join, since the import is undone")
+            ? Write(context, context.Record with { Intent = null }, $"{context.Name(joining)} will not join: the import is being reverted")
             : null;
     }
 
@@ -258,7 +257,7 @@ internal static class ImportRules
                 {
                     Import = import with { IsGivenBack = false },
                 },
-                "the tombstone is gone, and the import continues"
+                "resuming the import because the tombstone was removed"
             )
             : null;
 
@@ -272,12 +271,12 @@ internal static class ImportRules
 
         if (IsUndone(context))
         {
-            return $"giving the etcd at {import.From.Endpoint} back, {context.Voters.Length} to leave";
+            return $"reverting the import from {import.From.Endpoint} (new members left to remove: {context.Voters.Length})";
         }
 
         return context.Voters.Length < context.Size
-            ? $"taking over the etcd at {import.From.Endpoint}, {context.Voters.Length} of {context.Size} joined"
-            : $"taking over the etcd at {import.From.Endpoint}, {import.Members.Count} of its own to leave";
+            ? $"importing from {import.From.Endpoint} (new members joined: {context.Voters.Length} of {context.Size})"
+            : $"importing from {import.From.Endpoint} (source members left to remove: {import.Members.Count})";
     }
 
     private static string NamesOf(IEnumerable<ForeignMemberLive> members) => string.Join(", ", members.Select(m => m.Member.Name));

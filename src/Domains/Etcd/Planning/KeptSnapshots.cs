@@ -14,7 +14,7 @@ internal static class KeptSnapshots
     /// <summary>Takes, verifies and records a snapshot that a pending change depends on.</summary>
     /// <param name="file">The file name that identifies the purpose of the snapshot.</param>
     /// <param name="what">The description of the snapshot for messages.</param>
-    /// <param name="or">The last clause of the remedy if the snapshot fails, such as "or put spec.version back".</param>
+    /// <param name="or">The last clause of the remedy if the snapshot fails, such as "or revert spec.version".</param>
     /// <param name="noted">Returns the cluster record with the verified snapshot added.</param>
     public static Decision<EtcdStep> Keep(
         EtcdPlanningContext context,
@@ -34,12 +34,12 @@ internal static class KeptSnapshots
 
         if (pod is { Terminating: true })
         {
-            return new Progress($"pod {names.SnapshotPod} to end");
+            return new Progress($"pod {names.SnapshotPod} to terminate");
         }
 
         if (context.Live.SnapshotClaim is { Terminating: true })
         {
-            return pod is null ? new Progress($"claim {names.SnapshotClaim} to be gone") : new Act(new EtcdStep.EndSnapshot(pod.Uid));
+            return pod is null ? new Progress($"PVC {names.SnapshotClaim} to be deleted") : new Act(new EtcdStep.EndSnapshot(pod.Uid));
         }
 
         if (pod is null)
@@ -57,7 +57,7 @@ internal static class KeptSnapshots
             { State: SnapshotState.Verified } when noted(pod) is { Snapshot: { File: var place } } record => Write(
                 context,
                 record,
-                $"{what} is kept: {place} on claim {names.SnapshotClaim}"
+                $"{what} is saved as {place} on PVC {names.SnapshotClaim}"
             ),
             { State: SnapshotState.Failed } => ReplaceClaim(context) ?? (Decision<EtcdStep>)Failed(context, what, or, pod),
             { CannotStart: true, WaitingReason: { } reason } => ReplaceClaim(context)
@@ -73,7 +73,7 @@ internal static class KeptSnapshots
     /// </summary>
     public static string Doing(string name, SnapshotLive pod) =>
         pod.Running is var (container, since)
-            ? $" (container {container} of pod {name} has run since {RestoreRequest.Shown(since)}, and its log says what it does)"
+            ? $" (container {container} in pod {name} has been running since {RestoreRequest.Shown(since)} and logs its progress)"
             : "";
 
     /// <summary>
@@ -91,16 +91,16 @@ internal static class KeptSnapshots
     private static Blocked Failed(EtcdPlanningContext context, string what, string or, SnapshotLive pod) =>
         new(
             EtcdBlockers.SnapshotFailed,
-            $"{what} could not be taken or verified: {MemberCircumstances.FatalLine(pod.Fault) ?? "its pod failed"}; no member is touched",
-            $"Fix that, then {new Cure.DeletePod(context.Names.Cluster.Namespace, context.Names.SnapshotPod)}, and it is taken again; "
+            $"cannot take or verify {what}: {MemberCircumstances.FatalLine(pod.Fault) ?? "the pod failed"}. The members are not affected",
+            $"Fix the error and retry with {new Cure.DeletePod(context.Names.Cluster.Namespace, context.Names.SnapshotPod)}, "
                 + $"{or}{AnotherClaim(context)}"
         );
 
     private static Blocked CannotStart(EtcdPlanningContext context, string what, string or, string reason) =>
         new(
             EtcdBlockers.SnapshotCannotStart,
-            $"{what} is not taken, since Kubernetes does not run pod {context.Names.SnapshotPod}: {reason}; no member is touched",
-            $"Fix what Kubernetes names, and it resumes automatically; or commit a document whose pods can be started, "
+            $"cannot take {what}, because pod {context.Names.SnapshotPod} cannot start: {reason}. The members are not affected",
+            $"The operator resumes automatically when the pod starts. Fix the problem that Kubernetes reports, correct the manifest, "
                 + $"{or}{AnotherClaim(context)}"
         );
 
@@ -121,7 +121,7 @@ internal static class KeptSnapshots
                 {
                     Earlier = Without(earlier, take.Place),
                 },
-                $"{take.Place} on claim {context.Names.SnapshotClaim} is written anew"
+                $"{take.Place} on PVC {context.Names.SnapshotClaim} will be overwritten"
             )
             : new Act(take);
     }
@@ -188,8 +188,8 @@ internal static class KeptSnapshots
             return Remedy.None;
         }
 
-        return $". If the volume of claim {context.Names.SnapshotClaim} is lost or full, approve that another one takes its place and that "
-            + $"the snapshots on it go: put the annotation {new Cure.Approve(ClaimDigest(context, claim))} on the document in "
+        return $". If the volume of PVC {context.Names.SnapshotClaim} is lost or full, you can replace the PVC, which deletes its "
+        + $"snapshots. To approve this, add the annotation {new Cure.Approve(ClaimDigest(context, claim))} to the manifest in "
             + $"{context.Desired.Source.Path}";
     }
 

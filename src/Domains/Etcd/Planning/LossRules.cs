@@ -28,7 +28,7 @@ internal static class LossRules
         if ((context.Live.RecordGone?.Incarnation ?? context.Desired.KnownUid) is not { } uid)
         {
             return context.Desired.StatusUnread is { } unread
-                ? new Progress($"the status branch, which says whether a cluster of this name was here: {unread}")
+                ? new Progress($"access to the status branch, to check whether this cluster existed before: {unread}")
                 : null;
         }
 
@@ -36,9 +36,10 @@ internal static class LossRules
             context,
             uid,
             EtcdBlockers.ClusterLost,
-            $"a cluster with UID {uid} was here, and neither its record, ConfigMap {context.Names.Record}, nor a member or a volume of it "
-                + "is left: its namespace was deleted, or this is another Kubernetes. An empty one is not put in its place",
-            "Bring the namespace and its volumes back, or point the operator at the right Kubernetes"
+            $"cannot find the members, volumes or record (ConfigMap {context.Names.Record}) of the cluster with UID {uid}. Either the "
+            + "namespace was deleted, or the operator is connected to a different Kubernetes cluster. The operator does not create "
+            + "an empty replacement without approval",
+            "Restore the namespace and its volumes, or connect the operator to the correct Kubernetes cluster"
         );
     }
 
@@ -48,9 +49,9 @@ internal static class LossRules
             context,
             context.Record.Incarnation,
             EtcdBlockers.NothingLeft,
-            $"the record, ConfigMap {context.Names.Record}, remembers cluster {context.Record.ClusterId:x}, "
-                + "but no member and no volume of it is left",
-            "Bring its volumes back"
+            $"all members and volumes of cluster {context.Record.ClusterId:x} are missing. "
+            + $"Only the operator's record (ConfigMap {context.Names.Record}) remains",
+            "Restore the cluster's volumes"
         );
 
     /// <summary>
@@ -73,8 +74,8 @@ internal static class LossRules
 
         var digest = AnewDigest(context);
         Remedy approve =
-            $"put the annotation {new Cure.Approve(digest)} on the document in {context.Desired.Source.Path}, and a new, empty cluster "
-            + $"takes the place of this one";
+            $"add the annotation {new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}. The operator then "
+            + $"replaces the cluster with a new, empty cluster";
         if (context.Desired.Approvals.Contains(digest))
         {
             return Write(
@@ -87,7 +88,7 @@ internal static class LossRules
                         BeginsAnew = true,
                     },
                 },
-                "the cluster has lost its data, and a new one begins, as somebody has approved"
+                "the cluster has lost its data, and an empty replacement was approved"
             );
         }
 
@@ -95,9 +96,10 @@ internal static class LossRules
         {
             return new Blocked(
                 EtcdBlockers.EphemeralDataGone,
-                $"{context.NamesOf(wiped)} lost their data with their pods, since storage is ephemeral, and no quorum of {voters} is left",
-                $"To go on without it, {approve}. What the members that are left have stored goes: save a snapshot of one first where "
-                    + $"it is needed (etcdctl snapshot save)"
+                $"the {voters}-member cluster cannot regain quorum: storage is ephemeral, so {context.NamesOf(wiped)} "
+                + "lost all data when the pods stopped",
+                $"To continue without the data, {approve}. This also deletes the data of the remaining members. If you need that data, "
+                + $"run etcdctl snapshot save against a remaining member first"
             );
         }
 
@@ -105,8 +107,8 @@ internal static class LossRules
             ?? new Blocked(
                 EtcdBlockers.NothingLeft,
                 $"no member of cluster {context.Record.ClusterId:x} has any data left: "
-                    + $"the volumes of {context.NamesOf(members)} are gone or empty",
-                $"Bring the volumes back.{LostQuorumRules.Ways(context)} If none of its data is needed, {approve}"
+                    + $"the volumes of {context.NamesOf(members)} are missing or empty",
+                    $"Restore the volumes.{LostQuorumRules.Ways(context)} If you do not need the data, {approve}"
             );
     }
 
@@ -133,15 +135,14 @@ internal static class LossRules
             used: 0
         );
         return context.Desired.Approvals.Contains(digest)
-            ? BootstrapRules.Founding(context, "the cluster that was here is lost, and a new one begins")
+            ? BootstrapRules.Founding(context, "creating a new cluster because the previous cluster was lost")
             : (context.Live.Record is null ? null : LostQuorumRules.Approved(context))
                 ?? new Blocked(
                     rule,
                     reason,
                     $"{bringBack}.{(context.Live.Record is null ? Remedy.None : LostQuorumRules.Ways(context))} "
-                        + $"If its data is not needed, put the "
-                        + $"annotation {new Cure.Approve(digest)} on the document in {context.Desired.Source.Path}, and a new, empty "
-                        + $"cluster begins"
+                        + $"If you do not need the data, add the annotation {new Cure.Approve(digest)} to the manifest in "
+                        + $"{context.Desired.Source.Path}. The operator then creates a new, empty cluster"
                 );
     }
 }

@@ -45,7 +45,7 @@ internal static class LostQuorumRules
         var ways = WaysOn(context).Select(way => By(way.With, way.Digest)).ToList();
         if (RestoreRequest.RestoreRefused(context) is { By.Approval: { } digest })
         {
-            ways.Add(By($"{RestoreRequest.Described(context, RestoreRequest.Asked(context)!)}, which spec.restore asks for", digest));
+            ways.Add(By($"{RestoreRequest.Described(context, RestoreRequest.Asked(context)!)}, as specified in spec.restore", digest));
         }
 
         if (ways.Count == 0)
@@ -53,10 +53,11 @@ internal static class LostQuorumRules
             return OtherVersion(context);
         }
 
-        return $"If that cannot be, approve in {context.Desired.Source.Path} that the cluster goes on {Remedy.Join("; or ", ways)}. What "
-            + $"is not in there is lost then; the volumes that are left are kept";
+        return $"If the members are permanently lost, approve a recovery in {context.Desired.Source.Path}. "
+        + $"{Remedy.Join(". ", ways)}. Any writes that are missing from the recovered data will be lost. "
+        + $"The remaining volumes are kept";
 
-        static Remedy By(string with, string digest) => $"with {with}, by {RestoreRequest.Annotation(digest)}";
+        static Remedy By(string with, string digest) => $"To recover from {with}, add {RestoreRequest.Annotation(digest)}";
     }
 
     /// <summary>
@@ -68,7 +69,7 @@ internal static class LostQuorumRules
         if (Survivor(context) is { } survivor)
         {
             yield return new(
-                $"what {context.Name(survivor.Index)} has stored, which has the longest log of those that answer",
+                $"the data of {context.Name(survivor.Index)} (the most up-to-date member that responds)",
                 DigestWith(context, survivor)
             )
             {
@@ -81,7 +82,7 @@ internal static class LostQuorumRules
             yield break;
         }
 
-        var taken = kept.Taken is { } time ? $" of {RestoreRequest.Shown(time)}" : "";
+        var taken = kept.Taken is { } time ? $" (taken {RestoreRequest.Shown(time)})" : "";
         if (kept.IsOn(context.Live.SnapshotClaim))
         {
             yield return new($"the snapshot {kept.File}{taken}", DigestWith(context, kept.File, kept)) { From = new(null, kept.File) };
@@ -90,7 +91,7 @@ internal static class LostQuorumRules
         // Also offer the copy in the object store, because the snapshot PVC may be on a lost node too.
         if (kept.Object is { } name && StoreOf(context, kept) is { } store)
         {
-            yield return new($"the snapshot {name} of bucket {store.Bucket}", DigestWith(context, name, kept))
+            yield return new($"the snapshot {name} in bucket {store.Bucket}", DigestWith(context, name, kept))
             {
                 From = new(null, name) { Store = store },
             };
@@ -105,8 +106,8 @@ internal static class LostQuorumRules
             return null;
         }
 
-        return $"If that cannot be, the newest snapshot is of etcd {newer.Of}: give spec.version {newer.Of} and spec.restore {{file: "
-            + $"{newer.File}}}";
+        return $"If the members are permanently lost, restore the newest snapshot, which was taken with etcd {newer.Of}. "
+        + $"Set spec.version to {newer.Of} and spec.restore to {{file: {newer.File}}}";
     }
 
     /// <summary>

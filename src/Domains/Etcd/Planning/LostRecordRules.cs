@@ -16,8 +16,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class LostRecordRules
 {
     private const string BringRecordBack =
-        "Put the record back, or delete those StatefulSets, ConfigMaps and claims if their data is no longer needed. Where a quorum of the "
-        + "members answers, the record is written anew";
+        "Restore the record. If you no longer need the data, delete the members' StatefulSets, ConfigMaps and PVCs instead. The operator "
+        + "rebuilds the record automatically if a quorum of the members responds";
 
     /// <summary>
     /// Rebuilds the cluster record. An unfinished change loses no progress, because progress is always derived from the etcd member list
@@ -41,22 +41,23 @@ internal static class LostRecordRules
 
         if (!context.Live.Settled)
         {
-            return new Progress("the members to be steady, before the record that is gone is written anew");
+            return new Progress("the cluster to stabilize before rebuilding the operator's missing record (ConfigMap)");
         }
 
         if (context.Live.RecordGone is null && context.Desired.StatusUnread is { } unread)
         {
-            return new Progress($"the status branch, which says which members have been there: {unread}");
+            return new Progress($"access to the status branch, to look up the cluster's previous members: {unread}");
         }
 
         if (Doubt(context, left, membership) is { } doubt && !context.Desired.Approvals.Contains(RebuildDigest(context, incarnation, left)))
         {
             return new Blocked(
                 EtcdBlockers.RecordLost,
-                $"the record, ConfigMap {context.Names.Record}, is gone, and {doubt}; nothing is changed until it is back",
-                $"Put it back. Or have it written anew, as etcd's list says and with git's document as what is in force: put the "
-                    + $"annotation {new Cure.Approve(RebuildDigest(context, incarnation, left))} on the document in "
-                    + $"{context.Desired.Source.Path}; members that are not listed then lose their volumes as soon as a quorum confirms it"
+                $"the operator's record (ConfigMap {context.Names.Record}) is missing and cannot be rebuilt safely: {doubt}. "
+                + "The operator makes no changes without the record",
+                $"Restore the ConfigMap. To rebuild the record from the etcd member list and the manifest in Git instead, add the "
+                + $"annotation {new Cure.Approve(RebuildDigest(context, incarnation, left))} to the manifest in "
+                + $"{context.Desired.Source.Path}. The volumes of unlisted members are deleted once a quorum confirms the list"
             );
         }
 
@@ -64,16 +65,17 @@ internal static class LostRecordRules
         {
             return new Blocked(
                 EtcdBlockers.RecordLost,
-                $"the record, ConfigMap {context.Names.Record}, is gone, and {context.NamesOf(left)} take encrypted connections alone, "
-                    + $"while {context.Desired.Source.Path} asks for plain text, which would cut off all clients; nothing is changed",
-                "Put it back; or give spec.tls as the members have it, and the record is written anew"
+                $"the operator's record (ConfigMap {context.Names.Record}) is missing and cannot be rebuilt safely. TLS is required on "
+                + $"{context.NamesOf(left)}, but {context.Desired.Source.Path} specifies plain text, which would disconnect all "
+                + "clients. The operator makes no changes",
+                "Restore the ConfigMap, or set spec.tls to match the running members so that the operator can rebuild the record"
             );
         }
 
         if (context.Live.Auth is null && context.Voters.Any(MaySayWhetherAuthIsOn))
         {
             return SafetyRules.AuthenticationEnabled(context)
-                ?? (Decision<EtcdStep>)new Progress("etcd to say whether its authentication is on, before the record is written anew");
+                ?? (Decision<EtcdStep>)new Progress("etcd's authentication status before rebuilding the operator's record (ConfigMap)");
         }
 
         return Write(
@@ -91,7 +93,7 @@ internal static class LostRecordRules
                 // From now on the manifest controls authentication, even if a user enabled it manually.
                 HasAuth = context.Live.Auth is { IsOn: true },
             },
-            $"the record was gone; {context.NamesOf(left)} are members of cluster {membership.ClusterId:x}, as etcd lists them"
+            $"rebuilding the missing record from the member list of cluster {membership.ClusterId:x} ({context.NamesOf(left)})"
         );
     }
 
@@ -108,7 +110,7 @@ internal static class LostRecordRules
 
         if (context.Live.RecordGone?.Whole is { } last)
         {
-            return Write(context, last, "the record was gone, and nothing can have changed that since it was last seen");
+            return Write(context, last, "restoring the missing record from the last observed copy, which is still current");
         }
 
         var digest = StartDigest(context, left);
@@ -119,8 +121,8 @@ internal static class LostRecordRules
 
         return new Refused(
             EtcdBlockers.LeftoversWithoutRecord,
-            $"there is no record, ConfigMap {context.Names.Record}, but objects of {context.NamesOf(left)} exist: data of an earlier "
-                + "cluster of this name, or of this cluster, may be on their volumes",
+            $"the operator's record (ConfigMap {context.Names.Record}) is missing, but Kubernetes objects of {context.NamesOf(left)} "
+            + "still exist. The volumes may contain data from this cluster or from an earlier cluster with the same name",
             AreStopped(context, left) ? WithStart(context, digest) : $"{BringRecordBack}"
         );
     }
@@ -139,8 +141,8 @@ internal static class LostRecordRules
 
     private static Remedy WithStart(EtcdPlanningContext context, string digest)
     {
-        const string Start = "Nothing starts them now: to have all of them started with what their volumes hold, and with the version in";
-        return $"{BringRecordBack}. {Start} {context.Desired.Source.Path}, put the annotation {new Cure.Approve(digest)} on that document";
+        return $"{BringRecordBack}. All members are currently stopped. To start them with their existing data and the etcd version in "
+        + $"{context.Desired.Source.Path}, add the annotation {new Cure.Approve(digest)} to that manifest";
     }
 
     /// <summary>
@@ -161,7 +163,7 @@ internal static class LostRecordRules
             ?? context.Desired.NewIncarnation;
         return left.FirstOrDefault(m => m.StatefulSet is null) is { } next
             ? new Act(new EtcdStep.RestoreMember(next.Index, VoterRole: false) { Incarnation = incarnation })
-            : new Progress($"a quorum of {context.NamesOf(left)} to answer, so that the record can be written anew");
+            : new Progress($"a quorum of {context.NamesOf(left)} to respond before rebuilding the operator's record (ConfigMap)");
     }
 
     private static string StartDigest(EtcdPlanningContext context, MemberLive[] left) =>
@@ -197,17 +199,17 @@ internal static class LostRecordRules
     {
         if (left.Where(m => m.Entry is null).ToArray() is { Length: > 0 } unlisted)
         {
-            return $"etcd does not list {context.NamesOf(unlisted)}";
+            return $"the etcd member list does not include {context.NamesOf(unlisted)}";
         }
 
         if (context.Live.OtherLists.Length > 0)
         {
-            return "the members do not list the same";
+            return "the members report different member lists";
         }
 
         if (context.Live.UnknownEntries.Length > 0)
         {
-            return "etcd lists members at addresses of no object";
+            return "etcd lists members whose addresses match no Kubernetes object";
         }
 
         if (
@@ -215,10 +217,10 @@ internal static class LostRecordRules
             { Length: > 0 } silent
         )
         {
-            return $"{context.NamesOf(silent)} does not answer or has lost objects";
+            return $"some members are unresponsive or have missing Kubernetes objects ({context.NamesOf(silent)})";
         }
 
-        return left.Any(m => MemberHealth.Status(m)!.ClusterId != membership.ClusterId) ? "members answer for different clusters" : null;
+        return left.Any(m => MemberHealth.Status(m)!.ClusterId != membership.ClusterId) ? "members report different cluster IDs" : null;
     }
 
     private static string RebuildDigest(EtcdPlanningContext context, string incarnation, MemberLive[] left) =>

@@ -34,7 +34,7 @@ internal static class MaintenanceRules
 
         if (IsBeingRead(context))
         {
-            return new Progress("the snapshot to be saved, since no member is defragmented while it is read");
+            return new Progress("the snapshot to finish before starting defragmentation");
         }
 
         return LeaderLast(context, m => IsToMakeRoom(context, m)) is { } next ? Gated(context, new EtcdStep.Defragment(next.Index)) : null;
@@ -68,11 +68,11 @@ internal static class MaintenanceRules
 
         return new(
             EtcdBlockers.NoSpace,
-            $"etcd takes no writes: {context.NamesOf(kept)} cannot be defragmented, "
-                + "which would give back room that its data does not need: "
+            "etcd has reached its storage quota and rejects writes. "
+            + $"Defragmentation would free space, but it failed on {context.NamesOf(kept)}: "
                 + kept[0].DefragmentationFault,
-            "Where its volume has no room for a second copy of the data, raise spec.storage.size, and it is tried again at once. "
-                + "Otherwise it is tried again automatically, less and less often"
+            "If the volume is too small for a second copy of the data, increase spec.storage.size, which triggers an immediate retry. "
+            + "Otherwise, the operator retries automatically at increasing intervals"
         );
     }
 
@@ -83,7 +83,7 @@ internal static class MaintenanceRules
     {
         if (context.Record.Defragmenting is { } index && (context.Member(index) is not { } last || !MemberHealth.IsSilent(last)))
         {
-            return Write(context, context.Record with { Defragmenting = null }, $"{context.Name(index)} is no longer defragmented");
+            return Write(context, context.Record with { Defragmenting = null }, $"defragmentation of {context.Name(index)} has ended");
         }
 
         if (context.Live.MaintenanceDue is not { } due || context.Intent is not null || IsBeingRead(context))
@@ -100,7 +100,7 @@ internal static class MaintenanceRules
                     Maintained = due,
                     Defragmented = null,
                 },
-                "no member that had no turn holds much more room than it needs"
+                "no more members need defragmentation in this maintenance run"
             );
         }
 

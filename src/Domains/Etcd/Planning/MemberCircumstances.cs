@@ -12,8 +12,7 @@ internal static class MemberCircumstances
     /// empty string if no reason is known.
     /// </summary>
     public static string Circumstances(IReadOnlyList<MemberLive> members) =>
-        string.Concat(members.Select(MemberHealth.Hindrance).OfType<string>().Distinct().Take(3).Select(reason => $"; {reason}"))
-        + LastWords(members);
+    InParentheses([.. members.Select(MemberHealth.Hindrance).OfType<string>().Distinct().Take(3), .. LastLogMessage(members)]);
 
     /// <summary>
     /// Returns a message suffix that explains why a member currently cannot start, or an empty string if no reason is known.
@@ -36,25 +35,27 @@ internal static class MemberCircumstances
         member.Pod switch
         {
             null when member.StatefulSet?.PodRefusal is not null =>
-                "Let the namespace's quota and policies pass the pod, or give a document whose pods they pass",
-            null => "Look at the events of its StatefulSet: a quota or an admission webhook may refuse the pod",
-            { Node: null } => "Give a nodeSelector, affinity, tolerations, resources and a storageClassName that some node can meet",
+                "Adjust the namespace's quota and policies to admit the pod, or change the manifest to comply with them",
+            null => "Check the StatefulSet's events. A quota or an admission webhook may be rejecting the pod",
+            { Node: null } => "Adjust nodeSelector, affinity, tolerations, resources or storageClassName so that the pod can be scheduled",
             { WaitingReason: { } reason } when reason.Contains("Image", StringComparison.Ordinal) =>
-                "Give a spec.version and a spec.image.repository that the registry has, and imagePullSecrets where it asks for them",
+                "Set spec.version and spec.image.repository to an existing image. If the registry requires a login, set imagePullSecrets",
             { Fault: not null, TerminationMessage: { } last } when IsOfNewerData(last) =>
-                "Give the spec.version that the data is of, or a later one",
-            { Fault: not null, WaitingReason: null } => "Give options that this release of etcd starts with",
-            _ => "Look at the pod's events and log",
+                "Set spec.version to the etcd version that wrote the data, or to a later version",
+            { Fault: not null, WaitingReason: null } => "Use only options that this etcd release supports",
+            _ => "Check the pod's events and logs",
         };
 
     /// <summary>Returns the kind and name of the object whose events explain why a member does not run.</summary>
     public static string Evented(EtcdPlanningContext context, MemberLive member) =>
         member.Pod is null ? $"StatefulSet {context.Name(member.Index)}" : $"pod {context.Names.Pod(member.Index)}";
 
-    public static string LastWords(IEnumerable<MemberLive> members) =>
-        string.Concat(
-            members.Select(m => FatalLine(m.Pod?.TerminationMessage)).OfType<string>().Take(1).Select(line => $"; last words: {line}")
-        );
+    public static string LastWords(IEnumerable<MemberLive> members) => InParentheses([.. LastLogMessage(members)]);
+
+    private static IEnumerable<string> LastLogMessage(IEnumerable<MemberLive> members) =>
+        members.Select(m => FatalLine(m.Pod?.TerminationMessage)).OfType<string>().Take(1).Select(line => $"etcd logged: {line}");
+
+    private static string InParentheses(string[] details) => details.Length == 0 ? "" : $" ({string.Join("; ", details)})";
 
     /// <summary>
     /// Returns whether etcd exited because its data is from a newer minor release. Matches the messages of etcd 3.6 and of earlier

@@ -67,8 +67,8 @@ internal static class ObjectRules
     public static Blocker PoliciesNotManaged() =>
         new(
             EtcdBlockers.NetworkPoliciesNotManaged,
-            "spec.networkPolicy says who may connect, and this operator is not told to make NetworkPolicies",
-            "Set etcd.networkPolicies: true in the operator's configuration, and give it the rights that deploy/rbac.yaml has"
+            "spec.networkPolicy is set, but the operator is not configured to manage NetworkPolicies",
+            "Set etcd.networkPolicies: true in the operator's configuration, and grant the permissions in deploy/rbac.yaml"
         );
 
     // Seal the boot ConfigMap as early as possible. Until then, a member that loses its data could rejoin under its old ID without
@@ -144,7 +144,7 @@ internal static class ObjectRules
             ),
             { StatefulSet: null, Pod.Terminating: false } => new Blocked(
                 EtcdBlockers.PodWithoutStatefulSet,
-                $"pod {context.Names.Pod(member.Index)} {whose}, and nothing stops it: its StatefulSet was deleted without it",
+                $"pod {context.Names.Pod(member.Index)} {whose}. No controller will stop the pod, because its StatefulSet was deleted",
                 $"Delete the pod: {new Cure.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index))}"
             ),
             { Entry: null, Pod: { Terminating: true, Uid: var uid } pod }
@@ -153,20 +153,20 @@ internal static class ObjectRules
                     && given == member.Index => new Act(new EtcdStep.GiveUpPod(member.Index, uid)),
             { Pod.StuckOn: { } node } => new Blocked(
                 EtcdBlockers.PodDoesNotEnd,
-                $"pod {context.Names.Pod(member.Index)} was told to end, and node {node} does not say that it has: the node is lost or cut "
-                    + "off, and the pod may still run there",
-                $"Bring the node back; or if it is gone for good: "
+                $"pod {context.Names.Pod(member.Index)} is stuck terminating, because node {node} is down or unreachable. "
+                + "The pod may still be running on that node",
+                $"Recover the node. If the node is permanently lost, force-delete the pod: "
                     + $"{new Cure.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index), IsForced: true)}"
             ),
-            { StatefulSet: not null } or { Pod: not null } => new Progress($"pod {context.Names.Pod(member.Index)} to end"),
+            { StatefulSet: not null } or { Pod: not null } => new Progress($"pod {context.Names.Pod(member.Index)} to terminate"),
             { Claim: { Terminating: false } claim } => withClaim ? new Act(new EtcdStep.DeleteClaim(member.Index, claim.Uid)) : null,
-            { Claim: not null } => new Progress($"claim {context.Names.Claim(member.Index)} to be gone"),
+            { Claim: not null } => new Progress($"PVC {context.Names.Claim(member.Index)} to be deleted"),
             _ => null,
         };
 
     /// <summary>Deletes the objects of several members, one member at a time. Returns null if no object remains to be deleted.</summary>
     public static Decision<EtcdStep>? DeleteObjects(EtcdPlanningContext context, IEnumerable<MemberLive> members, bool withClaims) =>
-        members.Select(member => DeleteObjects(context, member, withClaims, "runs")).FirstOrDefault(step => step is not null);
+        members.Select(member => DeleteObjects(context, member, withClaims, "is still running")).FirstOrDefault(step => step is not null);
 
     public static Act? ClientLabels(EtcdPlanningContext context)
     {

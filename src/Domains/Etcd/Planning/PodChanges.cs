@@ -18,8 +18,8 @@ internal static class PodChanges
         var after = JsonNode.Parse(desired.Spec)!.AsObject();
         foreach (var field in before.Concat(after).Select(entry => entry.Key).Distinct())
         {
-            var from = before[field]?.ToJsonString() ?? "none";
-            var to = after[field]?.ToJsonString() ?? "none";
+            var from = before[field]?.ToJsonString() ?? "unset";
+            var to = after[field]?.ToJsonString() ?? "unset";
             if (from != to)
             {
                 yield return from.Length + to.Length <= LongestShown ? $"{field} {from} -> {to}" : $"{field} changes";
@@ -28,7 +28,7 @@ internal static class PodChanges
 
         if (was with { Spec = desired.Spec } != desired)
         {
-            yield return "labels, annotations or the template of the pods change";
+            yield return "changes to the pod labels, annotations or template";
         }
     }
 }

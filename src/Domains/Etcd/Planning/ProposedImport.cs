@@ -16,22 +16,22 @@ internal static class ProposedImport
             desired.Cluster,
             $"{desired.Source.Path}:{desired.Source.Line}",
             desired.Source.Commit,
-            [$"new cluster of size {desired.Spec.Size}, etcd {desired.Spec.Version}, which takes over the etcd at {from.Endpoint}"],
+            [$"new cluster of size {desired.Spec.Size}, etcd {desired.Spec.Version}, imported from {from.Endpoint}"],
             [
                 new(
                     '+',
                     "TakeOver",
                     desired.Cluster.Name,
-                    $"take over the etcd at {from.Endpoint}, member by member, if it is as it has to be for that",
+                    $"import the cluster at {from.Endpoint} one member at a time, if it meets the import requirements",
                     [],
-                    "none, where clients know the members of both",
+                    "none, if clients are configured with both the old and the new endpoints",
                     RiskClass.None,
-                    "a tombstone gives it back",
+                    "add a tombstone to revert the import",
                     Minor: false
                 ),
             ],
             new(desired.Spec.Size, 0, 0, 0),
-            ["no member fails meanwhile; before every step that changes etcd the live cluster is observed again"],
+            ["no member fails during the change (the operator rechecks the cluster before each step that changes etcd)"],
             PlanVerdict.Changes,
             Stop: null
         )
@@ -39,8 +39,8 @@ internal static class ProposedImport
             Noun = "member",
             Warnings =
             [
-                $"the etcd at {from.Endpoint} is asked only after the merge, so it is not known whether it can be taken over; it is asked "
-                    + "before where the operator's configuration names it (repositories.allow.importFrom)",
+                $"cannot check whether the cluster at {from.Endpoint} can be imported, because the operator contacts it only after the "
+                + "merge. To check before the merge, add the address to repositories.allow.importFrom in the operator's configuration",
             ],
         };
 }

@@ -25,8 +25,8 @@ internal static class QuorumGateChecks
 
     private static GateCheck MembershipKnown(EtcdPlanningContext context) =>
         context.Live.Membership is { } membership
-            ? Ok(EtcdBlockers.MembershipKnown, $"a linearizable read lists {Count(membership.Entries.Length, "member")}")
-            : Waits(EtcdBlockers.MembershipKnown, "no linearizable read of the member list succeeded");
+            ? Ok(EtcdBlockers.MembershipKnown, $"a linearizable read returned {Count(membership.Entries.Length, "member")}")
+            : Waits(EtcdBlockers.MembershipKnown, "cannot read the member list from a quorum");
 
     private static GateCheck OneClusterId(EtcdPlanningContext context)
     {
@@ -37,17 +37,18 @@ internal static class QuorumGateChecks
             .Distinct()
             .ToArray();
         return ids.Length == 1 && (context.Record.ClusterId is not { } latched || latched == ids[0])
-            ? Ok(EtcdBlockers.OneClusterId, $"every member that answers is of cluster {ids[0]:x}")
+            ? Ok(EtcdBlockers.OneClusterId, $"all responding members report cluster ID {ids[0]:x}")
             : Stops(
                 EtcdBlockers.OneClusterId,
-                $"members answer for clusters {string.Join(", ", ids.Select(id => id.ToString("x", CultureInfo.InvariantCulture)))}"
+                "cluster ID mismatch: members report "
+                + string.Join(", ", ids.Select(id => id.ToString("x", CultureInfo.InvariantCulture)))
             );
     }
 
     private static GateCheck OneLeader(EtcdPlanningContext context) =>
         (context.Leader is { } leader ? context.Name(leader.Index) : context.ForeignLeader?.Member.Name) is { } name
-            ? Ok(EtcdBlockers.OneLeader, $"every member that answers follows {name}")
-            : Waits(EtcdBlockers.OneLeader, "the members that answer do not agree on a leader");
+            ? Ok(EtcdBlockers.OneLeader, $"all responding members report {name} as the leader")
+            : Waits(EtcdBlockers.OneLeader, "the responding members do not agree on a leader");
 
     private static GateCheck NoOtherLearner(EtcdPlanningContext context, IGatedStep step)
     {
@@ -55,7 +56,7 @@ internal static class QuorumGateChecks
         var others = step.Effect == GatedEffect.Promotes ? [] : context.Learners.Where(m => m.Index != step.Subject).ToArray();
         return others.Length == 0
             ? Ok(EtcdBlockers.NoOtherLearner, "no other member is a learner")
-            : Stops(EtcdBlockers.NoOtherLearner, $"{context.NamesOf(others)} is still a learner, and etcd takes one at a time");
+            : Stops(EtcdBlockers.NoOtherLearner, $"{context.NamesOf(others)} is still a learner, and etcd allows only one at a time");
     }
 
     private static GateCheck NoAlarm(EtcdPlanningContext context, IGatedStep step)
@@ -81,13 +82,13 @@ internal static class QuorumGateChecks
             .Concat(
                 AlarmRules.IsSomebodyCorrupt(context)
                 && step.Effect is GatedEffect.AddsLearner or GatedEffect.Promotes or GatedEffect.Restarts
-                    ? [$"{MemberAlarm.Corrupt} of a member that etcd does not name"]
+                    ? [$"{MemberAlarm.Corrupt} on an unidentified member"]
                     : []
             )
             .ToArray();
         return raised.Length == 0
-            ? Ok(EtcdBlockers.NoAlarm, "no member is said to be corrupt")
-            : Stops(EtcdBlockers.NoAlarm, $"alarms are raised: {string.Join(", ", raised)}");
+            ? Ok(EtcdBlockers.NoAlarm, "no corruption alarm blocks this step")
+            : Stops(EtcdBlockers.NoAlarm, $"etcd has active alarms: {string.Join(", ", raised)}");
     }
 
     private static GateCheck VotersAnswer(EtcdPlanningContext context, IGatedStep step)
@@ -105,24 +106,25 @@ internal static class QuorumGateChecks
             _ => null,
         };
         return did is null || silent.Length + foreign.Length == 0
-            ? Ok(EtcdBlockers.VotersAnswer, $"{context.HealthyCount} of {Count(context.VoterCount, "voter")} answer")
+            ? Ok(EtcdBlockers.VotersAnswer, $"{context.HealthyCount} of {Count(context.VoterCount, "voting member")} responding")
             : new(
                 EtcdBlockers.VotersAnswer,
                 false,
                 !silent.Any(MemberHealth.IsSilentForLong) && !foreign.Any(m => m.IsSilentForLong),
-                $"{context.NamesOfSilent} does not answer, and {(did == "removed" ? "nobody who does" : "nothing")} is {did} meanwhile"
+                $"no {(did == "added" ? "new" : "healthy")} member can be {did} while {context.NamesOfSilent} "
+                + $"{(silent.Length + foreign.Length == 1 ? "is" : "are")} unresponsive"
             );
     }
 
     private static GateCheck QuorumAfter(EtcdPlanningContext context, IGatedStep step)
     {
         var (voters, healthy) = After(context, step);
-        var says = $"{healthy} of {Count(voters, "voter")} healthy afterwards, quorum {Quorum.Majority(voters)}";
+        var says = $"this step leaves {healthy} of {Count(voters, "voting member")} healthy, and quorum requires {Quorum.Majority(voters)}";
         if (step.Effect == GatedEffect.Restarts && voters <= 2)
         {
             return Ok(
                 EtcdBlockers.QuorumAfter,
-                $"{says}: of {Count(voters, "voter")} none can be spared, and the outage is announced in the plan"
+                $"{says}. With only {Count(voters, "voting member")}, every restart causes an outage, as shown in the plan"
             );
         }
 
@@ -153,17 +155,17 @@ internal static class QuorumGateChecks
         // A promotion does not wait. The latest change is the learner's own addition, and etcd checks that the learner has caught up.
         if (step.Effect == GatedEffect.Promotes)
         {
-            return Ok(EtcdBlockers.Settled, "a promotion follows the learner's own arrival");
+            return Ok(EtcdBlockers.Settled, "promoting a learner does not require a stabilization period");
         }
 
         if (context.Live.Settled)
         {
-            return Ok(EtcdBlockers.Settled, "membership, leader and health have been steady");
+            return Ok(EtcdBlockers.Settled, "membership, leader and health are stable");
         }
 
         return IsRollingOn(context, step)
-            ? Ok(EtcdBlockers.Settled, "the change has proven itself, and every voter is level with the leader")
-            : Waits(EtcdBlockers.Settled, "membership, leader or health changed a moment ago");
+            ? Ok(EtcdBlockers.Settled, "earlier restarts succeeded, and all voting members have caught up with the leader")
+            : Waits(EtcdBlockers.Settled, "the cluster is still stabilizing after a change in membership, leader or health");
     }
 
     /// <summary>

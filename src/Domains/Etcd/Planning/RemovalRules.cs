@@ -23,15 +23,15 @@ internal static class RemovalRules
         {
             { Entry: { } entry } when entry.Id != remove.MemberId => new Blocked(
                 EtcdBlockers.MemberAddedByHand,
-                $"etcd lists {context.Name(remove.Index)} under another id than the one that was to be removed: someone added it again",
-                $"Remove it with etcdctl member remove {entry.Id:x}"
+                $"{context.Name(remove.Index)} was manually added back with a new member ID while the operator was removing it",
+                $"Remove the member with etcdctl member remove {entry.Id:x}"
             ),
             { Entry: not null } member => Leave(context, member, remove),
             var gone => ObjectRules.DeleteObjects(
                 context,
                 gone,
                 withClaim: !RetentionRules.IsRetained(context, gone),
-                "is of a member that etcd no longer lists"
+                "belongs to a member that was removed from etcd"
             )
                 ?? Write(
                     context,
@@ -41,7 +41,7 @@ internal static class RemovalRules
                         Voters = remove.Reason == RemovalReason.Shrink ? context.Voters.Length : context.Record.Voters,
                         HasBegun = remove.Reason == RemovalReason.Shrink || context.Record.HasBegun,
                     },
-                    $"{context.Name(gone.Index)} is gone"
+                    $"{context.Name(gone.Index)} has been removed"
                 ),
         };
     }
@@ -61,7 +61,7 @@ internal static class RemovalRules
                 {
                     Intent = new EtcdIntent.Add(member.Index),
                 },
-                $"{context.Name(member.Index)} answers after all and continues to join"
+                $"resuming the addition of {context.Name(member.Index)} because it now responds"
             );
         }
 
@@ -73,7 +73,7 @@ internal static class RemovalRules
                 {
                     Intent = null,
                 },
-                $"{context.Name(member.Index)} stays: that it is discarded is approved no longer"
+                $"keeping {context.Name(member.Index)} because the approval to discard it was withdrawn"
             );
         }
 
@@ -90,7 +90,7 @@ internal static class RemovalRules
                 {
                     Intent = null,
                 },
-                $"{context.Name(member.Index)} stays: its alarm was disarmed"
+                $"keeping {context.Name(member.Index)} because its alarm was disarmed"
             );
         }
 
@@ -103,7 +103,7 @@ internal static class RemovalRules
                 {
                     Intent = null,
                 },
-                $"{context.Name(member.Index)} stays: {context.Size} are left already"
+                $"keeping {context.Name(member.Index)} because removing it would shrink the cluster below size {context.Size}"
             );
         }
 
@@ -154,7 +154,7 @@ internal static class RemovalRules
 
         if (!MemberHealth.IsSilent(member))
         {
-            return Stays("answers again");
+            return Stays("it is responding again");
         }
 
         if (MemberHealth.IsWiped(member))
@@ -164,7 +164,7 @@ internal static class RemovalRules
 
         if (MemberHealth.IsOutOfReach(member))
         {
-            return Stays("answers again, though not us,");
+            return Stays("its pod is ready again, although the operator cannot reach it");
         }
 
         if (HinderedMember.IsReplacementApproved(context, member))
@@ -174,12 +174,12 @@ internal static class RemovalRules
 
         if (MemberHealth.Hindrance(member) is { } hindrance)
         {
-            return Stays($"cannot answer ({hindrance})");
+            return Stays($"Kubernetes cannot run its pod ({hindrance})");
         }
 
         return MemberHealth.IsSilentBeyondGrace(member)
             ? null
-            : new Progress($"{context.Name(member.Index)} to answer again, or to be silent beyond the grace period");
+            : new Progress($"{context.Name(member.Index)} to respond or for the grace period to expire");
 
         Decision<EtcdStep> Stays(string why) =>
             Write(
@@ -188,7 +188,7 @@ internal static class RemovalRules
                 {
                     Intent = null,
                 },
-                $"{context.Name(member.Index)} {why} and stays"
+                $"keeping {context.Name(member.Index)} because {why}"
             );
     }
 }

@@ -20,7 +20,7 @@ internal static class RepairRules
                 {
                     Intent = new EtcdIntent.Add(learner.Index),
                 },
-                $"{context.Name(learner.Index)} is listed as a learner and is brought in"
+                $"resuming the addition of {context.Name(learner.Index)}, which etcd lists as a learner"
             )
             : null;
 
@@ -46,7 +46,7 @@ internal static class RepairRules
             context.Lost is { } lost
             && MemberHealth.IsSilentBeyondGrace(lost)
             && !(context.Intent is EtcdIntent.Update { Index: var restarted } && restarted == lost.Index)
-            ? Replace(context, lost, RemovalReason.Lost, "has not answered beyond the grace period")
+            ? Replace(context, lost, RemovalReason.Lost, "did not respond within the grace period")
             : null;
     }
 
@@ -82,7 +82,7 @@ internal static class RepairRules
                     {
                         Intent = new EtcdIntent.Remove(broken.Index, entry.Id, reason) { GivenUp = isGivenUp },
                     },
-                    $"{context.Name(broken.Index)} {because} and is replaced"
+                    $"{context.Name(broken.Index)} {because} and will be replaced"
                 )
         );
     }
@@ -104,22 +104,22 @@ internal static class RepairRules
         {
             return new Blocked(
                 EtcdBlockers.SeveralMembersSilent,
-                $"{context.NamesOf(silent)} do not answer at once, which looks like an outage around them rather than their own",
-                "Bring them back; a member is replaced only while all others answer"
+                $"{context.NamesOf(silent)} are unresponsive at the same time, which suggests a node or network outage",
+                "Recover the members. The operator replaces a member only while all other members respond"
             );
         }
 
         return silent.Where(m => MemberHealth.IsSilentForLong(m) && MemberHealth.IsOutOfReach(m)).ToArray() is { Length: > 0 } cut
             ? OutOfReach(context, cut)
-            : new Progress($"{context.NamesOf(silent)} to answer again");
+            : new Progress($"{context.NamesOf(silent)} to respond again");
     }
 
     public static Decision<EtcdStep>.Blocked OutOfReach(EtcdPlanningContext context, MemberLive[] cut) =>
         new(
             EtcdBlockers.MemberOutOfReach,
-            $"{context.NamesOf(cut)} {(cut.Length == 1 ? "does" : "do")} not answer this operator, and the kubelet finds "
-                + $"{(cut.Length == 1 ? "it" : "them")} ready: what is broken is the way there, so nothing is replaced",
-            $"Let the operator reach port 2379 of {string.Join(", ", cut.Select(m => $"pod {context.Names.Pod(m.Index)}"))} (network "
-                + "policies, routes); if a member is dead after all, delete its pod"
+            $"cannot reach {context.NamesOf(cut)}, although the kubelet reports the {(cut.Length == 1 ? "pod" : "pods")} as ready. "
+            + "This indicates a network problem, so the operator does not replace any member",
+            $"Allow the operator to reach port 2379 of {string.Join(", ", cut.Select(m => $"pod {context.Names.Pod(m.Index)}"))} (check "
+            + "network policies and routes). If a member has actually failed, delete its pod"
         );
 }

@@ -46,11 +46,11 @@ internal static class RestoreRequest
         return new(
             new Blocker(
                 ReconcileBlockers.NeedsApproval,
-                $"spec.restore puts {Described(context, from)} in the place of all that this cluster has stored, and what was written "
-                    + $"since is lost{Unlisted(context, from)}; nothing of this commit is applied",
-                $"If that is meant, put {Annotation(Digest(context, from))} on the document in {context.Desired.Source.Path}: the cluster "
-                    + $"stops once the snapshot is restored, and comes back with it; the volumes that it has now are kept. To leave the "
-                    + $"data as it is, remove spec.restore"
+                $"spec.restore would replace all data in this cluster with {Described(context, from)}. All later writes would be "
+                + $"lost{Unlisted(context, from)}. No changes from this commit are applied",
+                $"To approve the restore, add {Annotation(Digest(context, from))} to the manifest in {context.Desired.Source.Path}. The "
+                + $"operator then restores the snapshot, stops the cluster and restarts it with the restored data. The current "
+                + $"volumes are kept. To cancel the restore, remove spec.restore"
             )
             {
                 Approval = Digest(context, from),
@@ -70,7 +70,8 @@ internal static class RestoreRequest
         }
 
         var files = KeptSnapshot.AllOf(context.Record).Where(kept => kept.IsOn(context.Live.SnapshotClaim)).Select(kept => kept.File);
-        return $"; this operator knows of no {from.File} there (it has kept: {string.Join(", ", files.DefaultIfEmpty("none"))})";
+        return $". The operator has no record of {from.File} on that PVC "
+        + $"(known snapshots: {string.Join(", ", files.DefaultIfEmpty("none"))})";
     }
 
     public static bool IsOnOwnClaim(EtcdPlanningContext context, EtcdRestore from) =>
@@ -88,9 +89,8 @@ internal static class RestoreRequest
         {
             return new(
                 EtcdBlockers.RestoreFailed,
-                "spec.restore comes while the cluster takes over another one, whose members are still in it; nothing of this commit is "
-                    + "applied",
-                "Remove spec.restore, and give it again once the others have left"
+                "cannot apply spec.restore while an import is in progress. No changes from this commit are applied",
+                "Remove spec.restore, and add it again after all members of the source cluster have been removed"
             );
         }
 
@@ -98,9 +98,9 @@ internal static class RestoreRequest
         {
             return new(
                 EtcdBlockers.RestoreFailed,
-                $"spec.restore comes with another {(was.Tls != desired.Tls ? "spec.tls" : "spec.networkPolicy")}, which members go over to "
-                    + "one by one, and all of them stop for a restore; nothing of this commit is applied",
-                "Make it two commits, and the second once the first is carried out"
+                $"cannot combine spec.restore with a change to {(was.Tls != desired.Tls ? "spec.tls" : "spec.networkPolicy")}. That change "
+                + "is rolled out one member at a time, but a restore stops all members. No changes from this commit are applied",
+                "Split the change into two commits. Merge the second commit after the first has been applied"
             );
         }
 
@@ -108,8 +108,8 @@ internal static class RestoreRequest
         {
             return new(
                 EtcdBlockers.AuthorityUnusable,
-                $"spec.restore needs a certificate for a new member, and none can be signed: {fault}; nothing of this commit is applied",
-                $"Put Secret {desired.Tls.Outside ?? context.Names.Authority} back as it was, and it resumes automatically"
+                $"cannot issue the member certificate that spec.restore requires: {fault}. No changes from this commit are applied",
+                $"Restore Secret {desired.Tls.Outside ?? context.Names.Authority}. The operator then resumes automatically"
             );
         }
 
@@ -117,8 +117,8 @@ internal static class RestoreRequest
             ? other with
             {
                 Reason =
-                    $"{Described(context, from)} is of etcd {of}, and spec.version is {desired.Version}: {other.Reason}; nothing of "
-                    + "this commit is applied",
+                    $"{Described(context, from)} was created by etcd {of}, but spec.version is {desired.Version}: {other.Reason}. "
+                    + "No changes from this commit are applied",
             }
             : AuthenticationRules.CutOff(context, was, desired)?.By;
     }
@@ -129,7 +129,7 @@ internal static class RestoreRequest
 
     public static string Described(EtcdPlanningContext context, EtcdRestore from) =>
         from.Describe(context.Names.SnapshotClaim)
-        + (KeptSnapshots.Find(context, from) is { Taken: { } taken } ? $" of {Shown(taken)}" : "");
+        + (KeptSnapshots.Find(context, from) is { Taken: { } taken } ? $" (taken {Shown(taken)})" : "");
 
     /// <summary>
     /// Returns the approval digest for a restore. Snapshot file names are reused in rotation, so the digest includes the purpose and time

@@ -31,16 +31,16 @@ internal static class RestoreRules
             return new Blocked(
                 unfit with
                 {
-                    Reason = $"{what} is not restored: {unfit.Reason}",
-                    Remediation = $"{unfit.Remediation}; {or}",
+                    Reason = $"cannot restore {what}: {unfit.Reason}",
+                    Remediation = $"{unfit.Remediation}, {or}",
                 }
             );
         }
 
         return context.Live.Restore switch
         {
-            { Terminating: true } => new Progress($"pod {pod} to end"),
-            null when claim is { Terminating: true } => new Progress($"claim {context.Names.Claim(seed)} to be gone"),
+            { Terminating: true } => new Progress($"pod {pod} to terminate"),
+            null when claim is { Terminating: true } => new Progress($"PVC {context.Names.Claim(seed)} to be deleted"),
 
             // The volume may contain a partial restore, and etcd's restore tool requires an empty directory.
             null when claim is not null => new Act(new EtcdStep.DeleteClaim(seed, claim.Uid)),
@@ -66,13 +66,13 @@ internal static class RestoreRules
             { State: SnapshotState.Verified, Uid: var uid } => new Act(new EtcdStep.EndRestore(uid)),
             { State: SnapshotState.Failed, Fault: var fault } => new Blocked(
                 EtcdBlockers.RestoreFailed,
-                $"{what} could not be restored: {MemberCircumstances.FatalLine(fault) ?? "its pod failed"}",
-                $"Fix that, then {new Cure.DeletePod(context.Names.Cluster.Namespace, pod)}, and it is tried again; {or}"
+                $"cannot restore {what}: {MemberCircumstances.FatalLine(fault) ?? "the restore pod failed"}",
+                $"Fix the error and retry with {new Cure.DeletePod(context.Names.Cluster.Namespace, pod)}, {or}"
             ),
             { CannotStart: true, WaitingReason: { } reason } => new Blocked(
                 EtcdBlockers.RestoreFailed,
-                $"{what} is not restored, since Kubernetes does not run pod {pod}: {reason}",
-                $"Fix what Kubernetes names, and it resumes automatically; {or}"
+                $"cannot restore {what}, because pod {pod} cannot start: {reason}",
+                $"The operator resumes automatically when the pod starts. Fix the problem that Kubernetes reports, {or}"
             ),
             { WaitingReason: { } reason } => new Progress($"{what} to be restored: {reason}"),
             { } restoring => new Progress($"{what} to be restored{KeptSnapshots.Doing(pod, restoring)}"),
@@ -94,7 +94,7 @@ internal static class RestoreRules
         context.Live.Restore switch
         {
             null => null,
-            { Terminating: true } => new Progress($"pod {context.Names.RestorePod} to end"),
+            { Terminating: true } => new Progress($"pod {context.Names.RestorePod} to terminate"),
             { Uid: var uid } => new Act(new EtcdStep.EndRestore(uid)),
         };
 }

@@ -48,16 +48,16 @@ internal static class RetentionRules
 
         if (!context.Live.Settled)
         {
-            return new Progress("the members in the place of those that were replaced to stay");
+            return new Progress("the cluster to stabilize before deleting the volumes of replaced members");
         }
 
         if (context.Live.RetainedVolumes.FirstOrDefault() is not { } kept)
         {
-            return Write(context, context.Record with { Retained = null }, "the volumes of the members that were replaced are gone");
+            return Write(context, context.Record with { Retained = null }, "the volumes of the replaced members have been deleted");
         }
 
         return kept.Claim.Terminating
-            ? new Progress($"claim {context.Names.Claim(kept.Index)} to be gone")
+            ? new Progress($"PVC {context.Names.Claim(kept.Index)} to be deleted")
             : new Act(new EtcdStep.DeleteClaim(kept.Index, kept.Claim.Uid));
     }
 }

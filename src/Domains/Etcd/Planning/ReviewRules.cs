@@ -56,8 +56,8 @@ internal static class ReviewRules
             {
                 Held = new(context.Desired.Spec, Reviewed(context)!) { Commit = context.Desired.Source.Commit },
             },
-            $"the document of {PlanText.ShortCommit(context.Desired.Source.Commit)} is held back, its plan is worse than what was "
-                + $"reviewed: {worse}"
+            $"postponing commit {PlanText.ShortCommit(context.Desired.Source.Commit)} because its current plan is riskier than the "
+            + $"reviewed plan: {worse}"
         );
     }
 }

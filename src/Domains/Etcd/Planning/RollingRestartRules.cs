@@ -70,7 +70,7 @@ internal static class RollingRestartRules
                         {
                             Intent = new EtcdIntent.Update(next.Index, MemberHealth.VersionOf(next)),
                         },
-                        $"{context.Name(next.Index)} is restarted"
+                        $"{context.Name(next.Index)} will be restarted"
                     )
             );
     }
@@ -113,7 +113,7 @@ internal static class RollingRestartRules
                     {
                         Intent = new EtcdIntent.Remove(victim.Index, victim.Entry!.Id, RemovalReason.Shrink),
                     },
-                    $"{context.Name(victim.Index)} leaves"
+                    $"{context.Name(victim.Index)} will be removed"
                 )
         );
     }
@@ -128,16 +128,16 @@ internal static class RollingRestartRules
         var version = context.Accepted.Spec.Version;
         return context.Voters.FirstOrDefault(m => m.Index == index) switch
         {
-            null => Write(context, context.Record with { Intent = null }, $"{context.Name(index)} is no longer a voter"),
+            null => Write(context, context.Record with { Intent = null }, $"{context.Name(index)} is no longer a voting member"),
             var member when IsToRestart(context, member) && context.Voters.Length > 1 && context.Leader?.Index == index => LeadsNow(
                 context,
                 member
             ),
             var member when IsToRestart(context, member) => DowngradeRules.ReadyFirst(context) ?? Gated(context, Update(context, member)),
-            var member when !MemberHealth.IsHealthyVoter(member) => new Progress($"{context.Name(index)} to come back with {version}"),
+            var member when !MemberHealth.IsHealthyVoter(member) => new Progress($"{context.Name(index)} to restart with etcd {version}"),
             var member when MemberHealth.VersionOf(member) != version => AnotherVersionAnswers(context, member),
             var member when !context.IsCaughtUp(member) => new Progress($"{context.Name(index)} to catch up with the leader"),
-            _ => Write(context, context.Record with { Intent = null, HasBegun = true }, $"{context.Name(index)} is back with {version}"),
+            _ => Write(context, context.Record with { Intent = null, HasBegun = true }, $"{context.Name(index)} restarted with {version}"),
         };
     }
 
@@ -156,9 +156,9 @@ internal static class RollingRestartRules
     private static Blocked AnotherVersionAnswers(EtcdPlanningContext context, MemberLive member) =>
         new(
             EtcdBlockers.AnotherVersionAnswers,
-            $"{context.Name(member.Index)} runs {member.Pod?.Image ?? "its image"} and answers as etcd "
-                + $"{MemberHealth.Status(member)!.Version}, not as {context.Accepted.Spec.Version}",
-            "Give the version that this image holds, or an image that holds this version"
+            $"{context.Name(member.Index)} runs {member.Pod?.Image ?? "an unknown image"} and reports etcd "
+            + $"{MemberHealth.Status(member)!.Version}, but spec.version is {context.Accepted.Spec.Version}",
+            "Set spec.version to the etcd version in the image, or use an image that matches spec.version"
         );
 
     /// <summary>
@@ -168,7 +168,7 @@ internal static class RollingRestartRules
     private static Decision<EtcdStep> LeadsNow(EtcdPlanningContext context, MemberLive member) =>
         Updated(context, member) is { Entry: { } to } successor
             ? Gated(context, new EtcdStep.MoveLeader(member.Index, member.Entry!.Id, successor.Index, to.Id))
-            : Write(context, context.Record with { Intent = null }, $"{context.Name(member.Index)} leads now, so its turn comes later");
+            : Write(context, context.Record with { Intent = null }, $"{context.Name(member.Index)} became leader and will restart later");
 
     /// <summary>Returns whether the member is outdated, or the cluster record requests a restart of the member's current pod.</summary>
     public static bool IsToRestart(EtcdPlanningContext context, MemberLive member) =>

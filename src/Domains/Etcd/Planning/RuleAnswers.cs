@@ -20,10 +20,10 @@ internal static class RuleAnswers
         return result switch
         {
             { Open: true } => new Act(then?.Invoke() ?? step),
-            { FirstBlocker: { Passes: true } soon } => new Progress($"{soon.Says} (before: {sentence})"),
+            { FirstBlocker: { Passes: true } soon } => new Progress($"safety checks to pass: {soon.Says} (next step: {sentence})"),
             _ when context.Hindered is { IsEmpty: false } held => HinderedMember.Hindered(context, held),
-            { FirstBlocker: { } blocker } => new Blocked(blocker.Rule, $"{sentence} is held back: {blocker.Says}", Remediation(blocker)),
-            _ => throw new InvalidOperationException("A gate is either open or has a blocker"),
+            { FirstBlocker: { } blocker } => new Blocked(blocker.Rule, $"cannot {sentence}: {blocker.Says}", Remediation(blocker)),
+            _ => throw new InvalidOperationException("The quorum gate is closed but reports no blocker"),
         };
     }
 
@@ -35,17 +35,17 @@ internal static class RuleAnswers
     {
         if (blocker.Rule == EtcdBlockers.NoAlarm)
         {
-            return "It resumes automatically once the corrupt member is replaced";
+            return "The operator resumes automatically when the corrupt member has been replaced";
         }
 
         if (blocker.Rule == EtcdBlockers.OneClusterId)
         {
-            return "Find out where the other cluster came from (a restored or copied volume), and take it away";
+            return "Find and remove the source of the other cluster ID, such as a restored or copied volume";
         }
 
         return blocker.Rule == EtcdBlockers.NoOtherLearner
-            ? "It resumes automatically once that member votes or has left"
-            : "It resumes automatically once the members answer and are healthy";
+            ? "The operator resumes automatically when the learner has been promoted or removed"
+            : "The operator resumes automatically when the members respond and are healthy";
     }
 
     /// <summary>Returns the blocker that pauses an approved deletion of data until the approval can be read again.</summary>
@@ -53,9 +53,10 @@ internal static class RuleAnswers
     public static Blocked ApprovalUnread(EtcdPlanningContext context, string what) =>
         new(
             EtcdBlockers.ApprovalUnread,
-            $"{what}, as somebody has approved, and {context.Desired.Source.Path} cannot be used since this operator was started: no more "
-                + "data is deleted until it can",
-            "Correct the document. With the approval in it this continues; without, what is left is kept"
+            $"{what}. The operator cannot confirm the approval, because {context.Desired.Source.Path} has been unreadable or invalid "
+            + "since the operator started. Data deletion is paused",
+            "Correct the manifest in Git. If the manifest still has the approval, the deletion continues. Otherwise, the remaining data "
+            + "is kept"
         );
 
     /// <summary>

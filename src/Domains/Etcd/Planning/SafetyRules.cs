@@ -15,8 +15,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class SafetyRules
 {
     private const string BringThemBack =
-        "Bring enough members back, and it resumes automatically. Where the document keeps them from running (nodeSelector, image, "
-        + "resources), correct it in git: those that do not run are restarted with it";
+        "Recover enough members to form a quorum. The operator then resumes automatically. If the manifest prevents members from starting "
+        + "(nodeSelector, image, resources), correct it in Git. The operator then restarts those members";
 
     /// <summary>
     /// Rejects a manifest that was written for another operator if that operator still runs the cluster. A second cluster would be empty,
@@ -32,12 +32,12 @@ internal static class SafetyRules
 
         return new(
             EtcdBlockers.ClusterOfOtherOperator,
-            $"the document is one of {project}, and {namesake} is there, as that operator has one for each of its clusters: this one "
-                + "is not taken over, and none is made beside it",
-            "To leave it to that operator, take the document's group out of repositories.alsoRead in this operator's configuration. To "
-                + "move it, have gitops-operator convert write the document anew, and give it another metadata.name and restore: "
-                + "{endpoint: URL} for a copy of the data (docs/etcd/migration.md). If the data may go, delete the cluster in that "
-                + "operator's way"
+            $"the manifest was written for {project}, and {namesake} exists, which indicates that the other operator already runs this "
+            + "cluster. GitOps Operator does not adopt the cluster or create a duplicate",
+            "To leave the cluster with the other operator, remove the manifest's API group from repositories.alsoRead in the GitOps "
+            + "Operator configuration. To migrate the cluster, run gitops-operator convert, choose a different metadata.name, and set "
+            + "restore: {endpoint: URL} to copy the data (docs/etcd/migration.md). If you do not need the data, delete the cluster "
+            + "through the other operator"
         );
     }
 
@@ -50,10 +50,10 @@ internal static class SafetyRules
 
         return new(
             ReconcileBlockers.ForeignObjects,
-            $"objects with this cluster's names belong to someone else: {string.Join(", ", context.Live.Foreign)}",
-            $"{ReconcileBlockers.ForeignObjectsRemediation}. Where somebody has changed the labels of an object of this cluster, give "
-                + $"{ObjectLabels.Owner}: {context.Desired.Owner.Label} and {ObjectLabels.Cluster}: {context.Desired.Cluster.Name} back to "
-                + "it. A cluster made by other means is taken over by a new one, or copied (docs/etcd/migration.md)"
+            $"objects with the same names already exist and have a different owner: {string.Join(", ", context.Live.Foreign)}",
+            $"{ReconcileBlockers.ForeignObjectsRemediation}. If one of this cluster's objects was relabeled, restore the labels "
+            + $"{ObjectLabels.Owner}: {context.Desired.Owner.Label} and {ObjectLabels.Cluster}: {context.Desired.Cluster.Name}. "
+            + "To migrate a cluster that another tool created, import or copy it into a new cluster (docs/etcd/migration.md)"
         );
     }
 
@@ -66,8 +66,9 @@ internal static class SafetyRules
 
         return new(
             EtcdBlockers.RecordUnreadable,
-            $"the record, ConfigMap {context.Names.Record}, cannot be read: {fault}",
-            "Put its last good content back; guessing what was in flight could remove a member twice"
+            $"cannot read the operator's record (ConfigMap {context.Names.Record}): {fault}",
+            "Restore the last valid version of the ConfigMap. The operator does not guess which change was in progress, because a wrong "
+            + "guess could repeat a member removal"
         );
     }
 
@@ -80,9 +81,9 @@ internal static class SafetyRules
 
         return new(
             EtcdBlockers.ForeignOwner,
-            $"the record, ConfigMap {context.Names.Record}, belongs to operator '{record.OwnerId}', "
-                + $"this one is '{context.Desired.Owner.Value}'",
-            "Let the other operator manage the cluster, or give this one the same operator id after the other has stopped"
+            $"the cluster's record (ConfigMap {context.Names.Record}) belongs to operator '{record.OwnerId}', "
+            + $"but this operator's ID is '{context.Desired.Owner.Value}'",
+            "Let the other operator manage the cluster, or stop the other operator and assign its ID to this operator"
         );
     }
 
@@ -100,7 +101,7 @@ internal static class SafetyRules
         if (other is { IsTold: false, Name: var name } && context.Live.Record is { } record)
         {
             return new Act(
-                new EtcdStep.WriteRecord(record, $"{name} writes it in turn with this operator, and neither changes anything any more")
+                new EtcdStep.WriteRecord(record, $"another operator ({name}) also writes this record, so both operators will pause")
                 {
                     Contender = name,
                 }
@@ -109,10 +110,10 @@ internal static class SafetyRules
 
         return new Blocked(
             EtcdBlockers.OtherOperator,
-            $"{other.Name} writes the record of this cluster in turn with this operator: both have the operator id "
-                + $"'{context.Desired.Owner.Value}' and not the same lease, so each undoes what the other does"
-                + (context.Live.Record?.Accepted is { } accepted ? $"; last accepted was {accepted.Path} at {accepted.Commit}" : ""),
-            "Stop one of them, or give it another operator id. This one continues when the other has written nothing for "
+            $"another operator ({other.Name}) also writes this cluster's record (ConfigMap). Both operators have the ID "
+            + $"'{context.Desired.Owner.Value}' but use different Leases, so they undo each other's changes"
+            + (context.Live.Record?.Accepted is { } accepted ? $". Last accepted manifest: {accepted.Path} at {accepted.Commit}" : ""),
+            "Stop one operator, or change its ID. This operator resumes automatically when the other operator has made no writes for "
                 + $"{RecordWriters.Quiet.TotalMinutes:0} minutes"
         );
     }
@@ -132,7 +133,7 @@ internal static class SafetyRules
                 {
                     Suspended = suspends,
                 },
-                suspends ? "nothing is changed while spec.suspend is true" : "spec.suspend is not true any more"
+                suspends ? "pausing all changes because spec.suspend is true" : "resuming changes because spec.suspend is no longer true"
             );
         }
 
@@ -151,9 +152,9 @@ internal static class SafetyRules
 
         return new(
             EtcdBlockers.IndexAheadOfRecord,
-            $"{context.NamesOf(ahead)} exists, though the record says that the next index is {context.Record.NextIndex}: the record is "
-                + "older than the cluster",
-            $"Put the newest content of ConfigMap {context.Names.Record} back"
+            $"the operator's record (ConfigMap) is out of date: it shows {context.Record.NextIndex} as the next unused member index, "
+            + $"but the cluster already has {context.NamesOf(ahead)}",
+            $"Restore the newest version of ConfigMap {context.Names.Record}"
         );
     }
 
@@ -172,9 +173,10 @@ internal static class SafetyRules
 
         return new(
             EtcdBlockers.OtherClusterId,
-            $"{(strays.Length == 0 ? "the member list" : context.NamesOf(strays))} answers for another etcd cluster than {latched:x}, "
-                + "which the record remembers",
-            "Find out where that cluster came from (a restored or copied volume, a second writer); nothing is changed meanwhile"
+            $"cluster ID mismatch: the operator's record (ConfigMap) has ID {latched:x}, "
+            + $"but {(strays.Length == 0 ? "the etcd member list" : context.NamesOf(strays))} reported a different ID",
+            "Find the source of the other cluster ID, such as a restored or copied volume or a second writer. The operator makes no "
+            + "changes until the IDs match"
         );
     }
 
@@ -194,7 +196,7 @@ internal static class SafetyRules
                 {
                     Accepted = accepted with { Spec = read },
                 },
-                $"what {accepted.Path} says at {accepted.Commit} is in force: the record said otherwise of the same document"
+                $"reverting an edit to the recorded spec, which no longer matched {accepted.Path} at {accepted.Commit}"
             )
             : null;
 
@@ -219,9 +221,9 @@ internal static class SafetyRules
 
         return new Blocked(
             EtcdBlockers.UnknownMembers,
-            "etcd lists members at addresses that this cluster never gave out: "
+            "etcd lists unknown members at addresses that the operator did not assign: "
                 + $"{string.Join(", ", unknown.Select(entry => entry.PeerUrl))}",
-            "Remove them with etcdctl member remove, if they are not meant to be there"
+            "If you do not need these members, remove them with etcdctl member remove"
         );
     }
 
@@ -233,10 +235,10 @@ internal static class SafetyRules
         context.Live.Members.Any(m => m.Endpoint is EndpointLive.Closed or EndpointLive.Reachable { Status.NeedsUser: true })
             ? new(
                 EtcdBlockers.AuthenticationEnabled,
-                "etcd's authentication is on, and this operator has no user there: the members run and serve clients, and none is added, "
-                    + "removed or restarted",
-                "Have somebody with etcd's root user run etcdctl auth disable. Over TLS this operator connects as root, and spec.auth has "
-                    + "it switch authentication on again"
+                "cannot add, remove or restart members: etcd authentication is enabled, and the operator has no etcd user. "
+                + "The members continue to serve clients",
+                "Run etcdctl auth disable as the etcd root user. To enable authentication again, configure TLS and set spec.auth. "
+                + "The operator then connects as root"
             )
             : null;
 
@@ -275,8 +277,8 @@ internal static class SafetyRules
             return LostQuorumRules.Approved(context)
                 ?? new Blocked(
                     EtcdBlockers.QuorumLost,
-                    $"the member list cannot be read: {context.NamesOf(context.Live.Members)} can reach no majority, and of the others "
-                        + "neither a pod nor a volume is left",
+                    $"cannot read the member list: {context.NamesOf(context.Live.Members)} cannot form a quorum, and the other members "
+                    + "have no pods or volumes left",
                     BringThemBack + LostQuorumRules.Further(context)
                 );
         }
@@ -294,8 +296,8 @@ internal static class SafetyRules
         return LostQuorumRules.Approved(context)
             ?? new Blocked(
                 EtcdBlockers.QuorumLost,
-                $"the member list cannot be read, and {context.NamesOf(silent)} {(silent.Length == 1 ? "has" : "have")} not answered "
-                    + $"beyond the grace period{MemberCircumstances.Circumstances(silent)}{AcceptanceRules.Waiting(context)}",
+                $"cannot read the member list: {context.NamesOf(silent)} {(silent.Length == 1 ? "has" : "have")} not responded "
+                + $"within the grace period{MemberCircumstances.Circumstances(silent)}{AcceptanceRules.Waiting(context)}",
                 BringThemBack + LostQuorumRules.Further(context)
             );
     }

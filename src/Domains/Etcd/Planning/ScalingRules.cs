@@ -22,14 +22,14 @@ internal static class ScalingRules
         return context.Record.FailedJoins >= EtcdRecord.JoinsBeforePause && !context.Live.JoinIsDue
             ? new Blocked(
                 EtcdBlockers.JoinsKeepFailing,
-                $"{context.Record.FailedJoins} new members in a row never joined and were removed again",
+                $"{context.Record.FailedJoins} new members in a row failed to join and were removed",
                 (
                     context.Record.Import is null
                         ? ""
-                        : "Have the members of both clusters reach each other at the addresses that etcdctl member list shows. "
+                        : "Make sure that the members of both clusters can reach each other at the addresses in etcdctl member list. "
                 )
-                    + "Look at why their pods did not start (image, storage class, room on the nodes). Another one is tried automatically "
-                    + "after a pause, of five minutes at first and of an hour in the end; a new commit to the document is tried at once"
+                    + "Check why the new pods did not start (image, storage class, node capacity). The operator retries automatically "
+                    + "after a delay that grows from five minutes to one hour. A new commit to the manifest triggers an immediate retry"
             )
             : Gated(
                 context,
@@ -41,7 +41,7 @@ internal static class ScalingRules
                             NextIndex = index + 1,
                             Intent = new EtcdIntent.Add(index),
                         },
-                        $"{context.Name(index)} joins"
+                        $"{context.Name(index)} will be added"
                     )
             );
     }
@@ -51,7 +51,7 @@ internal static class ScalingRules
     /// </summary>
     public static Decision<EtcdStep>? SizeReached(EtcdPlanningContext context) =>
         context.Record is { Intent: null, Import: null } && context.Voters.Length == context.Size && context.Record.Voters > context.Size
-            ? Write(context, context.Record with { Voters = context.Size }, $"no voter is missing: the size is {context.Size}")
+            ? Write(context, context.Record with { Voters = context.Size }, $"the cluster already has the desired size of {context.Size}")
             : null;
 
     public static Decision<EtcdStep>? Shrink(EtcdPlanningContext context)
@@ -64,7 +64,7 @@ internal static class ScalingRules
         // The repair rules have already removed dead members. Remove an unresponsive member before a healthy member.
         var victim = context.Voters.LastOrDefault(m => !MemberHealth.IsHealthyVoter(m)) ?? context.Voters[^1];
         return (MemberHealth.IsSilent(victim) || victim.Pod is { Terminating: true }) && !MemberHealth.IsSilentForLong(victim)
-            ? new Progress($"{context.Name(victim.Index)} to answer again, or to be out of the grace period")
+            ? new Progress($"{context.Name(victim.Index)} to respond or for the grace period to expire")
             : Gated(
                 context,
                 new EtcdStep.RemoveMember(victim.Index, victim.Entry!.Id),
@@ -74,7 +74,7 @@ internal static class ScalingRules
                         {
                             Intent = new EtcdIntent.Remove(victim.Index, victim.Entry!.Id, RemovalReason.Shrink),
                         },
-                        $"{context.Name(victim.Index)} leaves"
+                        $"{context.Name(victim.Index)} will be removed"
                     )
             );
     }

@@ -28,7 +28,7 @@ internal static class SnapshotRules
                 {
                     SnapshotDue = false,
                 },
-                "no snapshot is needed any more"
+                "the pending snapshot is no longer needed"
             ),
             _ => null,
         };
@@ -65,8 +65,8 @@ internal static class SnapshotRules
             : KeptSnapshots.Keep(
                 context,
                 file,
-                $"the snapshot before etcd {accepted.Spec.Version}",
-                "or put spec.version back",
+                $"the snapshot for the change to etcd {accepted.Spec.Version}",
+                "or revert spec.version",
                 KeptSnapshots.Take(context, file, member.Index, of, image) with
                 {
                     ServedBy = version >= of ? accepted.Spec.Image : null,
@@ -100,7 +100,7 @@ internal static class SnapshotRules
             return new(new EtcdStep.EndSnapshot(uid));
         }
 
-        const string Why = "the last snapshot is old, and another one is taken right before the change";
+        const string Why = "the last snapshot is stale, so a new snapshot will be taken just before the change";
         return new(new EtcdStep.WriteRecord(context.Record with { SnapshotDue = true }, Why) { PrecedesDisruption = true });
     }
 
@@ -114,10 +114,10 @@ internal static class SnapshotRules
         {
             return new(
                 EtcdBlockers.VersionDoesNotStart,
-                $"{asked.Image} does not run on a copy of the members' data: "
-                    + $"{MemberCircumstances.FatalLine(taken.Fault) ?? taken.WaitingReason ?? "it has ended"}; no member is touched",
-                "Give a version, an image and options.extraFlags that do, or put spec.version back; or fix what is named and delete pod "
-                    + $"{context.Names.SnapshotPod}, and it is tried again"
+                $"{asked.Image} failed to start on a copy of the cluster's data: "
+                    + $"{MemberCircumstances.FatalLine(taken.Fault) ?? taken.WaitingReason ?? "etcd exited"}. The members are not affected",
+                    "Correct the version, image or options.extraFlags, or revert spec.version. If the cause is elsewhere, fix it "
+                    + $"and delete pod {context.Names.SnapshotPod} to retry"
             );
         }
 
@@ -125,8 +125,8 @@ internal static class SnapshotRules
         {
             return new(
                 EtcdBlockers.AnotherVersionAnswers,
-                $"{asked.Image} answers as etcd {by}, not as {asked.Version}; no member is touched",
-                "Give the version that this image holds, or an image that holds this version"
+                $"{asked.Image} contains etcd {by}, but spec.version is {asked.Version}. The members are not affected",
+                "Set spec.version to the etcd version in the image, or use an image that matches spec.version"
             );
         }
 

@@ -95,7 +95,7 @@ internal static class SuccessionRules
                     From = isSame ? newest.Spec.Restore : from,
                 },
             },
-            $"the document of {PlanText.ShortCommit(newest.Commit)} is accepted for the life with {RestoreRequest.Described(context, from)}"
+            $"the restore from {RestoreRequest.Described(context, from)} will use commit {PlanText.ShortCommit(newest.Commit)}"
         );
     }
 
@@ -111,7 +111,7 @@ internal static class SuccessionRules
             successor.Seed,
             successor.Incarnation,
             from,
-            "or take the approval back, and all stays as it is",
+            "or remove the approval to cancel the restore",
             () => PutInPlace(context, successor, from)
         );
 
@@ -143,7 +143,7 @@ internal static class SuccessionRules
             {
                 Successor = successor with { IsRestored = true },
             },
-            $"{from.Describe(context.Names.SnapshotClaim)} is restored, and the members that there are make way for it"
+            $"{from.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped"
         );
     }
 
@@ -165,7 +165,7 @@ internal static class SuccessionRules
                 NextIndex = successor.Seed + 1,
                 Successor = successor,
             },
-            $"the cluster goes on with {with}, as somebody has approved"
+            $"starting the approved restore from {with}"
         );
 
     /// <summary>
@@ -176,20 +176,20 @@ internal static class SuccessionRules
     {
         if (successor.OnlyWithoutQuorum && context.Live.Membership is not null)
         {
-            return "a majority of the members answers again";
+            return "the cluster has regained quorum";
         }
 
         if (!context.Desired.Approvals.Contains(successor.Approval))
         {
-            return "git does not approve it any more";
+            return "the approval was removed from Git";
         }
 
         if (IsAskedNoMore(context, successor))
         {
-            return "git does not ask for it any more";
+            return "the manifest in Git no longer requests it";
         }
 
-        return IsOtherFile(context, successor) ? $"{successor.From!.File} was written anew since it was approved" : null;
+        return IsOtherFile(context, successor) ? $"{successor.From!.File} was overwritten after the approval" : null;
     }
 
     /// <summary>
@@ -216,9 +216,9 @@ internal static class SuccessionRules
         RestoreRules.Over(context)
         ?? context.Member(successor.Seed)?.Claim switch
         {
-            { Terminating: true } => new Progress($"claim {context.Names.Claim(successor.Seed)} to be gone"),
+            { Terminating: true } => new Progress($"PVC {context.Names.Claim(successor.Seed)} to be deleted"),
             { Uid: var uid } => new Act(new EtcdStep.DeleteClaim(successor.Seed, uid)),
-            null => Write(context, context.Record with { Successor = null }, $"the cluster stays as it is: {why}"),
+            null => Write(context, context.Record with { Successor = null }, $"canceling the restore because {why}"),
         };
 
     /// <summary>
@@ -230,7 +230,7 @@ internal static class SuccessionRules
                 context,
                 $"{context.Name(index)}-alone-{successor.Seed}.db",
                 $"the snapshot of {context.Name(index)}",
-                "or take the approval back",
+                "or remove the approval",
                 KeptSnapshots.Take(context, $"{context.Name(index)}-alone-{successor.Seed}.db", index, of, image),
                 kept =>
                     KeptSnapshots.WithKept(context, kept, of) is { Snapshot: { } newest } record
@@ -240,7 +240,7 @@ internal static class SuccessionRules
                         }
                         : context.Record
             )
-            : new Progress($"{context.Name(index)} to answer, so that a snapshot of it can be taken");
+            : new Progress($"{context.Name(index)} to respond so that the operator can take a snapshot");
 
     private static Decision<EtcdStep> TakeOver(EtcdPlanningContext context, SuccessorCluster successor, MemberLive[] members)
     {
@@ -264,7 +264,7 @@ internal static class SuccessionRules
                     },
                     former.Length == 0 ? null : new(former)
                 ),
-                $"a new life of the cluster begins with {successor.From!.Describe(context.Names.SnapshotClaim)}"
+                $"recreating the cluster from {successor.From!.Describe(context.Names.SnapshotClaim)}"
             )
         );
     }

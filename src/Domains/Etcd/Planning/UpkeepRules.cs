@@ -94,7 +94,7 @@ internal static class UpkeepRules
     {
         var next = KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);
         return successor.From is { } from && from.File == next && RestoreRequest.IsOnOwnClaim(context, from)
-            ? $"it would be written over {next}, which spec.restore names; backups go on once that is carried out or removed"
+            ? $"the snapshot would overwrite {next}, which spec.restore needs. Backups resume when the restore is complete or canceled"
             : null;
     }
 }

@@ -28,7 +28,7 @@ internal static class VersionChangeRules
 
     private static Refused? VersionRefused(EtcdPlanningContext context, EtcdVersion was, EtcdVersion desired) =>
         was != desired && VersionRefusal(context, desired) is { } refusal
-            ? new(refusal with { Reason = $"{refusal.Reason}; nothing of this commit is applied" })
+            ? new(refusal with { Reason = $"{refusal.Reason}. No changes from this commit are applied" })
             : null;
 
     /// <summary>
@@ -38,7 +38,7 @@ internal static class VersionChangeRules
     private static Refused? NotManaged(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
     {
         var blocker = FindUnmanagedAddition(context, was, desired);
-        return blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}; nothing of this commit is applied" });
+        return blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}. No changes from this commit are applied" });
     }
 
     private static Blocker? FindUnmanagedAddition(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
@@ -73,10 +73,10 @@ internal static class VersionChangeRules
 
         return new(
             EtcdBlockers.ClientsCutOff,
-            $"spec.tls.client {opposite} -> {desired} in one step would cut off every client that connects as it does now; nothing of "
-                + "this commit is applied",
-            "Give tls: {client: {mode: Allowed}} first, which takes connections of both kinds; once all members run with it and the "
-                + $"clients have changed over, give {(desired == TlsMode.Required ? "Required" : "Disabled, or remove tls")}"
+            $"changing spec.tls.client directly from {opposite} to {desired} would disconnect all existing clients. "
+            + "No changes from this commit are applied",
+            "First set tls: {client: {mode: Allowed}}, which accepts both plain text and TLS. When all members use that mode and all "
+            + $"clients have switched, set the mode to {(desired == TlsMode.Required ? "Required" : "Disabled or remove tls")}"
         );
     }
 
@@ -119,9 +119,9 @@ internal static class VersionChangeRules
 
         return new(
             EtcdBlockers.VersionUnsaid,
-            $"spec.version {context.Accepted.Spec.Version} -> {context.Desired.Spec.Version} is checked against what every member runs, "
-                + $"and {context.NamesOf(silent)} does not say a release of etcd",
-            "Have those members run a release of etcd, or put spec.version back"
+            $"cannot validate the change of spec.version from {context.Accepted.Spec.Version} to {context.Desired.Spec.Version}: "
+            + $"{context.NamesOf(silent)} did not report a valid etcd release version",
+            "Run a released version of etcd on every member, or revert spec.version"
         );
     }
 

@@ -46,7 +46,7 @@ internal static class VolumeRules
                 {
                     Intent = null,
                 },
-                $"{context.Name(index)} is to be replaced by a member with another volume"
+                $"{context.Name(index)} will be replaced because it needs a different volume"
             );
         }
 
@@ -56,7 +56,7 @@ internal static class VolumeRules
         }
 
         return set.Terminating
-            ? new Progress($"StatefulSet {context.Name(member.Index)} to be gone before it is recreated")
+            ? new Progress($"StatefulSet {context.Name(member.Index)} to be deleted before recreating it")
             : new Act(new EtcdStep.OrphanStatefulSet(member.Index, set.Uid));
     }
 
@@ -75,7 +75,7 @@ internal static class VolumeRules
         )
         {
             return !small.Claim!.IsRefused(wanted)
-                ? new Progress($"the volume of {context.Name(small.Index)} to become {wanted}")
+                ? new Progress($"the volume of {context.Name(small.Index)} to expand to {wanted}")
                 : NotGrown(context, small, wanted);
         }
 
@@ -99,9 +99,9 @@ internal static class VolumeRules
     private static Blocked NotGrown(EtcdPlanningContext context, MemberLive member, Quantity wanted) =>
         new(
             EtcdBlockers.VolumeNotEnlarged,
-            $"the volume of {context.Name(member.Index)} does not become {wanted}: {member.Claim!.GrowthFault!.Reason}",
-            "Put the former size back in spec.storage; or name a storageClassName whose volumes can be enlarged, and new members take the "
-                + "places of these. It is tried again automatically, less and less often"
+            $"cannot expand the volume of {context.Name(member.Index)} to {wanted}: {member.Claim!.GrowthFault!.Reason}",
+            "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage class "
+            + "replaces the members. The operator retries the expansion automatically at increasing intervals"
         );
 
     /// <summary>
@@ -115,14 +115,16 @@ internal static class VolumeRules
             return null;
         }
 
-        var change = $"{Text(was)} -> {Text(desired)}";
+        var change = $"from {Text(was)} to {Text(desired)}";
         if (desired is not EtcdStorage.Persistent { Size: var size })
         {
-            return AreAllEphemeral(context) ? null : Refuse($"{change} would have every member lose its data with its pod");
+            return AreAllEphemeral(context) ? null : Refuse($"{change}: every member would lose its data when its pod stops");
         }
 
         var large = context.Voters.FirstOrDefault(m => MemberHealth.Status(m)?.DbSizeBytes + EtcdVolumeSizing.Log > (long)size.Units);
-        return large is null ? null : Refuse($"{change} has no room for what {context.Name(large.Index)} has stored, and for etcd's log");
+        return large is null
+        ? null
+        : Refuse($"{change}: the volume would be too small for the data of {context.Name(large.Index)} and the write-ahead log");
     }
 
     /// <summary>Returns whether no voter has a volume yet, so that a switch to persistent storage can still be reverted.</summary>
@@ -135,14 +137,14 @@ internal static class VolumeRules
     private static Refused Refuse(string why) =>
         new(
             ReconcileBlockers.StorageChange,
-            $"spec.storage {why}; nothing of this commit is applied",
-            "Put spec.storage back; a new cluster with the other storage can be made beside this one"
+            $"cannot change spec.storage {why}. No changes from this commit are applied",
+            "Revert spec.storage. To use the new storage settings, create a separate cluster"
         );
 
     private static string Text(EtcdStorage storage) =>
         storage switch
         {
-            EtcdStorage.Persistent { StorageClassName: { } name } persistent => $"{persistent.Size} of class {name}",
+            EtcdStorage.Persistent { StorageClassName: { } name } persistent => $"{persistent.Size} (storage class {name})",
             EtcdStorage.Persistent persistent => $"{persistent.Size}",
             _ => "ephemeral",
         };
