@@ -19,9 +19,9 @@ internal static class AccessToken
         var token = (await ReadTextAsync(file, cancellationToken)).Trim();
         return token switch
         {
-            "" => throw new UnusableTokenException($"The token file {file} is empty; write the token into it."),
+            "" => throw new UnusableTokenException($"The token file {file} is empty. Write the token to this file."),
             _ when token.Any(char.IsControl) => throw new UnusableTokenException(
-                $"The token file {file} holds more than one line; it must hold the token alone."
+                $"The token file {file} contains more than one line. It must contain only the token."
             ),
             _ => token,
         };
@@ -37,7 +37,7 @@ internal static class AccessToken
         {
             if (new FileInfo(file) is { Exists: true, Length: > MaxBytes })
             {
-                throw new UnusableTokenException($"The token file {file} is larger than {MaxBytes} bytes; it must hold the token alone.");
+                throw new UnusableTokenException($"The token file {file} is larger than {MaxBytes} bytes. It must contain only the token.");
             }
 
             return System.Text.Encoding.UTF8.GetString(await File.ReadAllBytesAsync(file, cancellationToken));
@@ -45,7 +45,7 @@ internal static class AccessToken
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new UnusableTokenException(
-                $"The token file {file} cannot be read ({e.GetType().Name}); make it readable for the operator.",
+                $"Cannot read the token file {file} ({e.GetType().Name}). Check that the file exists and that the operator can read it.",
                 e
             );
         }

@@ -36,7 +36,7 @@ internal sealed class PrivateAuthority(string file, bool isBesideOthers)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new HttpRequestException($"{file} holds no certificates that could be read ({e.GetType().Name})", e);
+            throw new HttpRequestException($"cannot read CA certificates from {file} ({e.GetType().Name})", e);
         }
 
         return chain.Build(server);

@@ -21,11 +21,11 @@ public static class ProxyChoice
 
         if (!TryParse(configured, out var proxy))
         {
-            return "proxy is no http:// URL with a host; give one such as http://proxy.example:3128, or none";
+            return "proxy is invalid. Specify an http:// URL such as http://proxy.example:3128, or 'none' to disable the proxy";
         }
 
         return proxy.UserInfo.Length > 0
-            ? "proxy holds credentials; give them by the environment variable HTTPS_PROXY, which a Secret can fill, so that they never show"
+            ? "proxy must not contain credentials, which could be exposed. Set the HTTPS_PROXY environment variable from a Secret instead"
             : null;
     }
 
@@ -55,7 +55,8 @@ public static class ProxyChoice
         var named = url.Scheme == "https" && configured.Length == 0 ? FromEnvironment(url, environment) : null;
         return named is null || TryParse(named, out _)
             ? ""
-            : " The proxy in HTTPS_PROXY or ALL_PROXY was not used, since it is no http:// URL; name one that is, there or as proxy.";
+            : " The proxy in HTTPS_PROXY or ALL_PROXY was ignored because it is not an http:// URL. "
+            + "Specify an http:// URL in that variable or in the proxy setting.";
     }
 
     /// <summary>

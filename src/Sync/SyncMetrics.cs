@@ -12,7 +12,7 @@ public static class SyncMetrics
     private static readonly Histogram<double> Calls = Meter.CreateHistogram<double>(
         "gitops_operator.git.call.duration",
         "s",
-        "Time that network calls of git took, by operation and outcome (ok, rejected, or the error)"
+        "Duration of Git network calls, by operation and outcome (ok, rejected, or the error type)"
     );
 
     private static int _rebuilds;
@@ -22,7 +22,7 @@ public static class SyncMetrics
         "gitops_operator.git.rebuilds",
         () => Volatile.Read(ref _rebuilds),
         null,
-        "Copies of repositories that were damaged and fetched anew"
+        "Number of times that a corrupt local Git mirror was rebuilt"
     );
 
     internal static void Rebuilt() => Interlocked.Increment(ref _rebuilds);

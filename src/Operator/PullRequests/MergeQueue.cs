@@ -115,6 +115,6 @@ internal sealed partial class MergeQueue(
         return review.Clusters.Any(cluster => cluster.Error is not null) ? CommitState.Pending : CommitState.Success;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: its merge queue cannot be read: {Error}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: cannot read the merge queue: {Error}")]
     private partial void LogUnreadable(string repository, string error);
 }

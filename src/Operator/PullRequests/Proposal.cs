@@ -31,7 +31,7 @@ internal sealed record Proposal(
     public bool IsOverBudget { get; private init; }
 
     public static Proposal OverBudget(string target, string head, string message) =>
-        Unusable(target, head, new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Make it smaller, or wait: it is tried again", [])) with
+        Unusable(target, head, new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Split the pull request, or wait for a retry", [])) with
         {
             IsOverBudget = true,
         };

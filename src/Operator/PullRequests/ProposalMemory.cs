@@ -28,7 +28,7 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     public void Count(long bytes) => _proposals.Set(bytes);
 
     public ReadingMeter BeginTarget(string revision) =>
-        new($"The target {revision[..12]}", account)
+        new($"Target revision {revision[..12]}", account)
         {
             Credit = _target.Bytes,
             MaxTime = maxReadTime,
@@ -40,7 +40,7 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     {
         if (!_target.TryResize(state.Bytes))
         {
-            throw ReadingMeter.Refusal($"The target {revision[..12]}", account, _target.Bytes + account.Room);
+            throw ReadingMeter.Refusal($"Target revision {revision[..12]}", account, _target.Bytes + account.Room);
         }
     }
 

@@ -54,8 +54,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
                     head,
                     new(
                         ProposalBlockers.MergeConflict,
-                        "The branch and its target changed the same places",
-                        "Merge the target branch into this one, settle the conflict, and push",
+                        "The branch has merge conflicts with the target branch",
+                        "Merge the target branch into this branch, resolve the conflicts, and push",
                         conflict.Paths
                     )
                 );
@@ -67,15 +67,15 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
                     head,
                     new(
                         ProposalBlockers.UnrelatedHistory,
-                        "The branch has no commit in common with its target",
-                        "Start the branch from the target branch",
+                        "The branch has no common history with the target branch",
+                        "Recreate the branch from the target branch",
                         []
                     )
                 );
             case MergeOutcome.Merged merged:
                 return CompareWithinBudget(target, head, merged.Tree);
             default:
-                throw new InvalidOperationException("A kind of merge that is not known here");
+                throw new InvalidOperationException("Unknown merge outcome");
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         try
         {
             using var meter = memory?.BeginHead();
-            return Compare(target, head, tree, mirror.ReadTree(tree, "the merge", meter is null ? null : meter.Spend), meter);
+            return Compare(target, head, tree, mirror.ReadTree(tree, "the merge result", meter is null ? null : meter.Spend), meter);
         }
         catch (OverBudgetException e)
         {
@@ -102,20 +102,20 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             RevisionFiles.PathMissing missing => new ReviewBlocker(
                 ProposalBlockers.PathMissing,
                 missing.Message.TrimEnd('.'),
-                "Keep the folder that the operator watches",
+                "Restore the folder that the operator watches",
                 []
             ),
             RevisionFiles.Empty empty => new ReviewBlocker(
                 ProposalBlockers.NoDocuments,
                 empty.Message.TrimEnd('.'),
-                "Leave at least one document in the folder that the operator watches",
+                "Keep at least one YAML file in the folder that the operator watches",
                 []
             ),
             RevisionFiles.TooLarge tooLarge => TooLarge(tooLarge.Message),
             RevisionFiles.BuildFailed { Error: var error } => new ReviewBlocker(
                 ProposalBlockers.BuildFailed,
                 $"{error.Location}: {error.Message.TrimEnd('.')}",
-                "Correct the error and push again. After a merge, no cluster would change until the build succeeds",
+                "Correct the error and push again. If you merge now, the operator cannot update any cluster until the build is fixed",
                 []
             ),
             _ => null,
@@ -266,7 +266,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private static bool IsError(Finding finding) => finding.Severity == FindingSeverity.Error;
 
-    private static ReviewBlocker TooLarge(string message) => new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Make it smaller", []);
+    private static ReviewBlocker TooLarge(string message) =>
+    new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Reduce the size of the pull request", []);
 
     private DesiredState Target(string revision) => Targets.Read(revision).State;
 }

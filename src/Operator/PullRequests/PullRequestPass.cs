@@ -224,7 +224,7 @@ internal sealed partial class PullRequestPass(
         if (error != _error)
         {
             _error = error;
-            LogForge(settings.Repository, error ?? "pull requests can be polled again");
+            LogForge(settings.Repository, error ?? "resumed polling for pull requests");
         }
     }
 
@@ -233,25 +233,25 @@ internal sealed partial class PullRequestPass(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "repository {Repository}: only the oldest {Count} open pull requests are reviewed; close those that are not needed"
+        Message = "repository {Repository}: reviewing only the oldest {Count} open pull requests. Close unneeded pull requests"
     )]
     private partial void LogTooMany(string repository, int count);
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "repository {Repository}: the conversation of pull request {Number} is locked; only its commit status is kept"
+        Message = "repository {Repository}: cannot comment on locked pull request {Number}. Only the commit status is updated"
     )]
     private partial void LogLocked(string repository, int number);
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "repository {Repository}: pull request {Number} gets no commit status: the token may set none for its branch"
+        Message = "repository {Repository}: cannot set the commit status of pull request {Number}: no permission for the source branch"
     )]
     private partial void LogNoStatus(string repository, int number);
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "repository {Repository}: pull request {Number} moved while it was reviewed; it is reviewed again"
+        Message = "repository {Repository}: pull request {Number} changed during the review. The operator retries automatically"
     )]
     private partial void LogMoved(string repository, int number);
 }

@@ -30,11 +30,11 @@ internal sealed record PullRequestSettings(string OperatorId, string Repository,
     {
         if (pull.FromFork)
         {
-            return "the branch is in another repository, whose author may not write to this one";
+            return "the pull request is from a fork, so its author might not have write access to this repository";
         }
 
         return TrustedAuthors.Length > 0 && !TrustedAuthors.Contains(pull.Author, StringComparer.OrdinalIgnoreCase)
-            ? "its author is not among those whom the operator's configuration trusts"
+            ? "the author is not listed as a trusted author in the operator's configuration"
             : null;
     }
 }

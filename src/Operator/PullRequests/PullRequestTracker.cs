@@ -59,6 +59,6 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: pull request {Number} cannot be reviewed: {Error}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: cannot review pull request {Number}: {Error}")]
     private partial void LogUnreadable(string repository, int number, string error);
 }

@@ -78,8 +78,8 @@ internal sealed partial class Reviewer(
         var names = string.Join(", ", others.Take(MaxNames)) + (others.Count > MaxNames ? $" and {others.Count - MaxNames} more" : "");
         return
         [
-            "whether a cluster of another shard belongs to another repository, "
-                + $"or its plan has become worse by the time of the merge: {names}",
+            $"repository ownership of clusters on other shards ({names}). "
+            + "After the merge, their plans are also not compared with this review",
         ];
     }
 
@@ -157,7 +157,7 @@ internal sealed partial class Reviewer(
             {
                 Error = error is StaleViewException or KubernetesCallException or SecretsDeniedException
                     ? error.Message
-                    : $"an error of the operator ({error.GetType().Name}), its log has the details",
+                    : $"internal error ({error.GetType().Name}). See the operator's log for details",
             };
         }
     }
@@ -192,6 +192,6 @@ internal sealed partial class Reviewer(
             ),
         };
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Cluster}: cannot be planned for a review")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Cluster}: cannot compute the plan for a pull request review")]
     private partial void LogNotPlanned(ClusterKey cluster, Exception error);
 }

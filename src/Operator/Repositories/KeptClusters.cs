@@ -20,7 +20,7 @@ internal static class KeptClusters
     {
         if (error.Rule == BulkChangeLimit.Rule.Id)
         {
-            return new(AdmissionBlockers.TooManyChanged, error.Message, "Approve it as the message says, or take the changes back")
+            return new(AdmissionBlockers.TooManyChanged, error.Message, "Add the approval annotation in Git, or revert the changes")
             {
                 RefusesDocument = true,
             };
@@ -29,8 +29,8 @@ internal static class KeptClusters
         var field = error.Field.Length == 0 ? "" : $"{error.Field}: ";
         return new(
             ReconcileBlockers.DocumentUnusable,
-            $"the newest document cannot be used: {error.Location}: {field}{error.Message}",
-            wasAccepted ? $"{Advise(error)}. Until then what was accepted before stays in force" : "Correct it in git"
+            $"the latest manifest is invalid: {error.Location}: {field}{error.Message}",
+            wasAccepted ? $"{Advise(error)}. Until then, the last accepted manifest remains in effect" : "Correct the manifest in Git"
         )
         {
             RefusesDocument = true,
@@ -39,6 +39,6 @@ internal static class KeptClusters
 
     private static string Advise(Finding error) =>
         error.Rule == DocumentRules.NamespaceNotAllowed.Id
-            ? "Have the operator's configuration allow the namespace again: in another one the document would define another, empty cluster"
-            : "Correct it in git";
+            ? "Allow the namespace again in the operator's configuration, because a different namespace would create a new, empty cluster"
+            : "Correct the manifest in Git";
 }

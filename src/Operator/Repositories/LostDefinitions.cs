@@ -115,8 +115,8 @@ internal static class LostDefinitions
             FindingSeverity.Error,
             new(cause.Location.Path, 1, 1),
             "",
-            $"no document defines {cluster} any more, unless it is in what cannot be read here; {cluster} is kept as it was accepted. "
-                + $"Correct {cause.Location}: {cause.Message}",
+            $"cannot find the manifest of {cluster}, but it might be in this unreadable file. "
+            + $"The cluster keeps its last accepted manifest. Correct the error at {cause.Location}: {cause.Message}",
             RepositoryRules.NothingDefined.Id,
             cluster
         );
@@ -126,8 +126,8 @@ internal static class LostDefinitions
             FindingSeverity.Error,
             new(file, 1, 1),
             "",
-            $"the file defined {cluster} and defines no cluster any more; {cluster} is kept as it was accepted. Put its document back, or "
-                + "delete the file to let the cluster go",
+            $"this file used to define {cluster}, but no longer defines any cluster. The cluster keeps its last accepted manifest. "
+            + "Restore the manifest, or delete the file to stop managing the cluster",
             RepositoryRules.NothingDefined.Id,
             cluster
         );
@@ -138,7 +138,7 @@ internal static class LostDefinitions
             new(file, 1, 1),
             "",
             $"the file appears to be truncated before the manifest of {cluster}, so the cluster keeps its last accepted manifest. "
-                + "Restore the file. To release the cluster instead, remove the trailing --- or add a comment as the first line",
+                + "Restore the file. To stop managing the cluster instead, remove the trailing --- or add a comment as the first line",
             RepositoryRules.FileTruncated.Id,
             cluster
         );
@@ -148,7 +148,7 @@ internal static class LostDefinitions
             FindingSeverity.Error,
             new(file, 1, 1),
             "",
-            $"the file defined {cluster} and now has an error, so the cluster keeps its last accepted manifest. Correct "
+            $"the file that defined {cluster} now has an error, so the cluster keeps its last accepted manifest. Correct the error at "
                 + $"{cause.Location}: {cause.Message}",
             RepositoryRules.NothingDefined.Id,
             cluster
@@ -159,8 +159,8 @@ internal static class LostDefinitions
             FindingSeverity.Error,
             new(file, 1, 1),
             "",
-            $"the file defines {cluster} and is outside the folder '{folder}' that is followed now; {cluster} is kept as it was accepted. "
-                + "Correct the configured path, or move the file, or delete it to let the cluster go",
+            $"the file that defines {cluster} is outside the configured path '{folder}'. The cluster keeps its last accepted manifest. "
+            + "Correct the configured path or move the file. To stop managing the cluster, delete the file",
             RepositoryRules.OutsidePath.Id,
             cluster
         );

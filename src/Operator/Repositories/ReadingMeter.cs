@@ -46,8 +46,8 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
         if (ProcessorTimeOfThread() - _began > MaxTime)
         {
             throw new OverBudgetException(
-                $"{what} is not read: that takes more than the {MaxTime.Value.TotalSeconds:0.##} s of processor time that "
-                    + "limits.maxReadSeconds gives it. Nothing is changed; make the documents fewer or simpler, or raise the limit."
+                $"{what} takes more than {MaxTime.Value.TotalSeconds:0.##} s of CPU time to read, so no changes are applied. "
+                + "Reduce the number or complexity of the manifests, or raise limits.maxReadSeconds."
             );
         }
 
@@ -73,14 +73,14 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
     /// <param name="room">The number of bytes that were available.</param>
     public static OverBudgetException Refusal(string what, BudgetAccount account, long room) =>
         new(
-            $"{what} is too large: {account.Describe(room)}. Nothing is changed; have fewer or smaller documents and open pull requests, "
-                + "or give the operator more memory."
+            $"{what} is too large: {account.Describe(room)}. No changes are applied. "
+            + "Reduce the number or size of the manifests and open pull requests, or increase the operator's memory."
         );
 
     private static TimeSpan ProcessorTimeOfThread() =>
         ReadClock(ThreadClock, out var time) == 0
             ? TimeSpan.FromSeconds(time.Seconds) + TimeSpan.FromTicks(time.Nanoseconds / TimeSpan.NanosecondsPerTick)
-            : throw new IOException($"The processor time of a thread cannot be read (errno {Marshal.GetLastPInvokeError()}).");
+            : throw new IOException($"Cannot read the CPU time of the current thread (errno {Marshal.GetLastPInvokeError()}).");
 
     [DllImport("libc", EntryPoint = "clock_gettime", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -119,7 +119,7 @@ internal sealed class RenderChoice(
             var message =
                 "every YAML file is still read as a complete manifest, because the running clusters were created that way. "
                 + $"{DescribeDifference(revision, meter)}. Preview the change with \"plan PATH --render kustomize\". Then set \"render: "
-                + "kustomize\" for the repository in the operator's configuration, or set \"render: plain\" to keep this reading";
+                + "kustomize\" for the repository in the operator's configuration, or set \"render: plain\" to keep the current mode";
             var folder = mirror.Options.Path.Length == 0 ? "." : mirror.Options.Path;
             _reported = (revision, new(FindingSeverity.Warning, new(folder, 1, 1), "", message, RepositoryRules.PlainReadingKept.Id));
         }
@@ -132,18 +132,18 @@ internal sealed class RenderChoice(
         try
         {
             var rendered = mirror.ReadFiles(revision, meter is null ? null : meter.Spend, RenderMode.Kustomize);
-            return Compare(revision, rendered, meter is null ? null : new SpendOnlyMeter(meter)) ?? "Kustomize now gives the same result";
+            return Compare(revision, rendered, meter is null ? null : new SpendOnlyMeter(meter)) ?? "Kustomize now has the same output";
         }
         catch (OverBudgetException)
         {
-            return "The result of Kustomize exceeds the repository's limits";
+            return "The Kustomize output exceeds the repository's limits";
         }
     }
 
     /// <returns>A sentence that describes the difference between the two modes, or null if their results are equal.</returns>
     private string? Compare(string revision, RevisionFiles rendered, IReadingMeter? meter) =>
         rendered is RevisionFiles.BuildFailed { Error: var error }
-            ? $"With Kustomize, the folder fails at {error.Location}: {error.Message.TrimEnd('.')}"
+            ? $"With Kustomize, the build fails at {error.Location}: {error.Message.TrimEnd('.')}"
             : ReadingDifference.Describe(Interpret(mirror.ReadFiles(revision, mode: RenderMode.Plain), meter), Interpret(rendered, meter));
 
     private DesiredState? Interpret(RevisionFiles files, IReadingMeter? meter) =>

@@ -91,7 +91,7 @@ internal sealed partial class RepositoryFollower(
 
         if (error != before.Report.Error)
         {
-            LogErrorChanged(name, error ?? "can be followed again");
+            LogErrorChanged(name, error ?? "sync has recovered");
         }
 
         clusters.RefreshOrphans(name);
@@ -233,7 +233,7 @@ internal sealed partial class RepositoryFollower(
                 RevisionFiles.Empty empty => (before with { Report = before.Report with { Findings = empty.Findings } }, empty.Message),
                 RevisionFiles.Unusable unusable => (before, unusable.Message),
                 RevisionFiles.Read read => (await ApplyAsync(before, revision, read, meter, cancellationToken), null),
-                _ => throw new InvalidOperationException("A kind of reading that is not known here"),
+                _ => throw new InvalidOperationException("Unknown result from reading a revision"),
             };
         }
         catch (OverBudgetException e)
@@ -282,13 +282,13 @@ internal sealed partial class RepositoryFollower(
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "repository {Repository}: revision {Revision}: {Documents} clusters, {Findings} findings"
+        Message = "repository {Repository}: loaded revision {Revision} (clusters: {Documents}, errors and warnings: {Findings})"
     )]
     private partial void LogHandedOver(string repository, string revision, int documents, int findings);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "repository {Repository}: no cluster is founded, as its status cannot be read: {Error}"
+        Message = "repository {Repository}: cannot create new clusters until the status branch is readable: {Error}"
     )]
     private partial void LogStatusUnread(string repository, string error);
 

@@ -103,7 +103,7 @@ internal sealed class RepositoryMemory(
         var addsNothing = defined.IsSubsetOf(managed) && state.Bytes <= _documentBytes;
         if (!addsNothing && !_followed.TryResize(needed))
         {
-            var what = $"{Describe(revision)}, with {defined.Count} clusters and {ByteCount.Format(needed)},";
+            var what = $"{Describe(revision)} (clusters: {defined.Count}, memory required: {ByteCount.Format(needed)})";
             throw ReadingMeter.Refusal(what, account, _followed.Bytes + account.Room);
         }
 

@@ -8,7 +8,7 @@ internal static class RepositoryRules
 {
     public static readonly Rule OtherRepository = new(
         "cluster-of-another-repository",
-        "A document defines a cluster that belongs to another repository; the cluster stays as that one has it."
+        "A manifest defines a cluster that belongs to another repository. The operator ignores this manifest."
     );
 
     public static readonly Rule NothingDefined = new(
@@ -18,27 +18,27 @@ internal static class RepositoryRules
 
     public static readonly Rule FileTruncated = new(
         "file-truncated",
-        "A file was cut off before the manifest of a cluster. The cluster keeps its last accepted manifest."
+        "A file was truncated, and a cluster's manifest is now missing. The cluster keeps its last accepted manifest."
     );
 
     public static readonly Rule OutsidePath = new(
         "outside-path",
-        "A cluster's file is there, but outside the folder that is followed now; the cluster is kept as it was accepted."
+        "The file that defines a cluster is outside the configured path. The cluster keeps its last accepted manifest."
     );
 
     public static readonly Rule NotRenamed = new(
         "cluster-not-renamed",
-        "A proposal puts another name where a cluster was defined; that is a new cluster, and the former one keeps its data."
+        "Changing the name in a manifest creates a new, empty cluster. The old cluster keeps its data."
     );
 
     public static readonly Rule PatternUnused = new(
         "pattern-without-cluster",
-        "A wave or a maintenance window of the configuration asks for clusters that the repository does not have, so it protects none."
+        "The name pattern or label selector of a wave or maintenance window matches no cluster in the repository."
     );
 
     public static readonly Rule PlainReadingKept = new(
         "plain-reading-kept",
-        "Kustomize would change clusters that run from a plain reading of the folder, so the plain reading is kept."
+        "The operator continues to read the folder as plain YAML, because Kustomize would change the running clusters."
     );
 
     public static readonly ImmutableArray<Rule> All =

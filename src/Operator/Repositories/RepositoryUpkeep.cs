@@ -11,10 +11,10 @@ internal sealed partial class RepositoryUpkeep(string name, GitMirror mirror, St
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await PruneAsync("mirror", mirror.PruneAsync, cancellationToken);
+        await PruneAsync("local Git mirror", mirror.PruneAsync, cancellationToken);
         if (status is not null)
         {
-            await PruneAsync("copy of the status branch", status.PruneAsync, cancellationToken);
+            await PruneAsync("local copy of the status branch", status.PruneAsync, cancellationToken);
         }
     }
 
@@ -40,10 +40,10 @@ internal sealed partial class RepositoryUpkeep(string name, GitMirror mirror, St
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "repository {Repository}: the {What} had {Before} bytes and has {After} without what is no longer followed"
+        Message = "repository {Repository}: pruned the {What} from {Before} to {After} bytes"
     )]
     private partial void LogPruned(string repository, string what, long before, long after);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: the {What} is as large as before: {Error}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: cannot prune the {What}: {Error}")]
     private partial void LogNotPruned(string repository, string what, string error);
 }

@@ -138,7 +138,7 @@ internal sealed class RevisionHandover(
             else if (!IsTaken(inForce, owners))
             {
                 named.Remove(newest.Cluster);
-                notTaken[newest.Cluster] = $"{newest.Cluster} was taken by another repository a moment ago";
+                notTaken[newest.Cluster] = $"{newest.Cluster} is now managed by another repository";
                 findings = findings.Add(RepositoryRules.OfAnother(newest.Document, notTaken[newest.Cluster]));
             }
         }
@@ -182,7 +182,7 @@ internal sealed class RevisionHandover(
     private string? WhyNot(ClusterOwners owners, ClusterKey cluster) =>
         owners.IsNew(cluster)
         && known.All.TakeWhile(other => other.Name != repository).FirstOrDefault(other => !other.IsPolled) is { } first
-            ? $"{cluster} is new, and the repository '{first.Name}', which may define it as well, was not asked yet; it is taken then"
+            ? $"waiting for the first sync of repository '{first.Name}' before creating {cluster}, which that repository might also define"
             : owners.FindOwnershipConflict(cluster, repository);
 
     /// <param name="defined">The clusters that the revision defines, including clusters with invalid manifests.</param>

@@ -25,7 +25,7 @@ internal static class UnusedPatterns
         var clusters = documents.Select(document => document.Key).Concat(others).ToHashSet();
         foreach (var pattern in Unused(windows?.Patterns ?? [], clusters))
         {
-            yield return Warn("maintenanceWindows.clusters", $"'{pattern}' is the name of no cluster: this window is about none by it");
+            yield return Warn("maintenanceWindows.clusters", $"pattern '{pattern}' in a maintenance window matches no cluster");
         }
 
         foreach (var wave in waves?.All.SkipLast(1) ?? [])
@@ -33,14 +33,17 @@ internal static class UnusedPatterns
             var unused = Unused(wave.Clusters, clusters).ToList();
             foreach (var pattern in unused)
             {
-                yield return Warn("waves.clusters", $"'{pattern}' is the name of no cluster: the wave '{wave.Name}' has none by it");
+                yield return Warn("waves.clusters", $"pattern '{pattern}' in wave '{wave.Name}' matches no cluster");
             }
 
             // The labels of an invalid manifest are unknown, so its cluster may belong to this wave.
             var mayHaveOthers = others.Any(cluster => ClusterPatterns.Match(wave.Clusters, cluster));
             if (unused.Count == 0 && !mayHaveOthers && !documents.Any(document => waves!.All[waves.IndexOf(document)] == wave))
             {
-                yield return Warn("waves", $"the wave '{wave.Name}' has no cluster: none has its labels, or an earlier wave has them all");
+                yield return Warn(
+                "waves",
+                $"wave '{wave.Name}' is empty: either no cluster matches its labels, or all matching clusters are in earlier waves"
+                );
             }
         }
     }
@@ -54,7 +57,7 @@ internal static class UnusedPatterns
             FindingSeverity.Warning,
             new(".", 1, 1),
             $"repositories.{option}",
-            $"{message}. Correct it in the operator's configuration",
+            $"{message}. Correct the operator's configuration",
             RepositoryRules.PatternUnused.Id
         );
 }

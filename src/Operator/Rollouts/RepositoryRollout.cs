@@ -29,8 +29,8 @@ internal sealed class RepositoryRollout(
 {
     private static readonly Blocker Stopped = new(
         AdmissionBlockers.WaveNotBegun,
-        "the operator changes nothing now, so that no cluster begins to follow git",
-        "It resumes automatically when the operator may change clusters again"
+        "the rollout is paused because the operator is currently not allowed to make changes",
+        "The rollout resumes automatically when changes are allowed again"
     );
 
     private readonly string _key = $"{repository}.rollout";

@@ -146,10 +146,10 @@ internal static class RolloutPlanner
 
             if (waitsForEarlier is not null)
             {
-                return waitsForEarlier with { Reason = $"{place} waits for {waitsForEarlier.Reason}" };
+                return waitsForEarlier with { Reason = $"{place} is waiting for {waitsForEarlier.Reason}" };
             }
 
-            return free <= 0 ? Waits($"of {place} at most {wave.AtOnce} are changed at the same time") : null;
+            return free <= 0 ? Waits($"waiting for other clusters in {place}, which has a concurrency limit of {wave.AtOnce}") : null;
         }
     }
 
@@ -207,15 +207,15 @@ internal static class RolloutPlanner
             return Waits($"{place} to converge{Healthy(wave.Soak)}");
         }
 
-        var what = member.IsUnusable ? "the document" : "a part";
+        var what = member.IsUnusable ? "an invalid manifest" : "an invalid selected resource";
         return new(
             AdmissionBlockers.WaveNotBegun,
-            $"{place}, where {what} of {member.Cluster.Key} cannot be used",
-            "Correct it, and it resumes automatically"
+            $"{place}, in which {member.Cluster.Key} has {what}",
+            "Correct the manifest in Git. The rollout then resumes automatically"
         );
     }
 
-    private static Blocker Waits(string reason) => new(AdmissionBlockers.WaveNotBegun, reason, "It resumes automatically then");
+    private static Blocker Waits(string reason) => new(AdmissionBlockers.WaveNotBegun, reason, "The rollout continues automatically");
 
     private static Blocker Stopped(List<Member> failed, string revision)
     {
@@ -226,15 +226,15 @@ internal static class RolloutPlanner
             + (failed.Count > MaxNames ? $" and {failed.Count - MaxNames} more" : "");
         return new(
             AdmissionBlockers.RolloutStopped,
-            $"{names} failed after {(isOne ? "it was" : "they were")} changed, so that no other cluster begins",
-            $"Revert {PlanText.ShortCommit(revision)}, or commit what mends {(isOne ? "it" : "them")}, which is taken there at once. "
-                + $"It resumes automatically where {(isOne ? "it recovers" : "they recover")}"
+            $"the rollout stopped because {names} failed after being updated",
+            $"Revert {PlanText.ShortCommit(revision)} or commit a fix. Failed clusters receive new commits immediately. "
+            + $"The rollout resumes automatically when the failed {(isOne ? "cluster recovers" : "clusters recover")}"
         );
     }
 
     private static string Text(Blocker blocker) => $"{blocker.Reason}. {blocker.Remediation}";
 
-    private static string Healthy(TimeSpan soak) => soak > TimeSpan.Zero ? $" and be healthy for {AgeText.Format(soak)}" : "";
+    private static string Healthy(TimeSpan soak) => soak > TimeSpan.Zero ? $" and remain healthy for {AgeText.Format(soak)}" : "";
 
     /// <summary>A cluster that the rollout is changing or will change.</summary>
     private sealed class Member(RolloutCluster cluster, RolloutStart? start, TimeSpan soak, DateTimeOffset now)

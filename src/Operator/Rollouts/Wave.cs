@@ -69,19 +69,19 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
             .. parts.Select(
                 (part, index) =>
                     $"wave {index + 1} of {parts.Count} ({part.Wave.Name}): {Names(part.Clusters)}"
-                    + (part.Wave.AtOnce > 0 && part.Wave.AtOnce < part.Clusters.Count ? $", {part.Wave.AtOnce} at the same time" : "")
+                    + (part.Wave.AtOnce > 0 && part.Wave.AtOnce < part.Clusters.Count ? $", {part.Wave.AtOnce} at a time" : "")
                     + (index == parts.Count - 1 ? "" : DescribeWait(part.Wave))
             ),
             stopAfterFailures == 1
-                ? "one cluster that fails keeps those from beginning that have not begun"
-                : $"{stopAfterFailures} clusters that fail keep those from beginning that have not begun",
+                ? "the rollout stops if any cluster fails"
+                : $"the rollout stops if {stopAfterFailures} clusters fail",
         ];
     }
 
     private static string DescribeWait(Wave wave) =>
         wave.Soak > TimeSpan.Zero
-            ? $"; the next begins when all of them have been healthy for {AgeText.Format(wave.Soak)}"
-            : "; the next begins when all of them have converged";
+            ? $". The next wave starts when every cluster in this wave has been healthy for {AgeText.Format(wave.Soak)}"
+            : ". The next wave starts when every cluster in this wave has converged";
 
     private static string Names(List<ClusterKey> clusters) =>
         string.Join(", ", clusters.Order().Take(MaxNames)) + (clusters.Count > MaxNames ? $" and {clusters.Count - MaxNames} more" : "");

@@ -21,7 +21,7 @@ internal sealed record Webhook(string Repository, WebhookSignature Signature, st
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return ([], $"the secret file {SecretFile} cannot be read ({e.GetType().Name})");
+            return ([], $"cannot read the secret file {SecretFile} ({e.GetType().Name})");
         }
     }
 }

@@ -79,7 +79,7 @@ internal sealed partial class WebhookRoutes(
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            return Text(StatusCodes.Status408RequestTimeout, $"the body did not arrive within {Deadline.TotalSeconds} s");
+            return Text(StatusCodes.Status408RequestTimeout, $"timed out reading the request body after {Deadline.TotalSeconds} s");
         }
     }
 
@@ -89,7 +89,7 @@ internal sealed partial class WebhookRoutes(
         if (_errors.GetValueOrDefault(webhook.Repository) != error)
         {
             _errors[webhook.Repository] = error;
-            LogSecrets(webhook.Repository, error ?? "is there again");
+            LogSecrets(webhook.Repository, error ?? "the secret file is readable again");
         }
 
         if (secrets.IsEmpty)
@@ -116,15 +116,15 @@ internal sealed partial class WebhookRoutes(
         if (!leadership.IsLeader)
         {
             return !isOfStandby && await _standby.PassOnAsync(webhook.Repository, secrets, context.RequestAborted)
-                ? Text(StatusCodes.Status202Accepted, "the active replica polls the repository now")
+                ? Text(StatusCodes.Status202Accepted, "forwarded the webhook to the active replica")
                 : Text(
                     StatusCodes.Status503ServiceUnavailable,
-                    "this replica stands by, and could not tell the active one; the repository is polled in any case"
+                    "this standby replica cannot forward the webhook to the active replica. Regular polling continues"
                 );
         }
 
         await hints.HintAsync(webhook.Repository, cancellationToken);
-        return Text(StatusCodes.Status202Accepted, "the repository is polled now");
+        return Text(StatusCodes.Status202Accepted, "scheduled a poll of the repository");
     }
 
     private static PartitionedRateLimiter<T> CreateLimiter<T>()
@@ -142,7 +142,7 @@ internal sealed partial class WebhookRoutes(
             )
         );
 
-    private static IResult TooMany() => Text(StatusCodes.Status429TooManyRequests, "too many calls; the repository is polled in any case");
+    private static IResult TooMany() => Text(StatusCodes.Status429TooManyRequests, "too many requests. Regular polling continues");
 
     private static IResult Text(int code, string text) => Results.Text($"{text}\n", statusCode: code);
 

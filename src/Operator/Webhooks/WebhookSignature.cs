@@ -24,9 +24,9 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
     /// <summary>The error message for a rejected request, as a sentence without a final period.</summary>
     public string Refusal =>
         Prefix is null
-            ? $"neither {StandardWebhook.SignatureHeader}, of the last {StandardWebhook.MaxAge.TotalMinutes} minutes, nor {Header} was "
-                + "made with a secret that the operator has for this repository"
-            : $"{Header} is missing or was not made with the secret that the operator has for this repository";
+            ? $"missing or invalid {Header} or {StandardWebhook.SignatureHeader} header. Check the webhook secret for this repository. "
+            + $"Signatures expire after {StandardWebhook.MaxAge.TotalMinutes} minutes"
+            : $"missing or invalid {Header} header. Check the webhook secret for this repository";
 
     /// <summary>Returns whether the request matches any of the secrets. A signed body is read completely but not stored.</summary>
     public async Task<bool> FitsAsync(

@@ -74,7 +74,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
         var ended = largest.MaxBy(call => call.Bytes).Child;
         _children.Remove(ended);
         ended.End(
-            $"{ended.Program} took more memory than {option} leaves beside the operator and other repositories; this repository's share is "
+            $"{ended.Program} was terminated because total memory use exceeded {option}. This repository's guaranteed share is "
                 + ByteCount.Format(share)
         );
     }

@@ -74,8 +74,8 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
 
     /// <summary>Explains a rejected claim without revealing the names or the usage of other repositories.</summary>
     internal string Describe(string repository, long room) =>
-        $"{option} leaves this repository {ByteCount.Format(room)} of {resource} for it; the repository holds "
-        + $"{ByteCount.Format(UsedBy(repository))}, and its share is {ByteCount.Format(Share)} of {ByteCount.Format(Bytes)}";
+        $"only {ByteCount.Format(room)} of the {resource} budget ({option}) is available. The repository uses "
+        + $"{ByteCount.Format(UsedBy(repository))}, and its guaranteed share is {ByteCount.Format(Share)} of {ByteCount.Format(Bytes)}";
 
     private sealed class Usage
     {

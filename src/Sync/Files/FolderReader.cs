@@ -59,7 +59,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             else if (root.Find(path) is not { } entry)
             {
                 return new RevisionFiles.PathMissing(
-                    $"The path '{path}' is not in {name}. Nothing is changed; put it back, or correct the configured path."
+                    $"The path '{path}' does not exist in {name}. No changes are applied. Restore the path, or correct the configuration."
                 );
             }
             else if (entry.Kind == SourceEntryKind.Folder)
@@ -78,8 +78,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 
         return _files.Count == 0 && _refused.Count == 0
             ? new RevisionFiles.Empty(
-                $"There is no YAML file under '{(path.Length == 0 ? "/" : path)}' in {name}. Nothing is changed; "
-                    + "to retire a cluster, remove its document, and leave another file: one with only a comment will do.",
+                $"No YAML files were found under '{(path.Length == 0 ? "/" : path)}' in {name}, so no changes are applied. "
+                + "To stop managing the last cluster, remove its manifest and add a placeholder YAML file with only a comment.",
                 _findings.ToImmutable()
             )
             : new RevisionFiles.Read(_files.ToImmutable(), _findings.ToImmutable(), _refused.ToImmutable());
@@ -111,7 +111,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             Refuse(
                 folder.Length == 0 ? file.Name : $"{folder}/{file.Name}",
                 RepositoryLimits.FileTooLargeRule,
-                $"the file has {size} bytes; at most {IgnoreFiles.MaxBytes} are read"
+                $"the file is too large ({size} bytes). The limit is {IgnoreFiles.MaxBytes} bytes"
             );
             return;
         }
@@ -124,7 +124,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     {
         if (depth > limits.MaxTreeDepth)
         {
-            throw new LimitPassedException($"nests folders deeper than {limits.MaxTreeDepth} at '{Redaction.Printable(path)}'");
+            throw new LimitPassedException($"has more than {limits.MaxTreeDepth} folder levels at '{Redaction.Printable(path)}'");
         }
 
         spend?.Invoke(0);
@@ -133,7 +133,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         {
             if (++_entries > limits.MaxTreeEntries)
             {
-                throw new LimitPassedException($"holds more than {limits.MaxTreeEntries} entries");
+                throw new LimitPassedException($"contains more than {limits.MaxTreeEntries} files and folders");
             }
 
             entries.Add(entry);
@@ -157,11 +157,11 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             var name = path.Length == 0 ? entry.Name : $"{path}/{entry.Name}";
             if (EntryName.Error(entry.Name) is { } error)
             {
-                Refuse(name, "entry-name", $"the name {error}; rename it");
+                Refuse(name, "entry-name", $"the name {error}. Rename the file or folder");
             }
             else if (clashing.Contains(entry))
             {
-                Refuse(name, "entry-case-clash", "another entry of the folder has the same name but for upper and lower case; rename one");
+                Refuse(name, "entry-case-clash", "two names in this folder differ only in case. Rename one of the files or folders");
             }
             else
             {
@@ -175,10 +175,10 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         switch (entry.Kind)
         {
             case SourceEntryKind.SymbolicLink:
-                NotFollowed(path, "entry-symlink", "a symbolic link is not followed; put the file itself here");
+                NotFollowed(path, "entry-symlink", "symbolic links are not supported. Replace the link with the actual file");
                 break;
             case SourceEntryKind.Submodule:
-                NotFollowed(path, "entry-submodule", "a submodule is not followed; put the files themselves here");
+                NotFollowed(path, "entry-submodule", "Git submodules are not supported. Copy the files into this repository");
                 break;
             case SourceEntryKind.Folder when ReadsFolder(path):
                 ReadFolder(entry, path, depth + 1);
@@ -189,7 +189,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             case SourceEntryKind.File or SourceEntryKind.Folder:
                 break;
             default:
-                Refuse(path, "entry-mode", "it is neither a file nor a folder; replace it");
+                Refuse(path, "entry-mode", "unsupported file type. Replace the entry with a regular file or folder");
                 break;
         }
     }
@@ -201,12 +201,12 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             if (holesAreDamage)
             {
                 throw new DamagedCopyException(
-                    $"The copy in {repository.Info.Path} is damaged: the content of {Redaction.Printable(path)} is missing. It is "
-                        + "fetched anew by itself."
+                    $"The local Git mirror in {repository.Info.Path} is corrupt: the content of {Redaction.Printable(path)} is missing. "
+                    + "The operator rebuilds the mirror automatically."
                 );
             }
 
-            Refuse(path, "entry-missing", "its content is missing from the repository; push it again");
+            Refuse(path, "entry-missing", "the file's content is missing from the repository. Push the file again");
             return;
         }
 
@@ -224,7 +224,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 
         if (_files.Count >= limits.MaxFiles)
         {
-            throw new LimitPassedException($"holds more than {limits.MaxFiles} YAML files");
+            throw new LimitPassedException($"contains more than {limits.MaxFiles} YAML files");
         }
 
         if (tooLarge is not null)
@@ -237,7 +237,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         _bytes += size;
         if (_bytes > limits.MaxTotalBytes)
         {
-            throw new LimitPassedException($"holds YAML files of more than {limits.MaxTotalBytes} bytes in all");
+            throw new LimitPassedException($"contains more than {limits.MaxTotalBytes} bytes of YAML files");
         }
 
         spend?.Invoke(size);

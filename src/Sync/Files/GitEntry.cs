@@ -68,5 +68,5 @@ internal sealed class GitRoot(Repository repository, Tree tree) : SourceEntry
 
     public override SourceEntry? FindChild(string name) => GitEntry.FindChild(repository, tree, name);
 
-    public override (string BlobId, byte[] Content) Read() => throw new InvalidOperationException("A folder has no content");
+    public override (string BlobId, byte[] Content) Read() => throw new InvalidOperationException("Cannot read a folder as a file");
 }

@@ -57,7 +57,7 @@ public abstract record RevisionFiles
 
     /// <summary>A Kustomize build failed, or a referenced folder is missing.</summary>
     public sealed record BuildFailed(Finding Error)
-        : Unusable($"{Error.Location}: {Error.Message.TrimEnd('.')}. No cluster is changed until the build succeeds.");
+        : Unusable($"{Error.Location}: {Error.Message.TrimEnd('.')}. No changes are applied until the build succeeds.");
 
     /// <summary>
     /// The revision exceeds a repository limit. The operator makes no changes, because a partial read would make the unread files appear to
@@ -69,7 +69,7 @@ public abstract record RevisionFiles
         /// <param name="excess">The text that follows the name in the message, such as "holds more than 10 files".</param>
         internal static TooLarge Create(string name, string excess) =>
             new(
-                $"{char.ToUpperInvariant(name[0])}{name[1..]} {excess}. Nothing is changed; make the repository smaller, or "
+                $"{char.ToUpperInvariant(name[0])}{name[1..]} {excess}. No changes are applied. Reduce the size of the repository, or "
                     + "raise the limit."
             );
     }

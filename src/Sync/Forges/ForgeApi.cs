@@ -86,13 +86,13 @@ internal sealed class ForgeApi
         {
             return JsonSerializer.Deserialize<T>(answer.Body, Json) is { } read and not IIdentified { IsIdentified: false }
                 ? read
-                : throw new JsonException("Without what it is known by");
+                : throw new JsonException("The response is empty or has no ID");
         }
         catch (JsonException e)
         {
             throw new ForgeException(
                 ForgeErrorKind.BadResponse,
-                $"{_options.Api.Host} answered with what is not {_manners.Name}'s API; check pullRequests.api.",
+                $"{_options.Api.Host} returned an invalid {_manners.Name} API response. Check pullRequests.api.",
                 null,
                 e
             );
@@ -105,20 +105,20 @@ internal sealed class ForgeApi
         var said = answer.Said;
         var (kind, advice) = (int)answer.Status switch
         {
-            < 400 => (ForgeErrorKind.BadResponse, "it has moved: correct pullRequests.api and pullRequests.repository"),
-            404 => (ForgeErrorKind.NotFound, "check pullRequests.repository, and that the token may see it"),
+            < 400 => (ForgeErrorKind.BadResponse, "The API or repository has moved. Correct pullRequests.api and pullRequests.repository"),
+            404 => (ForgeErrorKind.NotFound, "Check that pullRequests.repository is correct and that the token can access the repository"),
             403 when said.Contains("locked", StringComparison.OrdinalIgnoreCase) => (
                 ForgeErrorKind.Locked,
-                "unlock the conversation, or give the account write access to the repository"
+                "Unlock the conversation, or grant the account write access to the repository"
             ),
             403 => (ForgeErrorKind.Forbidden, _manners.Permissions),
-            423 => (ForgeErrorKind.Refused, "the repository is archived: nothing can be written there"),
-            _ => (ForgeErrorKind.Refused, "see what it says; it is tried again when something changes"),
+            423 => (ForgeErrorKind.Refused, "The repository is archived and read-only"),
+            _ => (ForgeErrorKind.Refused, "The operator retries automatically"),
         };
         return new(
             kind,
-            $"{_options.Api.Host} answered {(int)answer.Status} for {_options.Repository}"
-                + $"{(said.Length > 0 ? $" ({said.TrimEnd('.')})" : "")}; {advice}."
+            $"{_options.Api.Host} returned HTTP {(int)answer.Status} for {_options.Repository}"
+                + $"{(said.Length > 0 ? $" ({said.TrimEnd('.')})" : "")}. {advice}."
         );
     }
 }

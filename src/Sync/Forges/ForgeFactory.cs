@@ -23,7 +23,7 @@ public static class ForgeFactory
     private static IForgeKind KindOf(ForgeOptions options) =>
         Kinds.FirstOrDefault(kind => kind.Name == options.Kind)
         ?? throw new ArgumentException(
-            $"'{options.Kind}' is no forge that is known here; known: {string.Join(", ", Kinds.Select(kind => kind.Name))}.",
+            $"Unknown Git provider '{options.Kind}'. Supported providers: {string.Join(", ", Kinds.Select(kind => kind.Name))}.",
             nameof(options)
         );
 }

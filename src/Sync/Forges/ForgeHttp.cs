@@ -92,7 +92,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Unreachable(failures, $"no answer within {options.Timeout.TotalSeconds:0.###} s", e);
+            throw Unreachable(failures, $"no response within {options.Timeout.TotalSeconds:0.###} s", e);
         }
     }
 
@@ -132,8 +132,8 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         {
             throw new ForgeException(
                 ForgeErrorKind.BadResponse,
-                $"{options.Api.Host} sends its caller to another host; that is not followed, since the token would go along. If "
-                    + "the forge has moved, correct pullRequests.api."
+                $"Cannot follow a redirect from {options.Api.Host} to another host, because that would expose the token. "
+                + "If the Git provider has moved, correct pullRequests.api."
             );
         }
     }
@@ -141,14 +141,14 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     private ForgeException TooLong() =>
         new(
             ForgeErrorKind.BadResponse,
-            $"{options.Api.Host} answered with more than {options.MaxResponseBytes} bytes, which no answer needs; it was not read."
+            $"Discarded a response from {options.Api.Host} because it exceeds the limit of {options.MaxResponseBytes} bytes."
         );
 
     private ForgeException Unreachable(int failures, string why, Exception cause)
     {
         var pause = ForgePause.Unanswered(
-            $"{options.Api.Host} cannot be reached ({why.TrimEnd('.')}); it is tried again by itself. Check pullRequests.api, "
-                + "DNS and the network, and caFile if the certificate is private."
+            $"Cannot reach {options.Api.Host} ({why.TrimEnd('.')}). The operator retries automatically. Check pullRequests.api, "
+            + "DNS and the network. If the server uses a private CA, check caFile."
                 + ProxyChoice.NoteOnIgnored(options.Api, options.Proxy, Environment.GetEnvironmentVariable),
             failures,
             time.GetUtcNow()

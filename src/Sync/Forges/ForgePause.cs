@@ -44,31 +44,31 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
         var status = (int)response.StatusCode;
         return (status, Asked(response, rateLimitHeaders, now)) switch
         {
-            (429 or 403, { } asked) => For(asked, ForgeErrorKind.RateLimited, $"{host} asks to be called less often"),
+            (429 or 403, { } asked) => For(asked, ForgeErrorKind.RateLimited, $"exceeded the API rate limit of {host}"),
             (429, null) => For(
                 Delay.After(failures) + WithoutTimeNamed,
                 ForgeErrorKind.RateLimited,
-                $"{host} asks to be called less often",
+                $"exceeded the API rate limit of {host}",
                 failures
             ),
             (403, null) when IsOfRate(said) => For(
                 Delay.After(failures) + WithoutTimeNamed,
                 ForgeErrorKind.RateLimited,
-                $"{host} asks to be called less often",
+                $"exceeded the API rate limit of {host}",
                 failures
             ),
             (401, _) => For(
                 AfterRefusedToken,
                 ForgeErrorKind.Auth,
-                $"{host} does not accept the token: it is wrong, expired or revoked; write a valid one into the token file, it "
-                    + "is used without a restart"
+                $"{host} rejected the token as invalid, expired or revoked. Write a valid token to the token file. "
+                + "The operator does not need a restart"
             ),
             (>= 500, { } asked) => For(asked, ForgeErrorKind.Server, Failed()),
             (>= 500, null) => For(Delay.After(failures), ForgeErrorKind.Server, Failed(), failures),
             _ => null,
         };
 
-        string Failed() => $"{host} answered {status}, an error of its own; it is tried again by itself";
+        string Failed() => $"{host} returned a server error (HTTP {status}). The operator retries automatically";
 
         ForgePause For(TimeSpan length, ForgeErrorKind kind, string message, int count = 0) =>
             new(kind, message, now + TimeSpan.FromTicks(Math.Clamp(length.Ticks, Min.Ticks, Max.Ticks)), count);

@@ -33,7 +33,7 @@ public interface IForgeKind
     /// Returns the validation errors for the app options. Each error starts with the option's name, such as <c>id: …</c>. A provider
     /// without app support always returns an error.
     /// </summary>
-    IEnumerable<string> AppErrors(ForgeAppOptions app) => [$"id: a forge of kind {Name} has no apps; leave app out, and give a tokenFile"];
+    IEnumerable<string> AppErrors(ForgeAppOptions app) => [$"id: apps are not supported for {Name}. Remove app and set tokenFile"];
 
     IForge Open(ForgeOptions options, TimeProvider time);
 

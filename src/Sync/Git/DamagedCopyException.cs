@@ -12,13 +12,14 @@ internal sealed class DamagedCopyException(string message, Exception? inner = nu
     public static IOException FromError(string directory, LibGit2SharpException e) =>
         LibGit2.IsOfTheDisk(e.Message)
             ? new IOException(
-                $"The folder {directory} cannot be used: "
-                    + $"{(e.Message == "no error" ? "it takes no file" : Redaction.Printable(e.Message).TrimEnd('.'))}. "
-                    + "See that the disk is not full and stateDirectory is writable.",
+                $"Cannot use the folder {directory}: "
+                    + $"{(e.Message == "no error" ? "writing a file failed" : Redaction.Printable(e.Message).TrimEnd('.'))}. "
+                    + "Check that the disk is not full and that stateDirectory is writable.",
                 e
             )
             : new DamagedCopyException(
-                $"The copy in {directory} is damaged: {Redaction.Printable(e.Message).TrimEnd('.')}. It is fetched anew by itself.",
+                $"The local Git mirror in {directory} is corrupt: {Redaction.Printable(e.Message).TrimEnd('.')}. "
+                + "The operator rebuilds the mirror automatically.",
                 e
             );
 }

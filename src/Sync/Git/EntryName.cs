@@ -11,13 +11,13 @@ internal static class EntryName
         name switch
         {
             "" => "is empty",
-            "." or ".." => "climbs out of its folder",
-            _ when name.Contains('\0') => "holds a NUL",
-            _ when name.Contains('\\') => "holds a backslash",
-            _ when name.Contains('/') => "holds a slash",
+            "." or ".." => "must not use '.' or '..' as a path segment",
+            _ when name.Contains('\0') => "contains a NUL character",
+            _ when name.Contains('\\') => "contains a backslash",
+            _ when name.Contains('/') => "contains a slash",
             _ when name.Contains('\uFFFD') => "is not valid UTF-8",
-            _ when name.Any(char.IsControl) => "holds a control character",
-            _ when IsDotGit(name) => "is a name that git keeps for itself",
+            _ when name.Any(char.IsControl) => "contains a control character",
+            _ when IsDotGit(name) => "is reserved by Git",
             { Length: > 255 } => "is longer than 255 characters",
             _ => null,
         };

@@ -69,9 +69,9 @@ public sealed record RepositoryLimits
 
         var otherWays =
             bytes > new ReadingLimits().FileBytes
-                ? "or name it in .gitopsignore"
-                : "name it in .gitopsignore, or have the operator's configuration allow more (repositories.limits.maxFileBytes)";
-        return $"the file has {bytes} bytes; at most {MaxFileBytes} are read. Split it, {otherWays}";
+                ? "or add it to .gitopsignore"
+                : "add it to .gitopsignore, or raise repositories.limits.maxFileBytes in the operator's configuration";
+        return $"the file is too large ({bytes} bytes). The limit is {MaxFileBytes} bytes. Split the file, {otherWays}";
     }
 
     internal IEnumerable<string> Validate()
@@ -92,6 +92,6 @@ public sealed record RepositoryLimits
         return limits
             .Select(limit => (limit.Name, limit.Value, Least: limit.Name == "maxMemoryBytes" ? MinMemoryBytes : 1))
             .Where(limit => limit.Value < limit.Least)
-            .Select(limit => $"limits.{limit.Name} is {limit.Value}; it must be at least {limit.Least}");
+            .Select(limit => $"limits.{limit.Name} must be at least {limit.Least}, but is {limit.Value}");
     }
 }

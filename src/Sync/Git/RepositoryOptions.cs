@@ -103,26 +103,26 @@ public sealed record RepositoryOptions
         if (!RefSelector.IsUsable(Ref))
         {
             errors.Add(
-                $"ref '{Redaction.Printable(Ref)}' is no name that can be followed; give a branch such as main or a tag such as "
-                    + "refs/tags/v1, of letters, digits and the signs . _ / + = @ # ( ) , ! % -, or 40 hexadecimal digits"
+                $"ref '{Redaction.Printable(Ref)}' is invalid. Specify a branch (main), a tag (refs/tags/v1) or a 40-digit commit ID. "
+                + "Names can contain letters, digits and these characters: . _ / + = @ # ( ) , ! % -"
             );
         }
 
         if (Path.Length > 0 && EntryName.PathError(Path) is { } path)
         {
             errors.Add(
-                $"path '{Redaction.Printable(Path)}' {path}; give a folder relative to the repository's root, such as clusters/prod"
+                $"path '{Redaction.Printable(Path)}' {path}. Specify a folder relative to the repository root, such as clusters/prod"
             );
         }
 
         if (NetworkTimeout < TimeSpan.FromMilliseconds(100) || NetworkTimeout > TimeSpan.FromMinutes(30))
         {
-            errors.Add($"timeout {NetworkTimeout} is out of range; allowed is 100 ms to 30 minutes");
+            errors.Add($"timeout {NetworkTimeout} is out of range. Specify a value between 100 ms and 30 minutes");
         }
 
         if (Username.Length == 0 || Username.Any(char.IsControl) || Username.Contains(':'))
         {
-            errors.Add("username is empty or holds a colon or control character, which http authentication cannot carry");
+            errors.Add("username is invalid for HTTP authentication. It must not be empty or contain colons or control characters");
         }
 
         if (ProxyChoice.Error(Proxy) is { } proxy)
@@ -134,7 +134,7 @@ public sealed record RepositoryOptions
         {
             if (file is not null && !System.IO.Path.IsPathRooted(file))
             {
-                errors.Add($"verify.{option} '{Redaction.Printable(file)}' is no absolute path");
+                errors.Add($"verify.{option} '{Redaction.Printable(file)}' must be an absolute path");
             }
         }
 
@@ -147,9 +147,11 @@ public sealed record RepositoryOptions
     {
         if (file is null)
         {
-            return [$"{option} is not given; ssh needs a key and the keys of the hosts that it may trust"];
+            return [$"{option} is missing. An SSH URL requires both a private key and a known hosts file"];
         }
 
-        return SshCommand.IsUsable(file) ? [] : [$"{option} '{Redaction.Printable(file)}' is no absolute path of plain characters"];
+        return SshCommand.IsUsable(file)
+        ? []
+        : [$"{option} '{Redaction.Printable(file)}' must be an absolute path without spaces or special characters"];
     }
 }

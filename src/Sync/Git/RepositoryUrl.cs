@@ -80,12 +80,12 @@ public static partial class RepositoryUrl
     {
         if (url.Length == 0)
         {
-            return "url is empty; give an https://, ssh://, http:// or file:// URL, or an absolute path";
+            return "url is empty. Specify an https://, ssh://, http:// or file:// URL, or an absolute path";
         }
 
         if (url.Any(char.IsControl))
         {
-            return "url holds a control character";
+            return "url contains a control character";
         }
 
         if (url.StartsWith('/'))
@@ -97,8 +97,8 @@ public static partial class RepositoryUrl
         {
             return SshForm().IsMatch(url)
                 ? null
-                : "url is no ssh URL that is allowed; give ssh://USER@HOST/PATH or ssh://USER@HOST:PORT/PATH, without a password "
-                    + "and with plain characters only";
+                : "url is not a valid SSH URL. Use ssh://USER@HOST/PATH or ssh://USER@HOST:PORT/PATH, without a password "
+                + "or special characters";
         }
 
         if (
@@ -107,21 +107,21 @@ public static partial class RepositoryUrl
             || !url.StartsWith(parsed.Scheme, StringComparison.OrdinalIgnoreCase)
         )
         {
-            return "url is not of a scheme that is allowed; give an https://, ssh://, http:// or file:// URL, or an absolute path "
-                + "(or USER@HOST:PATH for ssh)";
+            return "url has an unsupported scheme. Specify an https://, ssh://, http:// or file:// URL, an absolute path, "
+            + "or USER@HOST:PATH for SSH";
         }
 
         if (parsed.UserInfo.Length > 0)
         {
-            return "url holds a user name or password; give them as username and tokenFile, so that they never show in logs";
+            return "url must not contain credentials, because they could appear in logs. Set username and tokenFile instead";
         }
 
         if (parsed.Query.Length > 0 || parsed.Fragment.Length > 0)
         {
-            return "url holds a query or fragment, which no git server needs; a secret belongs into tokenFile";
+            return "url must not contain a query string or fragment. To use a token, set tokenFile";
         }
 
-        return parsed.Scheme != "file" && parsed.Host.Length == 0 ? "url names no host" : null;
+        return parsed.Scheme != "file" && parsed.Host.Length == 0 ? "url has no host name" : null;
     }
 
     /// <summary>Returns the host and port, or an empty string for a local folder.</summary>

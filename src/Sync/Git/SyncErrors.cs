@@ -4,10 +4,10 @@ namespace GitOpsOperator.Sync.Git;
 internal static class SyncErrors
 {
     public static SyncError Reading(SyncErrorKind kind, string reason, RepositoryOptions options) =>
-        new(kind, Sentence($"{options.Url} could not be read", kind, reason, options, options.Ref));
+        new(kind, Sentence($"Cannot read {options.Url}", kind, reason, options, options.Ref));
 
     public static SyncError Writing(SyncErrorKind kind, string reason, RepositoryOptions options, string branch) =>
-        new(kind, Sentence($"The status could not be written to branch {branch} of {options.Url}", kind, reason, options, branch));
+        new(kind, Sentence($"Cannot write the status to branch {branch} of {options.Url}", kind, reason, options, branch));
 
     /// <summary>The commit message trailer that confirms a force push by naming the replaced revision.</summary>
     public const string RewriteTrailer = "Replaces-Revision: ";
@@ -15,22 +15,24 @@ internal static class SyncErrors
     public static SyncError Rewritten(RepositoryOptions options, string accepted, string found) =>
         new(
             SyncErrorKind.Rewritten,
-            $"{options.Ref} of {options.Url} was rewritten: {found[..12]} does not descend from {accepted[..12]}, which was accepted last. "
-                + "Nothing is changed; push a commit on top of the accepted one. If the rewrite is meant, push a commit whose message has "
-                + $"the line \"{RewriteTrailer}{accepted[..12]}\", or set allowRewrite for this repository."
+            $"{options.Ref} in {options.Url} was force-pushed: {found[..12]} does not descend from the last accepted commit, "
+            + $"{accepted[..12]}. No changes are applied. Push a commit on top of the accepted commit. "
+            + $"If the force push was intentional, push a commit with the trailer \"{RewriteTrailer}{accepted[..12]}\", "
+            + "or set allowRewrite for this repository."
         );
 
     public static SyncError NoCommit(RepositoryOptions options) =>
         new(
             SyncErrorKind.Unsupported,
-            $"{options.Ref} of {options.Url} names a tree or a file, and no commit. Nothing is changed; tag a commit, or correct ref."
+            $"{options.Ref} in {options.Url} points to a tree or file instead of a commit. No changes are applied. "
+            + "Tag a commit, or correct the ref setting."
         );
 
     public static SyncError Distrusted(RepositoryOptions options, string commit, string reason) =>
         new(
             SyncErrorKind.Distrusted,
-            $"Commit {commit[..12]} of {options.Ref} in {options.Url} is not followed: {reason}. Nothing is changed; push a commit on top "
-                + $"that is signed by a key in {options.KeysFile ?? options.OpenPgpKeysFile}, or sign the tag where ref names one."
+            $"Cannot verify commit {commit[..12]} on {options.Ref} in {options.Url}: {reason}. No changes are applied. Push a new commit "
+            + $"signed with a key from {options.KeysFile ?? options.OpenPgpKeysFile}. If ref is a tag, you can sign the tag instead."
         );
 
     private static string Sentence(string what, SyncErrorKind kind, string reason, RepositoryOptions options, string reference)
@@ -39,48 +41,49 @@ internal static class SyncErrors
         return kind switch
         {
             SyncErrorKind.Unreachable =>
-                $"{what}: no git server answers there{why}. It is tried again at the next sync; check the URL, DNS, the "
-                    + $"network and proxy, and caFile if the certificate is private.{IgnoredProxy(options)}",
+                $"{what}: the Git server is unreachable{why}. The operator retries at the next sync. Check the URL, DNS, "
+                + $"network and proxy. If the server uses a private CA, check caFile.{IgnoredProxy(options)}",
             SyncErrorKind.TimedOut =>
-                $"{what}: {(reason.Length == 0 ? "no answer in time" : reason)}; the call was ended. It is tried again at the "
-                    + $"next sync; see whether the server hangs, or raise timeout.{IgnoredProxy(options)}",
+                $"{what}: {(reason.Length == 0 ? "the operation timed out" : reason)}. The operator retries at the next sync. "
+                + $"Check that the server is responsive, or raise the timeout setting.{IgnoredProxy(options)}",
             SyncErrorKind.Auth or SyncErrorKind.Refused when reason.Contains("archived", StringComparison.OrdinalIgnoreCase) =>
-                $"{what}: the repository is archived{why}. Take it out of the archive, or set writeBack to false.",
+                $"{what}: the repository is archived{why}. Unarchive the repository, or set writeBack to false.",
             SyncErrorKind.Auth when options.Tokens is { } tokens =>
-                $"{what}: {tokens.Name} did not get in{why}. {tokens.Remedy}; it is tried again after some minutes.",
+                $"{what}: authentication failed for {tokens.Name}{why}. {tokens.Remedy}. The operator retries in a few minutes.",
             SyncErrorKind.Auth when RepositoryUrl.IsSsh(options.Url) =>
-                $"{what}: ssh did not get in{why}. Check the key in {options.SshKeyFile}, which the server has to know, and the "
-                    + $"server's own key in {options.KnownHostsFile}; new ones there are used at the next sync.",
+                $"{what}: SSH authentication failed{why}. Check that the key in {options.SshKeyFile} is authorized on the server, and that "
+                + $"{options.KnownHostsFile} contains the server's host key. Updated files take effect at the next sync.",
             SyncErrorKind.Auth => options.TokenFile is null
-                ? $"{what}: the server asks for credentials{why}. Set username and tokenFile."
-                : $"{what}: the credentials were not accepted{why}. Check user '{options.Username}' and the token in "
-                    + $"{options.TokenFile}; a new token there is used at the next sync, and the same one again after some minutes.",
+                ? $"{what}: the server requires authentication{why}. Set username and tokenFile."
+                : $"{what}: authentication failed{why}. Check the username '{options.Username}' and the token in {options.TokenFile}. "
+                + "The operator retries in a few minutes, or at the next sync if you update the token.",
             SyncErrorKind.NotFound when RepositoryUrl.IsSsh(options.Url) =>
-                $"{what}: no repository was found{why}. Check the URL, and that the key may see the repository. The path is absolute; "
-                    + "one in the user's home folder begins with ~/.",
+                $"{what}: repository not found{why}. Check that the URL is correct and that the SSH key has access to the repository. "
+                + "The path in the URL is absolute. For a path in the user's home directory, start with ~/.",
             SyncErrorKind.NotFound =>
-                $"{what}: no repository was found{why}. Check the URL, and that the credentials may see the repository.",
+                $"{what}: repository not found{why}. Check that the URL is correct and that the credentials have access to the repository.",
             SyncErrorKind.RefMissing =>
-                $"{what}: it has no {(RefSelector.IsCommit(reference) ? "commit" : "branch or tag")} '{reference}'. Nothing is "
-                    + "changed; push it, or correct ref.",
+                $"{what}: {(RefSelector.IsCommit(reference) ? "commit" : "branch or tag")} '{reference}' does not exist. "
+                + "No changes are applied. Push the missing ref, or correct the ref setting.",
             SyncErrorKind.Refused =>
-                $"{what}: the server refused{why}. Redirects to another host are not followed: give the final URL; for a push "
-                    + "see the rules of the branch and the server's hooks.",
+                $"{what}: the server rejected the request{why}. If the server redirects to another host, configure the final URL. "
+                + "If a push was rejected, check the branch protection rules and server hooks.",
             SyncErrorKind.Busy =>
-                $"{what}: the server answers that it cannot serve now{why}. It is asked again by itself, less and less often, at least "
-                    + "every 10 minutes; if that lasts, see the server's own state and its limits on requests.",
-            SyncErrorKind.Unsupported => $"{what}: this kind of repository cannot be followed{why}.",
-            SyncErrorKind.TooLarge => $"{what}: it is too large{why}. Make it smaller, or raise the limit.",
+                $"{what}: the server is temporarily unavailable{why}. The operator retries with a backoff of up to 10 minutes. "
+                + "If the error persists, check the server's health and rate limits.",
+            SyncErrorKind.Unsupported => $"{what}: unsupported repository format{why}.",
+            SyncErrorKind.TooLarge => $"{what}: the repository is too large{why}. Reduce its size, or raise the limit.",
             SyncErrorKind.Full =>
-                $"{what}: there is no room for it{why}. It is tried again by itself; take large files out of the history and of open "
-                    + "pull requests, or give the operator more disk.",
+                $"{what}: not enough disk space{why}. Remove large files from the Git history and from open pull requests, "
+                + "or increase the operator's disk space. The operator retries automatically.",
             SyncErrorKind.OtherCluster =>
-                $"{what}: another shard, or an operator in another Kubernetes cluster writes there{why}. Give each its own statusBranch "
-                    + "in its configuration. If that cluster is gone, delete the branch: "
+                $"{what}: the branch is in use by another shard or by an operator in another Kubernetes cluster{why}. Configure a "
+                + "separate statusBranch for each operator. If the other Kubernetes cluster no longer exists, delete the branch: "
                     + $"git push {options.Url} --delete {reference}",
             SyncErrorKind.Contended =>
-                $"{what}: other writers kept moving it{why}. It is tried again at the next sync; see that only one operator has this id.",
-            SyncErrorKind.Local => $"{what}: an error on this side{why}. See that the disk is not full and stateDirectory writable.",
+                $"{what}: another client keeps pushing to the branch{why}. The operator retries at the next sync. "
+                + "Check that only one operator uses this ID.",
+            SyncErrorKind.Local => $"{what}: local error{why}. Check that the disk is not full and that stateDirectory is writable.",
             _ => $"{what}{why}.",
         };
     }

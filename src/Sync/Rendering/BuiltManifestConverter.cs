@@ -24,8 +24,8 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             Refuse(
                 traced.File,
                 RenderRules.SecretInManifest.Id,
-                $"the build copies a Secret's value into {manifest.Kind} {Shown.Shorten(manifest.Name)}, where plans and comments would "
-                    + "show it. Refer to the Secret by its name instead"
+                $"the build copies a Secret's value into {manifest.Kind} {Shown.Shorten(manifest.Name)}, which would expose the "
+                + "value in plans and pull request comments. Reference the Secret by name instead"
             );
             return;
         }
@@ -111,7 +111,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         {
             throw new BuildException(
                 tree.StartOf(traced.File),
-                "cannot follow the manifest: it is not valid YAML after variable substitution. Check the values of its variables"
+                "the manifest is not valid YAML after variable substitution. Check the values of the variables"
             );
         }
 

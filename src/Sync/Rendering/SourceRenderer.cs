@@ -93,7 +93,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         {
             throw new BuildException(
                 source.Location,
-                $"cannot follow {Shown.Quoted($"/{source.Folder}")}: it is not a folder of this repository. Correct the path, or "
+                $"cannot render {Shown.Quoted($"/{source.Folder}")}: no such folder in this repository. Correct the path, or "
                     + "add it to the .gitopsignore file in the repository's root"
             );
         }

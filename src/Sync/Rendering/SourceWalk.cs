@@ -147,7 +147,7 @@ internal sealed class SourceWalk
             _matcher.Skip(
                 manifest,
                 path: "",
-                "its controller generates the sources at run time. If they contain manifests for this operator, add a "
+                "a controller generates its sources at run time. If those sources contain manifests for this operator, add a "
                     + "repository entry for each folder"
             );
         }

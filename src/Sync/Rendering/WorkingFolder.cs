@@ -31,7 +31,7 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
 
         return entry.Size <= RepositoryLimits.MaxInspectedFileBytes && !filter.ContainsOwnManifest(File.ReadAllText(file))
             ? new(file, BlobId: "", ReadOnlyMemory<byte>.Empty) { IsNamed = true }
-            : throw new IOException($"{file}: the file has {entry.Size} bytes; at most {most} are read");
+            : throw new IOException($"{file}: the file is too large ({entry.Size} bytes). The limit is {most} bytes");
     }
 
     /// <param name="scratch">An empty folder for temporary files.</param>

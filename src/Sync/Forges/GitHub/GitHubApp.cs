@@ -76,7 +76,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, Func<ICredentialStore, ICon
         catch (Exception e) when (e is ArgumentException or CryptographicException)
         {
             throw new UnusableTokenException(
-                $"The key file {app.PrivateKeyFile} holds no RSA key in PEM form; use the file that GitHub gave for the App.",
+                $"{app.PrivateKeyFile} does not contain an RSA key in PEM format. Use the private key that GitHub generated for the App.",
                 e
             );
         }

@@ -10,7 +10,7 @@ internal sealed class GitHubAppTokens(ForgeAppOptions app, GitHubConnection conn
     public string Username => "x-access-token";
 
     public string Remedy =>
-        "Check that the App is installed on the repository with the permission contents: read, or write for the status branch";
+        "Check that the App is installed on the repository with the 'contents: read' permission ('contents: write' for the status branch)";
 
     public async Task<(string? Token, SyncError? Error)> GetAsync(CancellationToken cancellationToken)
     {
@@ -25,7 +25,7 @@ internal sealed class GitHubAppTokens(ForgeAppOptions app, GitHubConnection conn
         }
         catch (ForgeException e)
         {
-            return (null, new(KindOf(e), $"{Name} got no token: {e.Message}"));
+            return (null, new(KindOf(e), $"cannot obtain a token for {Name}: {e.Message}"));
         }
     }
 

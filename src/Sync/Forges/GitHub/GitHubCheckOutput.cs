@@ -40,10 +40,10 @@ internal static class GitHubCheckOutput
     {
         var errors = status.Findings.Count(finding => finding.Severity == FindingSeverity.Error);
         var counts = $"Errors: {errors}, warnings: {status.Findings.Length - errors}.";
-        var comment = status.Url is { } url ? $" The operator's [comment]({url}) says more." : "";
+        var comment = status.Url is { } url ? $" See the operator's [comment]({url}) for details." : "";
         var rest = status.Findings.Length - MaxLines;
         return rest <= 0
             ? counts + comment
-            : $"{counts}{comment}\n\n{MaxLines} are shown on their lines, {rest} are not; `gitops-operator validate` prints all.";
+            : $"{counts}{comment}\n\nShowing {MaxLines} annotations ({rest} omitted). Run `gitops-operator validate` for the full list.";
     }
 }

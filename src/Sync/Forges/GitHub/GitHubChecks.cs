@@ -112,7 +112,7 @@ internal sealed class GitHubChecks(GitHubConnection connection, string owner, st
                             Output = output,
                         }
                     ),
-            answer => answer.Id > 0 ? answer : throw new FormatException("A check run without its id"),
+            answer => answer.Id > 0 ? answer : throw new FormatException("The check run has no ID"),
             cancellationToken
         );
     }

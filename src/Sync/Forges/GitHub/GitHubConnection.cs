@@ -42,7 +42,7 @@ internal sealed class GitHubConnection
     public async Task<string> LoginAsync(CancellationToken cancellationToken) =>
         _login ??= await CallAsync(
             () => _app is null ? UserAsync() : _app.LoginAsync(),
-            login => login.Length > 0 ? login : throw new FormatException("A user without a login"),
+            login => login.Length > 0 ? login : throw new FormatException("The user has no login name"),
             cancellationToken
         );
 
@@ -72,7 +72,8 @@ internal sealed class GitHubConnection
             _app.Forget();
             throw new ForgeException(
                 e.Kind,
-                $"{_options.Api.Host} does not accept the App; check id and privateKeyFile of pullRequests.app, and this machine's clock.",
+                $"{_options.Api.Host} rejected the GitHub App's credentials. "
+                + "Check pullRequests.app.id, pullRequests.app.privateKeyFile and the system clock.",
                 e.RetryAt,
                 e
             );
@@ -94,7 +95,7 @@ internal sealed class GitHubConnection
             // Octokit throws these exceptions for a malformed response. The try block only runs the call and reads its response.
             throw new ForgeException(
                 ForgeErrorKind.BadResponse,
-                $"{_options.Api.Host} answered with what is not GitHub's API; check pullRequests.api.",
+                $"{_options.Api.Host} returned an invalid GitHub API response. Check pullRequests.api.",
                 null,
                 e
             );
@@ -116,32 +117,35 @@ internal sealed class GitHubConnection
         var said = new Redaction("", token).Apply(error.ApiError?.Message ?? "");
         var (kind, advice) = error.StatusCode switch
         {
-            HttpStatusCode.NotFound when _app is { Token: null } => (ForgeErrorKind.NotFound, "check pullRequests.app.installation"),
-            HttpStatusCode.NotFound => (ForgeErrorKind.NotFound, "check pullRequests.repository, and that the token may see it"),
+            HttpStatusCode.NotFound when _app is { Token: null } => (ForgeErrorKind.NotFound, "Check pullRequests.app.installation"),
+            HttpStatusCode.NotFound => (
+            ForgeErrorKind.NotFound,
+            "Check that pullRequests.repository is correct and that the token can access the repository"
+            ),
             HttpStatusCode.Forbidden when said.Contains("locked", StringComparison.OrdinalIgnoreCase) => (
                 ForgeErrorKind.Locked,
-                "unlock the conversation, or give the account write access to the repository"
+                "Unlock the conversation, or grant the account write access to the repository"
             ),
             HttpStatusCode.Forbidden when said.Contains("archived", StringComparison.OrdinalIgnoreCase) => (
                 ForgeErrorKind.Forbidden,
-                "have the repository taken out of the archive, or take pullRequests out of the configuration"
+                "Unarchive the repository, or remove pullRequests from the configuration"
             ),
             HttpStatusCode.Forbidden when said.Contains("suspended", StringComparison.OrdinalIgnoreCase) => (
                 ForgeErrorKind.Auth,
-                "have the account restored, or give the token of another"
+                "Restore the suspended account, or use a token from another account"
             ),
             HttpStatusCode.Forbidden => (
                 ForgeErrorKind.Forbidden,
-                "give the token the permissions pull requests: write and commit statuses: write"
-                    + (_app is null ? "" : ", and checks: write")
+                "Grant the token write permission for pull requests"
+                + (_app is null ? " and commit statuses" : ", commit statuses and checks")
             ),
-            >= HttpStatusCode.InternalServerError => (ForgeErrorKind.Server, "it is tried again by itself"),
-            _ => (ForgeErrorKind.Refused, "see what it says; it is tried again when something changes"),
+            >= HttpStatusCode.InternalServerError => (ForgeErrorKind.Server, "The operator retries automatically"),
+            _ => (ForgeErrorKind.Refused, "The operator retries automatically"),
         };
         return new(
             kind,
-            $"{_options.Api.Host} answered {(int)error.StatusCode} for "
-                + $"{_options.Repository}{(said.Length > 0 ? $" ({said.TrimEnd('.')})" : "")}; {advice}."
+            $"{_options.Api.Host} returned HTTP {(int)error.StatusCode} for "
+                + $"{_options.Repository}{(said.Length > 0 ? $" ({said.TrimEnd('.')})" : "")}. {advice}."
         );
     }
 

@@ -26,7 +26,7 @@ internal sealed class GitHubForge : IForge
         if (options.Repository.Split('/') is not [{ Length: > 0 } owner, { Length: > 0 } name])
         {
             throw new ArgumentException(
-                $"'{Redaction.Printable(options.Repository)}' is no repository of a forge; write OWNER/NAME.",
+                $"Invalid repository name '{Redaction.Printable(options.Repository)}'. Use the format OWNER/NAME.",
                 nameof(options)
             );
         }

@@ -33,22 +33,22 @@ internal sealed class GitHubKind : IForgeKind
     {
         if (app.Id.Length == 0 || !app.Id.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '.'))
         {
-            yield return $"id: '{app.Id}' is no id of a GitHub App; see its settings";
+            yield return $"id: invalid GitHub App ID '{app.Id}'. Copy the ID from the App's settings page";
         }
 
         if (app.Installation <= 0)
         {
-            yield return $"installation: {app.Installation} is no number of an installation; "
-                + "see the address of the installation's settings";
+            yield return $"installation: invalid installation ID {app.Installation}. "
+            + "Copy the ID from the URL of the installation's settings page";
         }
 
         if (app.PrivateKeyFile.Length == 0)
         {
-            yield return "privateKeyFile: missing; name the .pem file that GitHub gave for the App";
+            yield return "privateKeyFile: missing value. Specify the path of the .pem file that GitHub generated for the App";
         }
         else if (!File.Exists(app.PrivateKeyFile))
         {
-            yield return $"privateKeyFile: {app.PrivateKeyFile} does not exist; name the .pem file that GitHub gave for the App";
+            yield return $"privateKeyFile: cannot read the GitHub App's .pem file: {app.PrivateKeyFile} does not exist";
         }
     }
 

@@ -17,8 +17,8 @@ internal static class GitHubResponses
             GetState(pull),
             RefSelector.IsCommit(pull.Head?.Sha ?? "")
                 ? pull.Head!.Sha
-                : throw NotUsable($"pull request {pull.Number} without the commit of its head"),
-            pull.Base?.Ref ?? throw NotUsable($"pull request {pull.Number} without a branch to merge into"),
+                : throw NotUsable($"pull request {pull.Number} has no head commit"),
+            pull.Base?.Ref ?? throw NotUsable($"pull request {pull.Number} has no target branch"),
             pull.User?.Login ?? "",
             pull.Head.Repository is null || pull.Base.Repository is null || pull.Head.Repository.Id != pull.Base.Repository.Id,
             RefSelector.IsCommit(pull.MergeCommitSha ?? "") ? pull.MergeCommitSha : null,
@@ -80,5 +80,5 @@ internal static class GitHubResponses
     }
 
     private static ForgeException NotUsable(string what) =>
-        new(ForgeErrorKind.BadResponse, $"The forge answered with {what}; nothing was done with it.");
+        new(ForgeErrorKind.BadResponse, $"Ignored an invalid response from the Git provider: {what}.");
 }

@@ -17,7 +17,7 @@ internal sealed class GitLabForge : IForge
         "PRIVATE-TOKEN",
         "",
         "ratelimit-",
-        "give the token the scope api, and its role Developer or above in the project"
+        "Grant the token the api scope and at least the Developer role in the project"
     );
 
     private readonly ForgeApi _api;
@@ -136,8 +136,8 @@ internal sealed class GitLabForge : IForge
         {
             throw new ForgeException(
                 ForgeErrorKind.Locked,
-                $"The discussion of merge request {number} of {_path} is locked; unlock it, or make the token's user a member of the "
-                    + "project."
+                $"The discussion on merge request {number} in {_path} is locked. "
+                + "Unlock the discussion, or add the token's user to the project."
             );
         }
 

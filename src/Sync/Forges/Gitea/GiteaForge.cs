@@ -13,7 +13,7 @@ internal sealed class GiteaForge : IForge
         "Authorization",
         "token ",
         "x-ratelimit-",
-        "give the token the scopes read:user, write:issue and write:repository, and its user write access to the repository"
+        "Grant the token the read:user, write:issue and write:repository scopes. The token's user also needs write access to the repository"
     );
 
     private readonly ForgeApi _api;

@@ -42,12 +42,12 @@ internal sealed class BareFolder : IDisposable
         }
         catch (IOException e) when (e.HResult == HeldByAnother)
         {
-            throw new IOException($"The folder {path} is in use by another process; give each operator its own stateDirectory.", e);
+            throw new IOException($"The folder {path} is in use by another process. Use a separate stateDirectory for each operator.", e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new IOException(
-                $"The folder {path} cannot be used: {e.Message.TrimEnd('.')}. See that the disk is not full and stateDirectory is "
+                $"Cannot use the folder {path}: {e.Message.TrimEnd('.')}. Check that the disk is not full and that stateDirectory is "
                     + "writable.",
                 e
             );
@@ -173,7 +173,7 @@ internal sealed class BareFolder : IDisposable
         var kept = Path.Combine(objects.FullName, "pack", $"pack-{name}.pack");
         if (!File.Exists(kept))
         {
-            throw new DamagedCopyException($"The copy in {_path} is damaged: {kept}, which was just written, is missing.");
+            throw new DamagedCopyException($"The local Git mirror in {_path} is corrupt: the new pack file {kept} is missing.");
         }
 
         // Delete the index files first, because Git ignores a pack that has no index.

@@ -132,7 +132,7 @@ internal sealed partial class BareRepository
         }
         catch (IOException e) when (e is not DamagedCopyException)
         {
-            throw new IOException($"{_options.Share!.Disk.Describe(room)} {e.Message}".Trim(), e);
+            throw new IOException($"{_options.Share!.Disk.Describe(room)}. {e.Message}".Trim(), e);
         }
     }
 

@@ -56,7 +56,7 @@ internal sealed partial class BareRepository
         }
         catch (IOException e) when (e is not DamagedCopyException)
         {
-            throw new IOException($"What is no longer needed in {_directory} could not be removed: {e.Message}", e);
+            throw new IOException($"Cannot remove unused Git objects from {_directory}: {e.Message}", e);
         }
 
         var after = Size;

@@ -67,7 +67,7 @@ internal sealed partial class BareRepository : IDisposable
     {
         if (options.Validate() is { Count: > 0 } errors)
         {
-            throw new ArgumentException($"The repository cannot be used: {string.Join("; ", errors)}.", nameof(options));
+            throw new ArgumentException($"Invalid repository configuration: {string.Join("; ", errors)}.", nameof(options));
         }
 
         LibGit2.Isolate();
@@ -143,7 +143,7 @@ internal sealed partial class BareRepository : IDisposable
         var isEmpty = Read(repository =>
             BareFolder.IsPrepared(repository)
                 ? !repository.Refs.Any()
-                : throw new DamagedCopyException($"The copy in {_directory} is damaged: its configuration names no source.")
+                : throw new DamagedCopyException($"The local Git mirror in {_directory} is corrupt: the source URL is missing.")
         );
         var ended = false;
         try
@@ -233,7 +233,7 @@ internal sealed partial class BareRepository : IDisposable
             }
 
             throw new DamagedCopyException(
-                $"{damage.Message.TrimEnd('.')}, and that failed: {SyncErrors.Reading(kind, reply.Message, _options).Message}",
+                $"{damage.Message.TrimEnd('.')}. The last rebuild failed: {SyncErrors.Reading(kind, reply.Message, _options).Message}",
                 damage,
                 kind
             );

@@ -31,7 +31,7 @@ public sealed partial class GitMirror
                 null,
                 new(
                     SyncErrorKind.RefMissing,
-                    $"'{Redaction.Printable(remoteRef)}' is no name of a branch, tag or ref; give one such as refs/heads/feature."
+                    $"Invalid ref '{Redaction.Printable(remoteRef)}'. Specify a branch, tag or ref, such as refs/heads/feature."
                 )
             );
         }
@@ -98,7 +98,7 @@ public sealed partial class GitMirror
 
             if (new MergeCost(repository, Options.Limits).Excess(parent.Tree, theirs.Tree) is { } excess)
             {
-                return new MergeOutcome.TooLarge($"The proposal {excess}. It is not merged.");
+                return new MergeOutcome.TooLarge($"Cannot compute the merge result, because the pull request {excess}.");
             }
 
             var result = repository.ObjectDatabase.MergeCommits(ours, theirs, new MergeTreeOptions());
@@ -159,8 +159,8 @@ public sealed partial class GitMirror
                 null,
                 new(
                     SyncErrorKind.Full,
-                    $"{remoteRef} of {Options.Url} is not fetched: with it the copy would have more than {Options.Limits.MaxMirrorBytes} "
-                        + "bytes. It is tried again by itself; close pull requests with large files, or raise limits.maxMirrorBytes."
+                    $"Cannot fetch {remoteRef} from {Options.Url}: the local Git mirror would exceed {Options.Limits.MaxMirrorBytes} "
+                    + "bytes. Close pull requests with large files, or raise limits.maxMirrorBytes. The operator retries automatically."
                 )
             );
         }

@@ -33,7 +33,7 @@ public sealed partial class GitMirror
         _repository.Read(repository =>
         {
             var root =
-                repository.Lookup<Tree>(tree) ?? throw new IOException($"The tree {tree} is not in the mirror {repository.Info.Path}.");
+                repository.Lookup<Tree>(tree) ?? throw new IOException($"Cannot find tree {tree} in the mirror {repository.Info.Path}.");
             return Read(repository, root, Request(name) with { IsPullRequest = true }, spend);
         });
 

@@ -45,7 +45,7 @@ public sealed partial class GitMirror
         {
             // A trusted signature on the tag also authenticates the tagged commit.
             reason = await keys.FindSignatureFaultAsync(ofTag, cancellationToken) is { } reasonOfTag
-                ? $"{reason}; of its tag: {reasonOfTag}"
+                ? $"{reason}. The tag also failed verification: {reasonOfTag}"
                 : null;
         }
 

@@ -109,7 +109,7 @@ public sealed partial class GitMirror : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return new PollResult.Failed(new(SyncErrorKind.Local, $"{Options.Url} could not be read: {e.Message}"));
+            return new PollResult.Failed(new(SyncErrorKind.Local, $"Cannot read {Options.Url}: {e.Message}"));
         }
     }
 
@@ -292,9 +292,12 @@ public sealed partial class GitMirror : IDisposable
         ?? throw (
             repository.Refs[AcceptedRef]?.TargetIdentifier == revision
                 ? Lost(repository, revision)
-                : new IOException($"Revision {revision} is not in the copy {repository.Info.Path}.")
+                : new IOException($"Cannot find revision {revision} in the local Git mirror {repository.Info.Path}.")
         );
 
     private static DamagedCopyException Lost(Repository repository, string revision) =>
-        new($"The copy in {repository.Info.Path} is damaged: revision {revision} is missing. It is fetched anew by itself.");
+        new(
+        $"The local Git mirror in {repository.Info.Path} is corrupt: revision {revision} is missing. "
+        + "The operator rebuilds the mirror automatically."
+        );
 }

@@ -20,7 +20,7 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
     {
         if (depth > limits.MaxTreeDepth)
         {
-            return $"nests folders deeper than {limits.MaxTreeDepth}";
+            return $"has more than {limits.MaxTreeDepth} folder levels";
         }
 
         foreach (var entry in proposed)
@@ -33,7 +33,7 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
 
             if (++_entries > limits.MaxTreeEntries)
             {
-                return $"changes more than {limits.MaxTreeEntries} entries";
+                return $"changes more than {limits.MaxTreeEntries} files and folders";
             }
 
             var excess = entry.TargetType switch
@@ -54,6 +54,6 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
     // A merge loads both versions of a changed file into memory to compare their lines.
     private string? ExcessOf(TreeEntry changed) =>
         repository.ObjectDatabase.RetrieveObjectMetadata(changed.Target.Id) is { } metadata && metadata.Size > limits.MaxTotalBytes
-            ? $"changes a file to one of {metadata.Size} bytes"
+            ? $"contains a modified file that is too large ({metadata.Size} bytes)"
             : null;
 }

@@ -49,7 +49,10 @@ internal sealed class PackInspection
         }
         catch (EndOfStreamException e)
         {
-            throw new DamagedCopyException($"The copy in {directory} is damaged: an index is cut off. It is fetched anew by itself.", e);
+            throw new DamagedCopyException(
+            $"The local Git mirror in {directory} is corrupt: a pack index is truncated. The operator rebuilds the mirror automatically.",
+            e
+            );
         }
 
         _inspected = [.. indexes.Where(File.Exists).Select(index => Path.GetFileName(index))];
@@ -63,7 +66,7 @@ internal sealed class PackInspection
         {
             if (repository.ObjectDatabase.RetrieveObjectMetadata(id) is { Type: not ObjectType.Blob, Size: > MaxObjectBytes } found)
             {
-                return $"{found.Type.ToString().ToLowerInvariant()} {id.Sha[..12]} has {ByteCount.Format(found.Size)}, and one may have "
+                return $"{found.Type.ToString().ToLowerInvariant()} {id.Sha[..12]} is {ByteCount.Format(found.Size)}, but the limit is "
                     + ByteCount.Format(MaxObjectBytes);
             }
         }

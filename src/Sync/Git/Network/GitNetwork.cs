@@ -80,7 +80,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException($"it has not ended within {timeout.TotalMinutes:0} minutes");
+            throw new IOException($"git pack-objects timed out after {timeout.TotalMinutes:0} minutes");
         }
     }
 
@@ -134,7 +134,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             var message = whole.IsCancellationRequested
-                ? $"{longest.TotalSeconds:0.###} s were not enough; it was at \"{progress}\""
+                ? $"the operation timed out after {longest.TotalSeconds:0.###} s (last progress: \"{progress}\")"
                 : Silence(options.NetworkTimeout, progress);
             return new() { Error = SyncErrorKind.TimedOut, Message = login.Redact(message) };
         }
@@ -214,7 +214,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             ? new()
             {
                 Error = SyncErrorKind.TooLarge,
-                Message = $"the fetch passed {call.Request.MaxBytes} bytes, limits.maxFetchBytes",
+                Message = $"the fetch exceeded the limit of {call.Request.MaxBytes} bytes in limits.maxFetchBytes",
                 HasPassedMaxBytes = true,
             }
             : Failure(call, answer);
@@ -310,8 +310,8 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     /// <param name="progress">The most recent progress message, or an empty string if no message was received.</param>
     private static string Silence(TimeSpan timeout, string progress) =>
         progress.Length > 0
-            ? $"nothing more came for {timeout.TotalSeconds:0.###} s after \"{progress}\""
-            : $"no answer within {timeout.TotalSeconds:0.###} s";
+            ? $"the server sent no data for {timeout.TotalSeconds:0.###} s (last progress: \"{progress}\")"
+            : $"the server did not respond within {timeout.TotalSeconds:0.###} s";
 
     /// <param name="Heard">A callback that receives a progress message whenever data arrives from the server.</param>
     private sealed record Call(RepositoryOptions Options, GitNetworkRequest Request, GitLogin Login, Action<string> Heard);

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sync.Git.Network;
 /// <summary>Classifies a <c>git</c> failure by its error output, because Git uses the same exit code for all failures.</summary>
 internal static partial class GitNetworkErrors
 {
-    public const string OtherObjectFormat = "it names objects by SHA-256, and only SHA-1 is supported";
+    public const string OtherObjectFormat = "the repository uses SHA-256 object IDs, but only SHA-1 is supported";
 
     private const int MaxLines = 3;
 
@@ -86,19 +86,18 @@ internal static partial class GitNetworkErrors
             return new()
             {
                 Error = SyncErrorKind.TooLarge,
-                Message =
-                    $"it takes more memory to unpack than the {limits.MaxMemoryBytes} bytes that limits.maxMemoryBytes gives to a call",
+                Message = $"unpacking needs more than the {limits.MaxMemoryBytes} bytes of memory that limits.maxMemoryBytes allows",
             };
         }
 
         if (Array.Exists(MissingPrograms, text => Says(own, text)))
         {
-            return new() { Error = SyncErrorKind.Local, Message = $"{Reason(said)}; {GitProgram.Requirement}" };
+            return new() { Error = SyncErrorKind.Local, Message = $"{Reason(said)}. {GitProgram.Requirement}" };
         }
 
         if (UnknownUser.IsIn(own))
         {
-            return new() { Error = SyncErrorKind.Local, Message = $"{Reason(said)}; {UnknownUser.Remedy}" };
+            return new() { Error = SyncErrorKind.Local, Message = $"{Reason(said)}. {UnknownUser.Remedy}" };
         }
 
         if (Says(own, "mismatched algorithms") || Says(own, "unknown object format"))

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Sync.Git.Network;
 internal sealed partial class GitProgram(string file)
 {
     /// <summary>The fix to suggest if a required program is missing or too old.</summary>
-    public const string Requirement = "install git 2.32 or newer, and ssh for repositories over ssh";
+    public const string Requirement = "Install Git 2.32 or later. SSH repositories also require an SSH client";
 
     /// <summary>The first Git version that supports GIT_CONFIG_GLOBAL, which the operator uses to pass the token and the proxy.</summary>
     private static readonly Version Oldest = new(2, 32);
@@ -56,7 +56,7 @@ internal sealed partial class GitProgram(string file)
         var answer = await FinishAsync(process, question, heard, cancellationToken);
         if (Version.TryParse(VersionNumber().Match(answer.Output).Value, out var version) && version < Oldest)
         {
-            throw new IOException($"the program {file} is too old ({version}): {Requirement}");
+            throw new IOException($"{file} version {version} is too old. {Requirement}");
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed partial class GitProgram(string file)
 
     private Process Start(GitCall call, string configuration)
     {
-        var program = ProgramFile.Find(file) ?? throw Unstartable("it is in no folder of PATH", null);
+        var program = ProgramFile.Find(file) ?? throw Unstartable("not found in PATH", null);
         var start = new ProcessStartInfo(program, call.Arguments)
         {
             WorkingDirectory = call.Directory,
@@ -120,11 +120,14 @@ internal sealed partial class GitProgram(string file)
         start.Environment["GIT_PROTOCOL"] = "version=2";
         try
         {
-            return Process.Start(start) ?? throw new IOException($"{file} did not start");
+            return Process.Start(start) ?? throw new IOException($"cannot start {file}");
         }
         catch (Win32Exception e) when (!Directory.Exists(call.Directory))
         {
-            throw new DamagedCopyException($"The copy in {call.Directory} is gone. It is fetched anew by itself.", e);
+            throw new DamagedCopyException(
+            $"The local Git mirror in {call.Directory} is missing. The operator rebuilds the mirror automatically.",
+            e
+            );
         }
         catch (Win32Exception e)
         {
@@ -133,7 +136,7 @@ internal sealed partial class GitProgram(string file)
     }
 
     private IOException Unstartable(string reason, Exception? cause) =>
-        new($"the program {file} could not be started ({reason}). It fetches and pushes: {Requirement}", cause);
+        new($"cannot start {file}, which the operator needs to fetch and push: {reason}. {Requirement}", cause);
 
     private static async Task WriteAsync(StreamWriter input, string text, CancellationToken cancellationToken)
     {

@@ -96,13 +96,13 @@ internal sealed class HttpListing : IDisposable
             var url = call.Place.Url;
             if (Follow(url, location) is not { } next)
             {
-                return Failed(SyncErrorKind.Refused, $"it redirects to {Redaction.Printable(new Uri(new Uri(url), location).Host)}");
+                return Failed(SyncErrorKind.Refused, $"redirect to {Redaction.Printable(new Uri(new Uri(url), location).Host)}");
             }
 
             call.Place = call.Place with { Url = next };
         }
 
-        return Failed(SyncErrorKind.Refused, $"it redirects more than {MaxRedirects} times");
+        return Failed(SyncErrorKind.Refused, $"more than {MaxRedirects} redirects");
     }
 
     private async Task<GitNetworkReply> ReadAsync(
@@ -120,7 +120,7 @@ internal sealed class HttpListing : IDisposable
         if (response.Content.Headers.ContentType?.MediaType != Advertisement)
         {
             var server = new Uri(call.Place.Url).Authority;
-            return Failed(SyncErrorKind.Unreachable, $"what answers at {server} is a web server and no git server");
+            return Failed(SyncErrorKind.Unreachable, $"{server} responded, but is not a Git server");
         }
 
         var lines = new PacketLines(await response.Content.ReadAsStreamAsync(cancellationToken));
@@ -182,7 +182,7 @@ internal sealed class HttpListing : IDisposable
         var found = new Dictionary<string, string>(StringComparer.Ordinal);
         for (; line is not null; line = await lines.ReadAsync(cancellationToken))
         {
-            heard("the list of refs");
+            heard("listing refs");
 
             // In the older protocol, the server's capabilities follow the first ref name.
             var (id, name) = line.Split('\0')[0].Split(' ', 2) is [var before, var after] ? (before, after) : (line, "");
@@ -193,7 +193,7 @@ internal sealed class HttpListing : IDisposable
 
             if (refs.Contains(name))
             {
-                found[name] = RefSelector.IsCommit(id) ? id : throw new InvalidDataException($"it says that {name} is at '{id}'");
+                found[name] = RefSelector.IsCommit(id) ? id : throw new InvalidDataException($"invalid object ID '{id}' for {name}");
             }
         }
 
@@ -271,9 +271,8 @@ internal sealed class HttpListing : IDisposable
         var status = (int)response.StatusCode;
         var reason = status switch
         {
-            401 when hasLogin => "the server did not accept them",
-            401 => "it was called without any",
-            _ => $"status code: {status}",
+            401 when !hasLogin => "HTTP 401, no credentials were sent",
+            _ => $"HTTP {status}",
         };
         var words = await WordsAsync(response, cancellationToken);
         return Failed(GitNetworkErrors.Kind(status), words.Length > 0 ? $"{reason}: {words}" : reason) with

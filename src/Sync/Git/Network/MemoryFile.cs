@@ -21,7 +21,7 @@ internal sealed class MemoryFile : IDisposable
         var descriptor = Create("gitops-operator", CloseOnExecute);
         if (descriptor < 0)
         {
-            throw new IOException($"No file in memory can be made (errno {Marshal.GetLastPInvokeError()}).");
+            throw new IOException($"Cannot create an in-memory file (errno {Marshal.GetLastPInvokeError()}).");
         }
 
         _handle = new(descriptor, ownsHandle: true);

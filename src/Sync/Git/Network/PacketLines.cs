@@ -30,7 +30,7 @@ internal sealed class PacketLines(Stream stream)
         var head = Encoding.ASCII.GetString(_buffer, 0, HeadLength);
         if (!int.TryParse(head, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var length) || length == HeadLength - 1)
         {
-            throw new InvalidDataException("what it answers is not git's protocol");
+            throw new InvalidDataException("invalid Git protocol response");
         }
 
         if (length < HeadLength)

@@ -37,7 +37,7 @@ internal static class ProcessLimits
 
         if (!isSet && Marshal.GetLastPInvokeError() is var error and not NoSuchProcess)
         {
-            throw new IOException($"The limits of a child process cannot be set (errno {error}).");
+            throw new IOException($"Cannot set resource limits for a child process (errno {error}).");
         }
     }
 

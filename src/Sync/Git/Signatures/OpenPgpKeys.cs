@@ -34,12 +34,12 @@ internal sealed class OpenPgpKeys
                 .Select(copies => copies.Aggregate(PgpPublicKeyRing.Join))
                 .ToImmutableArray();
             return keys.IsEmpty
-                ? throw new IOException($"{file} has no OpenPGP key; export one with gpg --export --armor")
+                ? throw new IOException($"{file} contains no OpenPGP keys. Export a key with gpg --export --armor")
                 : new(file, keys, now);
         }
         catch (PgpException e)
         {
-            throw new IOException($"{file} has what is no OpenPGP key: {e.Message}", e);
+            throw new IOException($"{file} contains an invalid OpenPGP key: {e.Message}", e);
         }
     }
 
@@ -67,19 +67,19 @@ internal sealed class OpenPgpKeys
         var ring = _keys.FirstOrDefault(ring => ring.GetPublicKey(signature.KeyId) is not null);
         if (ring is null)
         {
-            return $"it is signed by the OpenPGP key {signature.KeyId:X16}, which {_file} does not have";
+            return $"the OpenPGP signing key {signature.KeyId:X16} is not listed in {_file}";
         }
 
         var key = ring.GetPublicKey(signature.KeyId);
         var primary = ring.GetPublicKey();
         if ((FindSignatureFault(primary, null) ?? (key.IsMasterKey ? null : FindSignatureFault(key, primary))) is { } reason)
         {
-            return $"it is signed by the OpenPGP key {signature.KeyId:X16}, {reason}";
+            return $"the OpenPGP signing key {signature.KeyId:X16} {reason}";
         }
 
         if (signature.HashAlgorithm is not (HashAlgorithmTag.Sha256 or HashAlgorithmTag.Sha384 or HashAlgorithmTag.Sha512))
         {
-            return $"its signature is of a digest that can be forged ({signature.HashAlgorithm}); sign with SHA-256 or better";
+            return $"the signature uses a weak hash algorithm ({signature.HashAlgorithm}). Sign with SHA-256 or stronger";
         }
 
         if (signature.GetHashedSubPackets()?.GetSignatureExpirationTime() is > 0 and var seconds)
@@ -87,7 +87,7 @@ internal sealed class OpenPgpKeys
             var end = OpenPgpSelfSignatures.Utc(signature.CreationTime).AddSeconds(seconds);
             if (end <= _now)
             {
-                return $"its signature was made to count until {Day(end)}; sign again";
+                return $"the signature expired on {Day(end)}. Create a new signature";
             }
         }
 
@@ -102,7 +102,7 @@ internal sealed class OpenPgpKeys
     {
         if (key.HasRevocation())
         {
-            return "which is revoked";
+            return "has been revoked";
         }
 
         var end = primary is null ? OpenPgpSelfSignatures.EndOf(key) : null;
@@ -110,18 +110,18 @@ internal sealed class OpenPgpKeys
         {
             if (OpenPgpSelfSignatures.BindingOf(key, primary) is not { } binding)
             {
-                return "which is not signed by its primary key";
+                return "is not signed by its primary key";
             }
 
             if (!OpenPgpSelfSignatures.MaySign(binding, key, primary))
             {
-                return "a subkey that was not made for signing";
+                return "is a subkey without the signing capability";
             }
 
             end = OpenPgpSelfSignatures.EndIn(binding, key);
         }
 
-        return end <= _now ? $"which has expired on {Day(end.Value)}; have it prolonged, and add its new export to {_file}" : null;
+        return end <= _now ? $"expired on {Day(end.Value)}. Extend the key's expiration date, and export the key to {_file} again" : null;
     }
 
     private static string Day(DateTimeOffset time) => time.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);

@@ -15,6 +15,6 @@ public static class SigningKey
     }
 
     private static string Unusable(string keyFile, string reason) =>
-        $"the key in {keyFile} cannot sign ({reason}). statusAuthor.signingKeyFile has to be a private SSH key in OpenSSH's format and "
-        + "without a passphrase, which the operator may read; a new one there is used at the next sync.";
+        $"cannot sign with the key in {keyFile} ({reason}). statusAuthor.signingKeyFile must be a readable OpenSSH private key "
+        + "without a passphrase. The operator reads the file again at the next sync.";
 }

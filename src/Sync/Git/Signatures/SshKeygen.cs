@@ -34,7 +34,7 @@ internal static class SshKeygen
         {
             process.Kill();
             cancellationToken.ThrowIfCancellationRequested();
-            throw new IOException($"ssh-keygen, which makes and checks signatures, has not ended within {Deadline.TotalSeconds} s");
+            throw new IOException($"cannot create or verify a signature: ssh-keygen timed out after {Deadline.TotalSeconds} s");
         }
     }
 
@@ -57,7 +57,7 @@ internal static class SshKeygen
     {
         var program =
             ProgramFile.Find("ssh-keygen")
-            ?? throw new IOException("ssh-keygen, which makes and checks signatures, is in no folder of PATH: install OpenSSH's client");
+            ?? throw new IOException("cannot create or verify signatures: ssh-keygen was not found in PATH. Install the OpenSSH client");
         var start = new ProcessStartInfo(program, arguments)
         {
             RedirectStandardInput = true,
@@ -67,11 +67,11 @@ internal static class SshKeygen
         start.Environment.Remove("SSH_AUTH_SOCK");
         try
         {
-            return Process.Start(start) ?? throw new IOException("ssh-keygen, which makes and checks signatures, did not start");
+            return Process.Start(start) ?? throw new IOException("cannot start ssh-keygen to create or verify a signature");
         }
         catch (Win32Exception e)
         {
-            throw new IOException($"ssh-keygen, which makes and checks signatures, could not be started: {e.Message}", e);
+            throw new IOException($"cannot start ssh-keygen to create or verify a signature: {e.Message}", e);
         }
     }
 }
@@ -86,7 +86,7 @@ internal sealed record SshKeygenAnswer(bool IsGood, string Output, string Errors
         get
         {
             var line = Redaction.Printable(Errors.Trim().Split('\n')[^1]);
-            return UnknownUser.IsIn(line) ? $"{line}; {UnknownUser.Remedy}" : line;
+            return UnknownUser.IsIn(line) ? $"{line}. {UnknownUser.Remedy}" : line;
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class SshSignature(string file, string signed)
         // Any other failure is an error in ssh-keygen and does not mean that the signature is invalid.
         return answer.Output.Contains("Could not verify signature", StringComparison.Ordinal)
             ? null
-            : throw new IOException($"ssh-keygen could not check a signature: {answer.Reason}");
+            : throw new IOException($"cannot verify a signature with ssh-keygen: {answer.Reason}");
     }
 
     private Task<SshKeygenAnswer> AskAsync(string[] question, CancellationToken cancellationToken) =>

@@ -8,22 +8,22 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProvider time)
 {
     /// <summary>The message for a signature that is malformed or does not match the payload.</summary>
-    public const string Bad = "its signature is not of this commit";
+    public const string Bad = "the signature is malformed or does not match the signed content";
 
     /// <returns>The reason to reject the commit or tag, or null if the signature is valid and trusted.</returns>
     /// <exception cref="IOException">The verification could not be performed.</exception>
     public async Task<string?> FindSignatureFaultAsync(GitSignature? signature, CancellationToken cancellationToken) =>
         signature switch
         {
-            null => "it is not signed",
-            { IsWhole: false } => "its text is not UTF-8, so that its signature cannot be checked",
+            null => "the signature is missing",
+            { IsWhole: false } => "the signed content is not valid UTF-8",
             { IsOfSsh: true } => sshFile is null
-                ? "it is signed by an SSH key, and verify.keys names none"
+                ? "the signature uses an SSH key, but verify.keys is not set"
                 : await WhyNotOfSshAsync(sshFile, signature, cancellationToken),
             { IsOfOpenPgp: true } => openPgpFile is null
-                ? "it is signed by an OpenPGP key, and verify.openPgpKeys names none"
+                ? "the signature uses an OpenPGP key, but verify.openPgpKeys is not set"
                 : (await OpenPgpKeys.ReadAsync(openPgpFile, time.GetUtcNow(), cancellationToken)).FindSignatureFault(signature),
-            _ => "its signature is neither SSH's nor OpenPGP's",
+            _ => "only SSH and OpenPGP signatures are supported",
         };
 
     private static async Task<string?> WhyNotOfSshAsync(string file, GitSignature signature, CancellationToken cancellationToken)
@@ -41,7 +41,7 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
                 return null;
             }
 
-            return await ssh.FindKeyAsync(cancellationToken) is { } key ? $"it is signed by the {key}, which {file} does not name" : Bad;
+            return await ssh.FindKeyAsync(cancellationToken) is { } key ? $"the signing key ({key}) is not listed in {file}" : Bad;
         }
         finally
         {

@@ -37,7 +37,7 @@ public sealed partial class StatusBranch
                     }
                     catch (LibGit2SharpException e) when (IsOfRemote(e, repository))
                     {
-                        throw new UnreadableTipException($"The tip of branch {Name} cannot be read: {Redaction.Printable(e.Message)}", e);
+                        throw new UnreadableTipException($"Cannot read the tip of branch {Name}: {Redaction.Printable(e.Message)}", e);
                     }
                 });
             },
@@ -69,5 +69,5 @@ public sealed partial class StatusBranch
         repository.Refs[FetchedRef]?.TargetIdentifier is not { } tip
             ? null
             : repository.Lookup<Commit>(tip)
-                ?? throw new DamagedCopyException($"The copy in {repository.Info.Path} is damaged: commit {tip} is missing.");
+                ?? throw new DamagedCopyException($"The local Git mirror in {repository.Info.Path} is corrupt: commit {tip} is missing.");
 }

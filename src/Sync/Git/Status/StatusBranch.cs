@@ -77,7 +77,7 @@ public sealed partial class StatusBranch : IDisposable
         if (id.Contains('/') || !RefSelector.IsUsable(name))
         {
             throw new ArgumentException(
-                $"The id '{Redaction.Printable(id)}' cannot be part of a branch's name; use letters, digits and dashes.",
+                $"The ID '{Redaction.Printable(id)}' is not valid in a branch name. Use only letters, digits and hyphens.",
                 nameof(id)
             );
         }
@@ -85,7 +85,7 @@ public sealed partial class StatusBranch : IDisposable
         if (RefSelector.Candidates(options.Ref).Contains($"refs/heads/{name}"))
         {
             throw new ArgumentException(
-                $"The watched branch {options.Ref} is the one that the status is written to; watch another.",
+                $"Cannot read manifests from {options.Ref}, because it is the status branch. Set ref to a different branch.",
                 nameof(options)
             );
         }
@@ -121,7 +121,7 @@ public sealed partial class StatusBranch : IDisposable
             return new StatusWriteResult.Failed(
                 new(
                     (e as DamagedCopyException)?.Kind ?? SyncErrorKind.Local,
-                    $"The status could not be written to branch {Name} of {_repository.Options.Url}: {e.Message}"
+                    $"Cannot write the status to branch {Name} of {_repository.Options.Url}: {e.Message}"
                 )
             );
         }
@@ -139,7 +139,7 @@ public sealed partial class StatusBranch : IDisposable
             var (parent, commit, unreadable, other) = _repository.Read(repository => Build(repository, status));
             Conflict = other is null
                 ? null
-                : SyncErrors.Writing(SyncErrorKind.OtherCluster, $"its id is {other}", _repository.Options, Name);
+                : SyncErrors.Writing(SyncErrorKind.OtherCluster, $"ID {other}", _repository.Options, Name);
             if (Conflict is not null)
             {
                 // Users resolve the conflict by deleting the branch, so the next write must fetch the branch again.
@@ -185,7 +185,7 @@ public sealed partial class StatusBranch : IDisposable
 
             if (tries == MaxTries)
             {
-                return Failed(SyncErrorKind.Contended, $"{MaxTries} tries; {reply.Message}");
+                return Failed(SyncErrorKind.Contended, $"{MaxTries} attempts failed: {reply.Message}");
             }
 
             await Task.Delay(FirstPause * (_random.NextDouble() * (1 << (tries - 1))), _time, cancellationToken);
@@ -269,7 +269,7 @@ public sealed partial class StatusBranch : IDisposable
         catch (LibGit2SharpException e) when (IsOfRemote(e, repository))
         {
             var why = $"{_unusableTip}: {Redaction.Printable(e.Message)}";
-            var anew = status with { Body = $"Begun anew, since the branch's tip could not be used ({why}).\n{status.Body}" };
+            var anew = status with { Body = $"Recreated the branch because its tip was unreadable ({why}).\n{status.Body}" };
             return new(_unusableTip, StatusCommitBuilder.Build(repository, null, anew, Author)!.Sha, Unreadable: why);
         }
     }

@@ -80,7 +80,7 @@ public sealed record StatusCommit
             if (Owned.Length > 0 && !Owned.Any(folder => path.StartsWith(folder + "/", StringComparison.Ordinal)))
             {
                 throw new ArgumentException(
-                    $"The status file '{path}' is in none of the folders that are written as a whole: {string.Join(", ", Owned)}."
+                    $"The status file '{path}' must be in one of these folders: {string.Join(", ", Owned)}."
                 );
             }
         }
@@ -88,7 +88,7 @@ public sealed record StatusCommit
         if (SourceCommit is not null && !RefSelector.IsCommit(SourceCommit))
         {
             throw new ArgumentException(
-                $"The source commit '{Redaction.Printable(SourceCommit)}' is not a commit's 40 hexadecimal digits."
+                $"The source commit '{Redaction.Printable(SourceCommit)}' is not a 40-digit hexadecimal commit ID."
             );
         }
     }

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Sync.Rendering.Argo;
 /// </summary>
 internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 {
-    private const string HelmObstacle = "it is rendered by Helm, which the operator does not run";
+    private const string HelmObstacle = "the Application uses Helm, which the operator does not run";
     private const string InCluster = "in-cluster";
     private const string InClusterServer = "https://kubernetes.default.svc";
 
@@ -34,17 +34,18 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         var destination = application.Text("spec", "destination", "server") + application.Text("spec", "destination", "name");
         if (!IsThisCluster(destination))
         {
-            return $"its destination is {Shown.Quoted(destination)}. If that is this cluster, set the repository's argoDestination to it";
+            return $"the destination is {Shown.Quoted(destination)}. If that destination is this Kubernetes cluster, "
+            + "set argoDestination to the same value for this repository";
         }
 
         if (application.At("spec", "sourceHydrator") is not null)
         {
-            return "spec.sourceHydrator is not supported. Follow the hydrated branch instead";
+            return "spec.sourceHydrator is not supported. Configure the operator to read the hydrated branch instead";
         }
 
         if (source.At("plugin") is not null)
         {
-            return "it is rendered by a plugin, which the operator does not run";
+            return "the Application uses a plugin, which the operator does not run";
         }
 
         return HasSettings(source.At("helm")) ? HelmObstacle : null;
@@ -111,7 +112,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         {
             matcher.Warn(
                 application,
-                $"is read without {Shown.Quoted(unsupported)}: Jsonnet and parameter override files are not supported"
+                $"is rendered without {Shown.Quoted(unsupported)}, because Jsonnet and parameter override files are not supported"
             );
         }
     }

@@ -44,13 +44,16 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         {
             throw new BuildException(
                 removed.Location,
-                "cannot follow a patch field that Flux removed in v1. Move the patches to spec.patches"
+                "this patch field was removed in the Flux v1 API. Move the patches to spec.patches"
             );
         }
 
         if (manifest.IsTrue("spec", "suspend"))
         {
-            matcher.Warn(manifest, "is suspended, but the operator still follows it. Suspend or pause the clusters to stop changes");
+            matcher.Warn(
+            manifest,
+            "is suspended, but the operator still applies its manifests. To stop changes, suspend or pause the clusters"
+            );
         }
 
         return new(folder, (manifest.At("spec", "path") ?? manifest).Location)
@@ -82,13 +85,13 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     {
         if (manifest.At("spec", "kubeConfig") is not null)
         {
-            return "spec.kubeConfig applies it to another cluster";
+            return "spec.kubeConfig targets another Kubernetes cluster";
         }
 
         var kind = manifest.Text("spec", "sourceRef", "kind");
         return kind == "GitRepository"
             ? null
-            : $"its source has the kind {Shown.Quoted(kind)}, not GitRepository. If the folder is in this repository and you need its "
+            : $"the source kind is {Shown.Quoted(kind)}, not GitRepository. If the folder is in this repository and you need its "
                 + "manifests, add a repository entry for the folder";
     }
 

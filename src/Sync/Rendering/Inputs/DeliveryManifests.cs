@@ -44,7 +44,7 @@ internal static partial class DeliveryManifests
 
         var isMalformed = error is not null && (!document.IsWhole || error.Rule == DocumentRules.DuplicateKey.Id);
         return isMalformed && DecidingKind().IsMatch(part.Text)
-            ? throw new BuildException(error!.Location, $"cannot follow the manifest: {error.Message}", error.Field)
+            ? throw new BuildException(error!.Location, $"cannot parse the manifest: {error.Message}", error.Field)
             : document.Root;
     }
 

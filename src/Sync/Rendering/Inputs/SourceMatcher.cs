@@ -40,14 +40,14 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         var hasOwnUrl = url is not null && identity.HasUrl(url);
         if (url is not null && !hasOwnUrl && identity.HasRemoteUrl)
         {
-            var advice = $"it refers to another repository, {ShowUrl(url)}. If that is this repository, add the URL to formerUrls";
+            var advice = $"the source is another repository, {ShowUrl(url)}. If this repository also uses that URL, add it to formerUrls";
             return Skip(manifest, path, obstacle ?? advice);
         }
 
         var isOwn = hasOwnUrl || isBootstrapSource;
         if (hasOwnUrl && !identity.HasRevision(revision))
         {
-            obstacle ??= $"it applies revision {Shown.Quoted(revision)}, but the operator follows {identity.Ref}";
+            obstacle ??= $"the source uses revision {Shown.Quoted(revision)}, but the operator tracks {identity.Ref}";
         }
 
         if (obstacle is not null)
@@ -62,7 +62,7 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
 
         if (FindSubfolder(path) is not { } folder)
         {
-            return Skip(manifest, path, "its source cannot be identified as this repository");
+            return Skip(manifest, path, "cannot confirm that the source is this repository");
         }
 
         var source = url is null ? "its GitRepository" : ShowUrl(url);
@@ -98,7 +98,7 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         ResolveFromRoot(path)
         ?? throw new BuildException(
             manifest.Location,
-            $"cannot follow {Shown.Quoted(path)}: it is outside the repository. Correct the path"
+            $"cannot render {Shown.Quoted(path)}: the path is outside the repository. Correct the path"
         );
 
     /// <summary>
@@ -121,7 +121,7 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     /// <returns>Always null.</returns>
     public string? Skip(YamlMapping manifest, string path, string reason)
     {
-        warnings.Add(RenderRules.Warn(RenderRules.SourceSkipped, manifest.Location, $"{Describe(manifest)} is not followed: {reason}"));
+        warnings.Add(RenderRules.Warn(RenderRules.SourceSkipped, manifest.Location, $"skipped {Describe(manifest)}: {reason}"));
         Skipped.Add(new(IdOf(manifest), path, warnings[^1]));
         return null;
     }

@@ -22,6 +22,6 @@ internal sealed class BuildBudget(RepositoryLimits limits, RepositoryShare? shar
     public void Charge(TimeSpan cpuTime) => _used += cpuTime;
 
     public string ExplainTimeLimit() =>
-        $"the builds exceed their time limit of {_total.TotalSeconds:0.##} s of CPU time. Follow a smaller folder, or raise "
+        $"the Kustomize builds exceed the CPU time limit of {_total.TotalSeconds:0.##} s. Set path to a smaller folder, or raise "
         + "limits.maxReadSeconds";
 }

@@ -68,7 +68,7 @@ internal static class KustomizationFile
         {
             throw new BuildException(
                 new(shownPath, 1, 1),
-                "invalid kustomization: the file is empty. Restore its content, or write \"resources: []\" to apply nothing"
+                "invalid kustomization: the file is empty. Restore its content, or set \"resources: []\" if this is intentional"
             );
         }
 
@@ -77,7 +77,7 @@ internal static class KustomizationFile
         {
             throw new BuildException(
                 root.Entries[^1].Key.Location,
-                "invalid kustomization: the file appears to be truncated. Restore it, or write \"resources: []\" to apply nothing"
+                "invalid kustomization: the file appears to be truncated. Restore it, or set \"resources: []\" for an empty list"
             );
         }
 

@@ -73,7 +73,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
     {
         if (_loading.Count >= tree.Limits.MaxTreeDepth)
         {
-            throw new RenderLimitException($"nests kustomizations deeper than {tree.Limits.MaxTreeDepth}");
+            throw new RenderLimitException($"has more than {tree.Limits.MaxTreeDepth} levels of nested kustomizations");
         }
 
         if (!_loading.Add(kustomization.Folder))

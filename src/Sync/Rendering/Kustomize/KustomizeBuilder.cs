@@ -49,7 +49,7 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
 
         var repeated = Run(new(tree, input.Root, withoutSecrets: true));
         return repeated.Error is null
-            ? new([], "a Secret generator is invalid. The error may quote the Secret, so run kustomize build on the folder to see it")
+            ? new([], "invalid Secret generator. The error is hidden because it could expose the Secret. Run kustomize build for details")
             : repeated;
     }
 

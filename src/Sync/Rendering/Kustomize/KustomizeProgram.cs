@@ -42,8 +42,8 @@ internal sealed class KustomizeProgram(params string[] candidates)
         if (candidates.Select(ProgramFile.Find).FirstOrDefault(File.Exists) is not { } program)
         {
             return KustomizeExit.Aborted(
-                "neither kustomize nor kubectl is on the PATH. Install one of them, or select \"render: plain\" to read the "
-                    + "files as they are"
+                "neither kustomize nor kubectl is on the PATH. Install one of them, or set \"render: plain\" to read the "
+                + "files as plain YAML"
             );
         }
 
@@ -60,7 +60,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
         }
         catch (Win32Exception error)
         {
-            return KustomizeExit.Aborted($"{program} did not start: {error.Message}");
+            return KustomizeExit.Aborted($"cannot start {program}: {error.Message}");
         }
     }
 

@@ -32,7 +32,7 @@ internal static class PluginConfigurations
         {
             throw new BuildException(
                 edit.Key.Location,
-                "cannot build: a folder of generators or transformers may only list resources. Write the configurations in full",
+                "cannot build: a folder of generators or transformers may only list resources. Move this setting into the resource files",
                 edit.Key.Text
             );
         }

@@ -102,7 +102,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         Skip(
             RenderRules.RemoteBase,
             entry,
-            $"skipped the {what} {SourceMatcher.ShowUrl(entry.Text())}: builds use only this repository. If it contains manifests or "
+            $"skipped the {what} {SourceMatcher.ShowUrl(entry.Text())}: external sources are not fetched. If it contains manifests or "
                 + "patches for this operator, copy them into the repository"
         );
         return null;
@@ -161,12 +161,12 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
             {
                 throw new BuildException(
                     entry.Location,
-                    $"cannot build: the transformer {name} is a plugin, and builds run no plugins. Use a patch, or commit the "
+                    $"cannot build: the transformer {name} is a plugin, and plugins are not supported. Use a patch, or commit the "
                         + "rendered manifests"
                 );
             }
 
-            Skip(RenderRules.PluginSkipped, entry, $"skipped the generator {name}: builds run no plugins, so its manifests are not read");
+            Skip(RenderRules.PluginSkipped, entry, $"skipped the generator {name}: plugins are not supported, so its output is missing");
             return null;
         }
 
@@ -196,7 +196,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         {
             throw new BuildException(
                 entry.Location,
-                "cannot build: a plugin's file must be in or below the kustomization's folder. Move it"
+                "cannot build: a plugin's file must be in or below the kustomization's folder. Move the file into that folder"
             );
         }
 
@@ -242,8 +242,8 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
             _ when IsRemote(entry) => "is a URL, and builds do not use the network. Commit the file to the repository",
             PathKind.Outside => "is outside the repository. Move it into the repository",
             PathKind.Submodule => "is in a Git submodule, which the operator does not fetch. Commit the file to the repository",
-            PathKind.Folder => "is a folder. Name a file",
-            PathKind.File => "is a file. Name the folder that contains the component",
+            PathKind.Folder => "is a folder. Specify a file",
+            PathKind.File => "is a file. Specify the folder that contains the component",
             _ => "does not exist. Correct the path, or remove the entry",
         };
         return new(entry.Location, $"cannot build: {SourceMatcher.ShowUrl(entry.Text())} {problem}");
