@@ -59,7 +59,7 @@ internal static class AcceptanceRules
             .. was.Version == asked.Version ? Array.Empty<string>() : [$"spec.version {asked.Version}"],
             .. was.Storage == asked.Storage ? Array.Empty<string>() : ["spec.storage"],
         ];
-        return parts.Length == 0 ? "" : $"; {string.Join(" and ", parts)} of the newest commit waits until every member answers";
+        return parts.Length == 0 ? "" : $". The latest change to {string.Join(" and ", parts)} is deferred until all members respond";
     }
 
     /// <summary>
@@ -248,8 +248,8 @@ internal static class AcceptanceRules
                 SnapshotDue = IsSnapshotDue(context, intent),
                 DowngradedFrom = DowngradeRules.From(context),
             },
-            $"the document of {PlanText.ShortCommit(context.Desired.Source.Commit)} is "
-                + $"accepted{(isWhole ? "" : " in part")}{Changes(context)}"
+            $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} is "
+            + $"{(isWhole ? "" : "partially ")}accepted{Changes(context)}"
         );
     }
 

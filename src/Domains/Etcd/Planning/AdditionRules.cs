@@ -26,7 +26,7 @@ internal static class AdditionRules
                 context,
                 gone,
                 RemovalReason.Departed,
-                "was removed by someone else while it joined"
+                "was removed from etcd externally while joining"
             ),
             { Entry: null } => Gated(context, new EtcdStep.AddLearner(index)),
             { Entry.IsLearner: false } => Write(
@@ -38,7 +38,7 @@ internal static class AdditionRules
                     Reconnects = 0,
                     Voters = context.Voters.Length,
                 },
-                $"{context.Name(index)} is a voter"
+                $"{context.Name(index)} is now a voting member"
             ),
             var learner => Join(context, learner, learner.Entry!),
         };
@@ -51,34 +51,34 @@ internal static class AdditionRules
                 context,
                 learner,
                 RemovalReason.Wiped,
-                "has lost its data while it joined"
+                "lost its data while joining"
             ),
             _ when context.Voters.FirstOrDefault(AlarmRules.IsCorrupt) is { } corrupt => GiveUpJoining(
                 context,
                 learner,
                 RemovalReason.Lost,
-                $"may get its data from {context.Name(corrupt.Index)}, which is said to be corrupt,"
+                $"could replicate data from the corrupt member {context.Name(corrupt.Index)}"
             ),
             _ when AlarmRules.IsSomebodyCorrupt(context) => GiveUpJoining(
                 context,
                 learner,
                 RemovalReason.Lost,
-                "may get its data from a member that is corrupt"
+                "could replicate data from a corrupt member"
             ),
             _ when MemberHealth.IsSilentBeyondGrace(learner) => GiveUpJoining(
                 context,
                 learner,
                 RemovalReason.Lost,
-                $"never joined{MemberCircumstances.Circumstances([learner])}"
+                $"failed to join the cluster{MemberCircumstances.Circumstances([learner])}"
             ),
             { StatefulSet.Terminating: true } => new Progress(
-                $"StatefulSet {context.Name(learner.Index)} to be gone before it is recreated"
+                $"StatefulSet {context.Name(learner.Index)} to be deleted so that it can be recreated"
             ),
             { StatefulSet: null } or { Boot: null } when !entry.Started => new Act(
                 new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? ImmutableArray<MemberEntry>.Empty)
             ),
             _ when IsBootUnseen(context, learner) && !MustMakeWay(context, learner) => new Progress(
-                $"the kubelet to start {context.Name(learner.Index)}, whose boot ConfigMap is written"
+                $"the kubelet to detect the new boot ConfigMap and start {context.Name(learner.Index)}"
             ),
             _ when MemberHealth.Hindrance(learner) is { } reason => NewcomerCannotStart(context, learner, reason),
             _ when !MemberHealth.IsUp(learner) || !entry.Started => new Progress(
@@ -103,13 +103,13 @@ internal static class AdditionRules
     /// </summary>
     private static Decision<EtcdStep> NewcomerCannotStart(EtcdPlanningContext context, MemberLive learner, string reason) =>
         MustMakeWay(context, learner)
-            ? GiveUpJoining(context, learner, RemovalReason.Lost, $"does not run ({reason}), makes way")
+            ? GiveUpJoining(context, learner, RemovalReason.Lost, $"cannot start and is blocking other changes: {reason}")
             : new Blocked(
                 MemberHealth.NodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
-                $"{context.Name(learner.Index)} is to join and does not run: {reason}",
-                $"Fix what Kubernetes names (image, registry, storage, quota, room on the nodes; see the events of "
-                    + $"{MemberCircumstances.Evented(context, learner)}), and it resumes automatically; "
-                    + "or commit what can be started: the newcomer then makes way"
+                $"cannot start new member {context.Name(learner.Index)}: {reason}",
+                $"Check the events of {MemberCircumstances.Evented(context, learner)} and fix the reported problem "
+                + "(image, registry, storage, quota or node capacity). The operator then resumes automatically. "
+                + "If you correct the manifest instead, the operator removes this member and applies the correction"
             );
 
     private static bool MustMakeWay(EtcdPlanningContext context, MemberLive learner) =>
@@ -162,6 +162,6 @@ internal static class AdditionRules
                 Intent = new EtcdIntent.Remove(learner.Index, learner.Entry?.Id ?? 0, reason),
                 FailedJoins = Math.Min(context.Record.FailedJoins + 1, EtcdRecord.MaxFailedJoins),
             },
-            $"{context.Name(learner.Index)} {because} and is removed"
+            $"{context.Name(learner.Index)} will be removed because it {because}"
         );
 }

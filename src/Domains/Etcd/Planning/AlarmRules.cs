@@ -52,13 +52,13 @@ internal static class AlarmRules
 
         if (!context.ForeignVoters.IsEmpty)
         {
-            return ByHand(context, corrupt, "and the members of the cluster that is being taken over are not asked for theirs");
+            return ByHand(context, corrupt, "The operator cannot compare the members' data during an import");
         }
 
         var others = context.Voters.Except(corrupt).ToArray();
         if (corrupt is not [var one] || others.Length < Quorum.Majority(context.Voters.Length))
         {
-            return ByHand(context, corrupt, "and no quorum of the others is left to say what is right");
+            return ByHand(context, corrupt, "Too few intact members remain to determine which data is correct");
         }
 
         if (Awaited(context, others) is { } awaited)
@@ -69,12 +69,12 @@ internal static class AlarmRules
         var same = others.Where(Answers(context)).GroupBy(m => context.Live.Hashes!.ByIndex[m.Index]).ToArray();
         if (same.Length > 1)
         {
-            return ByHand(context, corrupt, "and the others differ, too");
+            return ByHand(context, corrupt, "The remaining members also have different data hashes");
         }
 
         return same.Length == 1 && same[0].Count() >= Quorum.Majority(context.Voters.Length)
-            ? RepairRules.Replace(context, one, RemovalReason.Corrupt, "is said to be corrupt, and all others have the same data,")
-            : Refusing(context, others, corrupt) ?? ByHand(context, corrupt, "and no quorum of the others answers to say what is right");
+            ? RepairRules.Replace(context, one, RemovalReason.Corrupt, "has corrupt data (the other members have matching data hashes)")
+            : Refusing(context, others, corrupt) ?? ByHand(context, corrupt, "Too few members responded to identify the correct data");
     }
 
     /// <summary>
@@ -85,7 +85,7 @@ internal static class AlarmRules
     {
         if (!context.ForeignVoters.IsEmpty)
         {
-            return ByHand(context, [], "and the members of the cluster that is being taken over are not asked for theirs");
+            return ByHand(context, [], "The operator cannot compare the members' data during an import");
         }
 
         if (Awaited(context, [.. context.Voters]) is { } awaited)
@@ -97,11 +97,11 @@ internal static class AlarmRules
         var right = answering.GroupBy(m => context.Live.Hashes!.ByIndex[m.Index]).MaxBy(same => same.Count());
         if (right is null || right.Count() < Quorum.Majority(context.Voters.Length))
         {
-            return Refusing(context, [.. context.Voters], []) ?? ByHand(context, [], "and no quorum of them has the same");
+            return Refusing(context, [.. context.Voters], []) ?? ByHand(context, [], "Too few members report matching data hashes");
         }
 
         return answering.Except(right).FirstOrDefault() is { } wrong
-            ? RepairRules.Replace(context, wrong, RemovalReason.Corrupt, "has other data than a quorum of the members")
+            ? RepairRules.Replace(context, wrong, RemovalReason.Corrupt, "has different data from the majority of members")
             : Refusing(context, [.. context.Voters], [])
                 ?? (Decision<EtcdStep>)new Act(new EtcdStep.DisarmAlarm(MemberAlarm.CorruptSomewhere, null));
     }
@@ -114,13 +114,13 @@ internal static class AlarmRules
     {
         if (context.Live.Hashes is not { } hashes)
         {
-            return new("all voters to say the hash of their data");
+            return new("all voting members to report their data hashes");
         }
 
         var silent = voters
             .Where(m => !Answers(context)(m) && !hashes.Refusals.ContainsKey(m.Index) && !MemberHealth.IsSilentBeyondGrace(m))
             .ToArray();
-        return silent.Length == 0 ? null : new($"{context.NamesOf(silent)} to say the hash of the data");
+        return silent.Length == 0 ? null : new($"{context.NamesOf(silent)} to report a data hash");
     }
 
     /// <summary>Returns a blocker if one of the given voters refuses to report its data hash.</summary>
@@ -129,7 +129,7 @@ internal static class AlarmRules
             ? ByHand(
                 context,
                 corrupt,
-                $"and {context.Name(index)} does not say the hash of its data: {context.Live.Hashes!.Refusals[index]}"
+                $"The operator cannot read the data hash of {context.Name(index)}: {context.Live.Hashes!.Refusals[index]}"
             )
             : null;
 
@@ -164,11 +164,11 @@ internal static class AlarmRules
 
         return new(
             EtcdBlockers.NoSpace,
-            $"etcd takes no writes: the data of {context.NamesOf(full)} has reached the quota of {QuotaOf(context) >> 20}Mi, "
-                + "and its keys need it"
-                + (context.Live.MostKeys is { } most ? $"; of these {most}" : ""),
-            "Raise options.quotaBackendBytes in git, as far as the volume has room, and the members are restarted one by one; or "
-                + "delete keys, which etcd still takes. Their room is then given back, and the alarm disarmed, automatically"
+            $"etcd is rejecting writes because the database of {context.NamesOf(full)} has reached the {QuotaOf(context) >> 20}Mi quota. "
+            + "Compaction and defragmentation cannot free enough space"
+            + (context.Live.MostKeys is { } most ? $". Of the stored keys, {most}" : ""),
+            "If the volume has enough space, increase options.quotaBackendBytes in Git. This restarts the members one at a time. "
+            + "Alternatively, delete keys (etcd still accepts deletes). The operator then reclaims the space and disarms the alarm"
         );
     }
 
@@ -192,11 +192,11 @@ internal static class AlarmRules
 
         return new(
             EtcdBlockers.QuotaTooSmall,
-            $"the quota would go from {QuotaOf(context) >> 20}Mi to {quota >> 20}Mi, and {context.Name(largest.Index)} has stored "
-                + $"{status.DbSizeBytes >> 20}Mi: etcd would soon take no writes; nothing of this commit is applied",
-            $"Give options.quotaBackendBytes: {QuotaOf(context) >> 20}Mi; or delete keys, "
-                + "compact and defragment (etcdctl compaction, etcdctl "
-                + $"defrag --cluster) until each member has less than {(long)(quota * FreeAgain) >> 20}Mi, and it resumes automatically"
+            $"cannot reduce the quota from {QuotaOf(context) >> 20}Mi to {quota >> 20}Mi: {context.Name(largest.Index)} already stores "
+            + $"{status.DbSizeBytes >> 20}Mi, so etcd would soon reject writes. No changes from this commit are applied",
+            $"Set options.quotaBackendBytes back to {QuotaOf(context) >> 20}Mi. Alternatively, delete keys, then run etcdctl compaction "
+            + "and etcdctl defrag --cluster. The operator resumes automatically when each member stores less than "
+            + $"{(long)(quota * FreeAgain) >> 20}Mi"
         );
     }
 
@@ -226,15 +226,15 @@ internal static class AlarmRules
     /// <param name="corrupt">The corrupt members. Empty if etcd does not name them.</param>
     private static Blocked ByHand(EtcdPlanningContext context, MemberLive[] corrupt, string why)
     {
-        var whose = corrupt.Length == 0 ? "its members to differ" : $"{context.NamesOf(corrupt)} to differ from that of other members";
+        var finding = corrupt.Length == 0 ? "inconsistent data between members" : $"corrupt data on {context.NamesOf(corrupt)}";
 
         // Advise against deleting pods or PVCs. The member would still count toward quorum, and the alarm prevents its replacement.
         return new(
             EtcdBlockers.Corrupt,
-            $"etcd takes no writes: it has found the data of {whose}, {why}",
-            "Save a snapshot of each member, and decide which data is right. Take each member that is wrong out by etcdctl member remove, "
-                + "one after the other, and delete no pod, StatefulSet or claim before: with a member that is listed and gone the quorum "
-                + "may be lost. Then, or where none is wrong, etcdctl alarm disarm, and new members take the places"
+            $"etcd is rejecting writes because it detected {finding}. {why}",
+            "Save a snapshot of each member and decide which data is correct. Remove any corrupt members one at a time with "
+            + "etcdctl member remove. Do not delete a member's pod, StatefulSet or PVC first, because the cluster could lose quorum. "
+            + "Finally, run etcdctl alarm disarm, even if no member was corrupt. The operator then replaces the removed members"
         );
     }
 }

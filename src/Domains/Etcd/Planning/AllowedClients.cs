@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Compares the NetworkPolicy peers before and after a change to find the clients that lose access.</summary>
 internal static class AllowedClients
 {
-    private const string Everybody = "everybody whom spec.networkPolicy.clients does not name";
+    private const string Everybody = "all clients that are not listed in spec.networkPolicy.clients";
 
     /// <summary>
     /// Describes the clients that the previous NetworkPolicy peers allowed and the new peers do not. The result is empty if no client loses
@@ -106,12 +106,12 @@ internal static class AllowedClients
         var pods = Terms(peer["podSelector"]) is { Count: > 0 } labels ? $"pods with {string.Join(", ", labels)}" : "all pods";
         if (peer["namespaceSelector"] is not { } spaces)
         {
-            return $"{pods} of the cluster's namespace";
+            return $"{pods} in the cluster's namespace";
         }
 
         return Terms(spaces) is { Count: > 0 } terms
-            ? $"{pods} of namespaces with {string.Join(", ", terms)}"
-            : $"{pods} of all namespaces";
+            ? $"{pods} in namespaces with {string.Join(", ", terms)}"
+            : $"{pods} in all namespaces";
     }
 
     private static string Text(JsonNode? value) => value?.ToString() ?? "";

@@ -34,7 +34,7 @@ internal static class AskedSnapshotRules
         var file = context.Live.AskedSnapshot!;
         if (context.Accepted.Spec.Storage is not EtcdStorage.Persistent)
         {
-            const string Ephemeral = "the cluster's storage is ephemeral, so there is no volume to keep a snapshot on";
+            const string Ephemeral = "the cluster uses ephemeral storage, so it has no volume for snapshots";
             return Answer(context, context.Record, file, Ephemeral);
         }
 
@@ -116,7 +116,7 @@ internal static class AskedSnapshotRules
         pod switch
         {
             { CannotStart: true, WaitingReason: { } reason } => reason.TrimEnd('.'),
-            { State: SnapshotState.Failed } => MemberCircumstances.FatalLine(pod.Fault) ?? "its pod failed",
+            { State: SnapshotState.Failed } => MemberCircumstances.FatalLine(pod.Fault) ?? "the snapshot pod failed",
             _ => null,
         };
 
@@ -135,8 +135,8 @@ internal static class AskedSnapshotRules
                 Scheduled = new(begun, kept, fault),
             },
             fault is null
-                ? $"{record.Snapshot?.File}, the snapshot that was due, is kept on claim {context.Names.SnapshotClaim}"
-                : $"the snapshot that is due was not taken: {fault}"
+                ? $"scheduled snapshot {record.Snapshot?.File} was saved to PVC {context.Names.SnapshotClaim}"
+                : $"the scheduled snapshot failed: {fault}"
         );
     }
 
@@ -150,8 +150,8 @@ internal static class AskedSnapshotRules
                 Answered = new(file, fault) { Place = place },
             },
             fault is null
-                ? $"{record.Snapshot?.File}, the snapshot that was asked for, is kept on claim {context.Names.SnapshotClaim}"
-                : $"snapshot {file}, which was asked for, was not taken: {fault}"
+                ? $"on-demand snapshot {record.Snapshot?.File} was saved to PVC {context.Names.SnapshotClaim}"
+                : $"on-demand snapshot {file} failed: {fault}"
         );
     }
 }

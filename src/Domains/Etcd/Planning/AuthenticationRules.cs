@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class AuthenticationRules
 {
-    private const string UntilAsked = "etcd to say what it knows of users";
+    private const string UntilAsked = "etcd to report its users and roles";
 
     /// <summary>
     /// Returns whether authentication may still be enabled although the manifest no longer configures it. The operator needs the
@@ -39,7 +39,7 @@ internal static class AuthenticationRules
 
         return live.IsOn
             ? new Act(new EtcdStep.SwitchAuthentication(On: false))
-            : Write(context, context.Record with { HasAuth = false }, "etcd's authentication is off, as git says");
+            : Write(context, context.Record with { HasAuth = false }, "etcd authentication is disabled, as specified in Git");
     }
 
     /// <summary>
@@ -76,7 +76,7 @@ internal static class AuthenticationRules
 
         if (!context.Record.HasAuth)
         {
-            return Write(context, context.Record with { HasAuth = true }, "etcd's authentication is this operator's to switch on and off");
+            return Write(context, context.Record with { HasAuth = true }, "the operator now manages etcd authentication");
         }
 
         return live.IsOn || context.Voters.Any(context.IsOutdated) ? null : new Act(new EtcdStep.SwitchAuthentication(On: true));
@@ -131,20 +131,20 @@ internal static class AuthenticationRules
         {
             return new(
                 EtcdBlockers.ClientsCutOff,
-                "spec.auth comes while applications connect with certificates of spec.tls.certificates, whose names are no users of "
-                    + "etcd, and all that do would be cut off; nothing of this commit is applied",
-                $"Take out tls.certificates first, and give spec.auth once applications have the certificate of Secret "
-                    + $"{context.Names.ClientCertificate} that the operator has made for them"
+                "cannot enable spec.auth while applications use certificates from spec.tls.certificates. These certificates do not "
+                + "identify etcd users, so the applications would lose access. No changes from this commit are applied",
+                "First remove spec.tls.certificates and switch the applications to the certificate that the operator issues in Secret "
+                + $"{context.Names.ClientCertificate}. Then add spec.auth"
             );
         }
 
         return !auth.Users.Any(user => user.Name == EtcdAuth.Client && user.Roles.Any(role => MayDoAnything(auth, role)))
             ? new(
                 EtcdBlockers.ClientsCutOff,
-                $"spec.auth has no user {EtcdAuth.Client} with any right, which is who connects with Secret "
-                    + $"{context.Names.ClientCertificate}, and all that do would be cut off; nothing of this commit is applied",
-                $"Give {{name: {EtcdAuth.Client}, roles: [{EtcdAuth.Root}]}} under spec.auth.users first, and take it out once "
-                    + "applications have users of their own"
+                $"spec.auth grants no permissions to the user \"{EtcdAuth.Client}\", so applications that connect with Secret "
+                + $"{context.Names.ClientCertificate} would lose access. No changes from this commit are applied",
+                $"Add {{name: {EtcdAuth.Client}, roles: [{EtcdAuth.Root}]}} to spec.auth.users. You can remove this user once "
+                + "every application has its own user"
             )
             : null;
     }

@@ -57,7 +57,7 @@ internal static class AuthorityRules
 
         if (certificates.Others.Any(one => !one.IsTakenUp))
         {
-            return new Progress("applications to be given their new certificate");
+            return new Progress("applications to receive their new certificates");
         }
 
         return authority.Leaving is { } leaving && areAllCurrent && certificates.Members.Values.All(one => one.IsTakenUp)
@@ -99,7 +99,7 @@ internal static class AuthorityRules
     public static Blocked Unusable(EtcdPlanningContext context, AuthorityLive authority) =>
         new(
             EtcdBlockers.AuthorityUnusable,
-            $"no member can be given another certificate: {Reason(context, authority)}. Members go on with those that they have",
+            $"cannot issue member certificates: {Reason(context, authority)}. Members keep their current certificates",
             Remediation(context, context.Accepted.Spec.Tls)
         );
 
@@ -107,15 +107,19 @@ internal static class AuthorityRules
         tls switch
         {
             { Certificates: { } given } =>
-                $"Put certificate, key and whom to trust into Secrets {given.MemberSecret} and {given.ClientSecret} as "
-                    + "tls.crt, tls.key and ca.crt",
-            { Issuer: { } issuer } => $"Put an authority with its key into Secret {issuer}, best the one that was there",
-            _ => $"Put Secret {context.Names.Authority} back as it was, with its labels; or, where its key is lost for good, give "
-                + "spec.tls.rotate another value, and another authority takes its place",
+                $"Make sure that Secrets {given.MemberSecret} and {given.ClientSecret} each contain a certificate (tls.crt), "
+                + "its private key (tls.key) and the trusted CAs (ca.crt)",
+            { Issuer: { } issuer } => $"Store a CA certificate and its private key in Secret {issuer}. Use the original CA if possible",
+            _ => $"Restore Secret {context.Names.Authority}, including its labels. If the CA's private key is permanently lost, set "
+            + "spec.tls.rotate to a new value to create a new CA",
         };
 
     private static string Reason(EtcdPlanningContext context, AuthorityLive authority) =>
         authority.Fault
-        ?? "not all members trust the authority that signs now, and the key of the one before is not there"
-            + (context.Accepted.Spec.Storage is EtcdStorage.Ephemeral ? "; with ephemeral storage none can be restarted to trust it" : "");
+        ?? "some members do not trust the current CA, and the private key of the previous CA is missing"
+        + (
+        context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
+        ? ". Members with ephemeral storage cannot be restarted to load the current CA"
+        : ""
+        );
 }

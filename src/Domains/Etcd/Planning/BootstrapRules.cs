@@ -25,7 +25,7 @@ internal static class BootstrapRules
             : null;
 
     public static Decision<EtcdStep>? NewCluster(EtcdPlanningContext context) =>
-        context.Live.Record is not null ? null : Founding(context, "a new cluster begins");
+        context.Live.Record is not null ? null : Founding(context, "creating a new cluster");
 
     public static Decision<EtcdStep> Founding(EtcdPlanningContext context, string why)
     {
@@ -40,7 +40,7 @@ internal static class BootstrapRules
         );
         return context.Desired.Spec.ImportFrom is { } from
             ? ImportRules.Begin(context, from, founding)
-            : new Act(new EtcdStep.WriteRecord(founding, $"{why} with {context.Name(seed)} as its seed"));
+            : new Act(new EtcdStep.WriteRecord(founding, $"{why}. The first member is {context.Name(seed)}"));
     }
 
     /// <summary>
@@ -84,8 +84,8 @@ internal static class BootstrapRules
         {
             return new Blocked(
                 EtcdBlockers.BootstrapForgotten,
-                "the record holds neither a cluster id nor the intent to found the cluster",
-                $"Put the last good content of ConfigMap {context.Names.Record} back"
+                "the operator's record (ConfigMap) contains neither a cluster ID nor a bootstrap in progress",
+                $"Restore the last known good version of ConfigMap {context.Names.Record}"
             );
         }
 
@@ -103,7 +103,7 @@ internal static class BootstrapRules
                         founding.Index,
                         context.Record.Incarnation,
                         from,
-                        "or name another one in spec.restore",
+                        "or specify another snapshot in spec.restore",
                         () =>
                             Write(
                                 context,
@@ -111,7 +111,7 @@ internal static class BootstrapRules
                                 {
                                     Intent = founding with { IsRestored = true },
                                 },
-                                $"{from.Describe(context.Names.SnapshotClaim)} is restored to {context.Names.Claim(founding.Index)}"
+                                $"{from.Describe(context.Names.SnapshotClaim)} was restored to PVC {context.Names.Claim(founding.Index)}"
                             )
                     )
             )
@@ -120,33 +120,35 @@ internal static class BootstrapRules
 
         // A newer manifest might fix the problem, so also report why that manifest is rejected.
         return next is Blocked blocked && founding.IsSuccessor && VersionChangeRules.ChangeRefused(context) is { By: var newer }
-            ? new Refused(newer with { Reason = $"{blocked.By.Reason}; {newer.Reason}" })
+            ? new Refused(newer with { Reason = $"{blocked.By.Reason}. The latest manifest was rejected: {newer.Reason}" })
             : next;
     }
 
     private static Decision<EtcdStep> Begin(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding) =>
         seed switch
         {
-            { StatefulSet.Terminating: true } => new Progress($"StatefulSet {context.Name(seed.Index)} to be gone before it is recreated"),
+            { StatefulSet.Terminating: true } => new Progress(
+            $"StatefulSet {context.Name(seed.Index)} to be deleted so that it can be recreated"
+            ),
             { StatefulSet: null, Claim: null or { Terminating: true } } when founding.IsRestored => Write(
                 context,
                 context.Record with
                 {
                     Intent = founding with { IsRestored = false },
                 },
-                $"the volume of {context.Name(seed.Index)} is gone, and the snapshot is restored again"
+                $"the volume of {context.Name(seed.Index)} was deleted, so the snapshot will be restored again"
             ),
             { StatefulSet: null } or { Boot: null } => new Act(
                 new EtcdStep.StartSeed(seed.Index) { IsRestored = founding.From is not null }
             ),
             _ when MemberHealth.IsSilentForLong(seed) => new Blocked(
                 EtcdBlockers.SeedDoesNotStart,
-                $"{context.Name(seed.Index)} has not answered beyond the grace period{MemberCircumstances.Circumstances([seed])}",
+                $"{context.Name(seed.Index)} did not respond within the grace period{MemberCircumstances.Circumstances([seed])}",
                 HasBegun(seed, founding)
-                    ? "Let the operator reach it (network policies, routes), or commit labels and settings with which it does: the seed is "
-                        + "restarted with them and keeps its volume"
-                    : $"{MemberCircumstances.Cure(seed)}. No data is there yet, so that a newer document is accepted at once, and the seed "
-                        + "is made anew from it"
+                    ? "Allow the operator to reach the member (check network policies and routes). If labels or settings in the manifest "
+                    + "block access, correct them in Git. The operator then restarts the member and keeps its volume"
+                    : $"{MemberCircumstances.Cure(seed)}. The cluster has no data yet, so the operator recreates the member as soon as "
+                    + "you commit a corrected manifest"
             ),
             _ when MemberHealth.Status(seed) is { LinearizableRead: true, ClusterId: not 0 } status
                     && context.Live.Membership is { Entries.Length: 1 } => Write(
@@ -158,10 +160,10 @@ internal static class BootstrapRules
                     Voters = 1,
                     HasAuth = AuthenticationRules.MayBeOn(context, founding),
                 },
-                $"{context.Name(seed.Index)} has founded cluster {status.ClusterId:x}"
+                $"{context.Name(seed.Index)} has bootstrapped cluster {status.ClusterId:x}"
             ),
             { Endpoint: EndpointLive.Closed } => SafetyRules.AuthenticationEnabled(context)!,
-            _ => new Progress($"{context.Name(seed.Index)} to answer as the seed{MemberCircumstances.Trouble(seed)}"),
+            _ => new Progress($"the first member, {context.Name(seed.Index)}, to respond{MemberCircumstances.Trouble(seed)}"),
         };
 
     /// <summary>
@@ -214,7 +216,8 @@ internal static class BootstrapRules
                         Accepted = taken,
                         Intent = founding with { EmptyClaim = null, HasRun = true },
                     },
-                    $"the document of {PlanText.ShortCommit(context.Desired.Source.Commit)} is accepted before anybody could ask the seed"
+                    $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} is accepted while the first member "
+                    + "is still unreachable"
                 )
                 : null;
         }
@@ -244,7 +247,7 @@ internal static class BootstrapRules
                     IsRestored = isKept,
                 },
             },
-            $"the document of {PlanText.ShortCommit(context.Desired.Source.Commit)} is accepted before anything was founded"
+            $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} is accepted for the initial bootstrap"
         );
     }
 
@@ -294,7 +297,7 @@ internal static class BootstrapRules
     /// </summary>
     private static Decision<EtcdStep>? RestartSeed(EtcdPlanningContext context, MemberLive seed) =>
         IsShut(seed) && context.IsOutdated(seed)
-            ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "is of a seed that is restarted")
+            ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "must be restarted")
             : null;
 
     /// <summary>
@@ -305,6 +308,6 @@ internal static class BootstrapRules
         context.IsOutdated(seed)
         || (seed is { StatefulSet: null, Claim: { } claim } && claim.Uid == founding.EmptyClaim)
         || (seed is { StatefulSet: not null } or { Boot: not null } && founding is { From: not null, IsRestored: false })
-            ? ObjectRules.DeleteObjects(context, seed, withClaim: seed.Claim?.Uid == founding.EmptyClaim, "is of a seed that is made anew")
+            ? ObjectRules.DeleteObjects(context, seed, withClaim: seed.Claim?.Uid == founding.EmptyClaim, "must be recreated")
             : null;
 }

@@ -32,7 +32,7 @@ internal static class CertificateRules
         if (certificates.Authority is not { IsAbsent: false } authority)
         {
             return context.Accepted.Spec.Tls?.Outside is { } outside
-                ? new Progress($"Secret {outside} to be read")
+                ? new Progress($"Secret {outside} to be loaded")
                 : new Act(new EtcdStep.CreateAuthority());
         }
 
@@ -85,7 +85,7 @@ internal static class CertificateRules
                 {
                     Intent = null,
                 },
-                $"{context.Name(index)} joins once there is a certificate that the others accept"
+                $"{context.Name(index)} will join once it has a certificate that the other members trust"
             )
             : AuthorityRules.Unusable(context, authority);
 
@@ -110,7 +110,7 @@ internal static class CertificateRules
 
         return authority.Fault is not null || context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
             ? AuthorityRules.Unusable(context, authority)
-            : new Progress($"all to trust the authority that signs the certificate of {context.Name(newcomer.Index)}");
+            : new Progress($"all members and clients to trust the CA that will sign the certificate for {context.Name(newcomer.Index)}");
     }
 
     /// <summary>
@@ -133,7 +133,7 @@ internal static class CertificateRules
         return certificates.OfSuccessor is { Fault: { } fault } && !isReplaced
             ? new(
                 EtcdBlockers.AuthorityUnusable,
-                $"the members that are there do not make way yet, since new ones could be given no certificates: {fault}",
+                $"cannot issue certificates for the restored cluster, so the current members keep running: {fault}",
                 AuthorityRules.Remediation(context, tls)
             )
             : null;
@@ -171,14 +171,14 @@ internal static class CertificateRules
             !member.Value.IsTakenUp && context.Member(member.Key) is { } holder && MemberHealth.IsUp(holder)
         )
             is { Value: not null } late
-            ? new($"{context.Name(late.Key)} to show its new certificate")
+            ? new($"{context.Name(late.Key)} to serve its new certificate")
             : null;
 
     public static Blocker NotManaged() =>
         new(
             EtcdBlockers.SecretsNotManaged,
-            "spec.tls needs certificates in Secrets, and this operator is not told to manage any",
-            "Set etcd.tls: true in the operator's configuration, and give it the rights in deploy/etcd-tls"
+            "spec.tls requires certificates in Secrets, but the operator is not configured to manage Secrets",
+            "Set etcd.tls: true in the operator's configuration, and grant the permissions in deploy/etcd-tls"
         );
 
     /// <summary>
@@ -207,9 +207,10 @@ internal static class CertificateRules
 
         return new(
             EtcdBlockers.AuthorityUnusable,
-            $"the certificate in Secret {needed.From} is not valid for {string.Join(", ", missing)}, by which "
-                + $"{context.Name(index)} is reached",
-            $"Have it made for those names, too; *.{context.Names.PeerService}.{context.Live.Cluster.Namespace}.svc is one for all members"
+            $"the certificate in Secret {needed.From} does not cover all DNS names of {context.Name(index)} "
+            + $"(missing: {string.Join(", ", missing)})",
+            "Reissue the certificate with the missing names. The wildcard "
+            + $"*.{context.Names.PeerService}.{context.Live.Cluster.Namespace}.svc covers all members"
         );
     }
 }

@@ -66,35 +66,35 @@ internal static class ClientEffects
         return refused.IsEmpty
             ? step with
             {
-                ClientImpact = "none: whoever could connect still can",
+                ClientImpact = "none: all existing clients can still connect",
             }
-            : CutOff(step with { ClientImpact = "" }, $"refused from now on: {string.Join("; ", refused)}");
+            : CutOff(step with { ClientImpact = "" }, $"these clients lose access: {string.Join("; ", refused)}");
     }
 
     private static PlannedStep JudgeService(PlannedStep step, EtcdClientService was, EtcdClientService becomes)
     {
         if (HasLoadBalancer(was) && !HasLoadBalancer(becomes))
         {
-            return CutOff(step, "whoever connects through the load balancer is cut off: it is removed");
+            return CutOff(step, "the load balancer is removed, so clients that use it lose access");
         }
 
         if (HasNodePorts(was) && !HasNodePorts(becomes))
         {
-            return CutOff(step, "whoever connects to a port of the nodes is cut off");
+            return CutOff(step, "clients that connect through a node port lose access");
         }
 
         if (HasLoadBalancer(was) && was.Annotations != becomes.Annotations)
         {
             return CutOff(
                 step,
-                "whoever connects through the load balancer may be cut off: its provider may replace it, with another address"
+                "clients that use the load balancer may lose access if the provider recreates it with a new address"
             );
         }
 
         return !HasNodePorts(was) && HasNodePorts(becomes)
             ? step with
             {
-                ClientImpact = "none; clients outside of Kubernetes can connect, too",
+                ClientImpact = "none: clients outside Kubernetes can now also connect",
             }
             : step;
     }
@@ -111,18 +111,18 @@ internal static class ClientEffects
         var after = becomes?.Clients ?? TlsMode.Disabled;
         if (before != TlsMode.Required && after == TlsMode.Required)
         {
-            return "from then on, clients without TLS and a certificate are refused";
+            return "after this step, clients must use TLS and present a certificate";
         }
 
         if (before != TlsMode.Disabled && after == TlsMode.Disabled)
         {
-            return "from then on, clients that connect with TLS are refused";
+            return "after this step, clients can no longer connect with TLS";
         }
 
         var names = NamesOf(was).Except(NamesOf(becomes)).ToArray();
         return before == TlsMode.Disabled || after == TlsMode.Disabled || names.Length == 0
             ? ""
-            : $"from then on, clients that connect to {string.Join(", ", names)} refuse the certificate";
+            : $"after this step, certificate verification fails for clients that connect to {string.Join(", ", names)}";
     }
 
     private static IEnumerable<string> NamesOf(EtcdTls? tls) =>

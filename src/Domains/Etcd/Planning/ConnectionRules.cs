@@ -36,14 +36,14 @@ internal static class ConnectionRules
 
         if (!missing.RestartIsDue && context.Record.Reconnects < EtcdRecord.MaxReconnects)
         {
-            return new Progress($"the voters to find each other: {Named(context, pairs)}, so etcd takes no new member");
+            return new Progress($"the voting members to reconnect so that etcd accepts a new member: {Named(context, pairs)}");
         }
 
         if (NotRestarted(context) is { } why)
         {
             return new Blocked(
                 EtcdBlockers.VotersDisconnected,
-                $"{Named(context, pairs)}, so etcd takes no new member; {why}",
+                $"cannot add a member: {Named(context, pairs)}. {why}",
                 Remediation(context, pairs)
             );
         }
@@ -58,33 +58,33 @@ internal static class ConnectionRules
     {
         if (context.Record.Reconnects >= EtcdRecord.MaxReconnects)
         {
-            return $"{context.Record.Reconnects} of them were restarted, which did not help";
+            return $"The problem persists after {context.Record.Reconnects} member restarts";
         }
 
         if (context.Voters.Length <= 2)
         {
-            return $"of {context.Voters.Length} voters none can be spared, so none is restarted";
+            return $"The operator will not restart a member, because a {context.Voters.Length}-member cluster would lose quorum";
         }
 
         if (context.Accepted.Spec.Storage is EtcdStorage.Ephemeral)
         {
-            return "their storage is ephemeral, so none is restarted";
+            return "The operator will not restart a member, because the cluster uses ephemeral storage";
         }
 
         return context.Voters.Any(context.IsOutdated)
-            ? "they are to be restarted with what git says once the new member is there, so none is restarted before"
+            ? "The operator will not restart a member, because a restart would apply pending changes before the new member has joined"
             : null;
     }
 
     private static string Remediation(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
-        $"Let the members reach each other at port {EtcdNames.PeerPort} (network policies, routes, names of pods), and it resumes "
-        + "automatically"
+        $"Allow the members to reach each other on port {EtcdNames.PeerPort} (check network policies, routes and pod DNS names). "
+        + "The operator then resumes automatically"
         + (
             context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
                 ? ""
-                : $"; if they do, delete pod {context.Names.Pod(Followers(context, pairs)[0].Index)}: "
-                    + "it comes back with its data and connects anew"
-                    + (context.Voters.Length <= 2 ? ", and nothing is written meanwhile" : "")
+                : $". If the network is working, delete pod {context.Names.Pod(Followers(context, pairs)[0].Index)}. "
+                + "The member restarts with its data and reconnects"
+                + (context.Voters.Length <= 2 ? ". The cluster cannot accept writes during the restart" : "")
         );
 
     /// <summary>Returns the followers, starting with the follower that has the most missing connections.</summary>
@@ -111,12 +111,12 @@ internal static class ConnectionRules
                         Intent = new EtcdIntent.Update(next.Index, MemberHealth.VersionOf(next)) { Pod = next.Pod?.Uid },
                         Reconnects = context.Record.Reconnects + 1,
                     },
-                    $"{context.Name(next.Index)} is restarted, so that the voters connect anew: {Named(context, pairs)}"
+                    $"{context.Name(next.Index)} will be restarted to restore peer connections: {Named(context, pairs)}"
                 )
         );
     }
 
     private static string Named(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
         string.Join(", ", pairs.Take(MaxNamed).Select(pair => $"{context.Name(pair.Index)} has no connection to {context.Name(pair.To)}"))
-        + (pairs.Count > MaxNamed ? $", and {pairs.Count - MaxNamed} more are missing" : "");
+        + (pairs.Count > MaxNamed ? $" (and {pairs.Count - MaxNamed} more)" : "");
 }

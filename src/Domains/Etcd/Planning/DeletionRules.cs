@@ -34,11 +34,11 @@ internal static class DeletionRules
         {
             return new Blocked(
                 EtcdBlockers.TombstoneOfAnotherUid,
-                $"the annotation {ClusterDocument.TombstoneAnnotation} says {Shown(tombstone)}, and this cluster's UID is "
-                    + $"{context.Record.Incarnation}; nothing is deleted",
-                $"To delete this very cluster {(context.Desired.Spec.DeleteVolumes ? "with its volumes" : "and keep its volumes")}, give "
-                    + $"{new Cure.DeleteCluster(context.Record.Incarnation)} in {context.Desired.Source.Path}; "
-                    + $"to keep it, remove the annotation"
+                $"cannot delete the cluster: the annotation {ClusterDocument.TombstoneAnnotation} is {Shown(tombstone)}, "
+                + $"but the cluster's UID is {context.Record.Incarnation}",
+                $"To delete this cluster {(context.Desired.Spec.DeleteVolumes ? "and its volumes" : "but keep its volumes")}, set "
+                + $"{new Cure.DeleteCluster(context.Record.Incarnation)} in {context.Desired.Source.Path}. "
+                + $"To keep the cluster, remove the annotation"
             );
         }
 
@@ -66,8 +66,8 @@ internal static class DeletionRules
                         [.. Union(context.Record.Deleted?.Volumes, volumes.Select(member => context.Names.Claim(member.Index)))]
                     ),
                 },
-                $"the tombstone in {context.Desired.Source.Path} deletes this "
-                    + $"cluster{(volumes.Length > 0 ? " and its volumes" : "; its volumes are kept")}"
+                $"the tombstone annotation in {context.Desired.Source.Path} requests the deletion of this "
+                + $"cluster{(volumes.Length > 0 ? " and its volumes" : ", but not its volumes")}"
             );
         }
 
@@ -78,16 +78,16 @@ internal static class DeletionRules
     {
         if (!context.Desired.IsFromGit)
         {
-            return ApprovalUnread(context, "the cluster has lost its data, and a new one is to begin");
+            return ApprovalUnread(context, "the cluster lost its data and is being recreated");
         }
 
         if (!LossRules.MayBeginAnew(context))
         {
-            return Write(context, context.Record with { Deleted = null }, "git does not approve that the cluster begins anew");
+            return Write(context, context.Record with { Deleted = null }, "the approval to recreate the cluster is no longer in Git");
         }
 
         return DeleteAll(context, Existing(context), withVolumes: true)
-            ?? BootstrapRules.Founding(context, "the cluster that lost its data is gone, and a new one begins");
+            ?? BootstrapRules.Founding(context, "creating a new cluster because the previous cluster lost its data");
     }
 
     private static MemberLive[] Existing(EtcdPlanningContext context) =>
@@ -131,7 +131,7 @@ internal static class DeletionRules
     {
         if (!context.Live.Members.Any(MemberHealth.HasObjects) || context.Record is { ClusterId: null, Intent: null, Former: null })
         {
-            return BootstrapRules.Founding(context, "the cluster that was here is deleted, and a new one begins");
+            return BootstrapRules.Founding(context, "creating a new cluster because the previous cluster was deleted");
         }
 
         // If any field of the manifest is rejected, the whole manifest is ignored and the cluster remains deleted.
@@ -143,7 +143,7 @@ internal static class DeletionRules
                     Deleted = null,
                     Unreached = context.Desired.Mode == DriftMode.Report,
                 },
-                "the tombstone is gone, and the cluster comes back from its volumes"
+                "the tombstone annotation was removed, so the cluster will restart from its existing volumes"
             );
     }
 
@@ -154,7 +154,7 @@ internal static class DeletionRules
     {
         if (text.Length == 0)
         {
-            return "nothing";
+            return "empty";
         }
 
         return text.Length <= 40 ? text : text[..40] + "…";

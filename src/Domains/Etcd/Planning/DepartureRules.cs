@@ -41,7 +41,7 @@ internal static class DepartureRules
                 {
                     Intent = new EtcdIntent.Remove(departed.Index, 0, RemovalReason.Departed),
                 },
-                $"etcd no longer lists {context.Name(departed.Index)}; what is left of it goes"
+                $"{context.Name(departed.Index)} is no longer in the etcd member list, so its remaining resources will be deleted"
             )
             : null;
 
@@ -85,7 +85,7 @@ internal static class DepartureRules
             || known.Any(m => m.Entry is { IsLearner: false } && MemberHealth.IsSilent(m) && !MemberHealth.IsSilentForLong(m))
         )
         {
-            return new Progress($"a quorum of the members known here to confirm that {name} has left");
+            return new Progress($"a quorum of the known members to confirm the removal of {name}");
         }
 
         if (HistoryRules.IsChosen(context, silent))
@@ -95,12 +95,12 @@ internal static class DepartureRules
 
         return new Blocked(
             EtcdBlockers.DepartureUnconfirmed,
-            $"etcd no longer lists {name}, and only {witnesses} of {all} members that are known here confirm "
-                + $"that ({quorum} would do): the others "
-                + "may have another history, in which it lives, so nothing of it is deleted"
+            $"{name} is no longer in the etcd member list, but the removal is confirmed by only {witnesses} of {all} known members "
+            + $"({quorum} required). The other members may have a different Raft history that still includes {name}, "
+            + "so the operator does not delete its resources"
                 + Behind(context),
-            "Bring the others back; or "
-                + Remedy.Join("; or ", new[] { RemovedOnPurpose(context, gone), ForcedToBeAlone(context, silent) }.OfType<Remedy>())
+            "Recover the other members. "
+            + Remedy.Join(". ", new[] { RemovedOnPurpose(context, gone), ForcedToBeAlone(context, silent) }.OfType<Remedy>())
         );
     }
 
@@ -123,8 +123,9 @@ internal static class DepartureRules
         IsBehind(context)
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $". Those that answer are at index {Furthest(context)!.Index}, and the record knows of {context.Record.Reached!.Index}: "
-            ) + "theirs is not the history that was"
+                $". The responding members are at Raft index {Furthest(context)!.Index}, "
+                + $"but the operator previously recorded index {context.Record.Reached!.Index}"
+                ) + ", so their data is outdated or has diverged"
             : "";
 
     private static Remedy? RemovedOnPurpose(EtcdPlanningContext context, MemberLive gone)
@@ -135,8 +136,8 @@ internal static class DepartureRules
         }
 
         var approve = new Cure.Approve(DepartureDigest(context, gone)) { Members = [context.Name(gone.Index)] };
-        return $"if {context.Name(gone.Index)} was removed on purpose, approve that what is left of it goes, its volume too: put the "
-            + $"annotation {approve} on its document in {context.Desired.Source.Path}";
+        return $"If {context.Name(gone.Index)} was removed intentionally, add the annotation {approve} to the manifest in "
+        + $"{context.Desired.Source.Path}. This approves deleting the member's remaining resources, including its volume";
     }
 
     private static Remedy? ForcedToBeAlone(EtcdPlanningContext context, HistoryChoice.Side silent)
@@ -146,8 +147,8 @@ internal static class DepartureRules
             return null;
         }
 
-        return $"if those that answer were forced to be alone or run on an older volume, {HistoryRules.Annotation(context, silent)} on the "
-            + $"document in {context.Desired.Source.Path} keeps the history of "
+        return $"If the responding members were started with --force-new-cluster or from outdated volumes, add the annotation "
+        + $"{HistoryRules.Annotation(context, silent)} to the manifest in {context.Desired.Source.Path}. This keeps the history of "
             + $"{context.NamesOf(silent.Followers)}{HistoryRules.Loss(context, silent)}";
     }
 

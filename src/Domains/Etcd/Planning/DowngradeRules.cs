@@ -28,7 +28,7 @@ internal static class DowngradeRules
 
         if (target != context.Accepted.Spec.Version.FirstOfMinor)
         {
-            return new(new EtcdStep.CancelDowngrade(target, "which git does not ask for"));
+            return new(new EtcdStep.CancelDowngrade(target, "because the manifest does not request it"));
         }
 
         return context.Intent is EtcdIntent.Add || context.Learners.Length > 0
@@ -60,7 +60,7 @@ internal static class DowngradeRules
         return RepairRules.VotersAnswer(context)
             ?? (
                 isKept
-                    ? new Progress($"etcd to make the data of {context.NamesOf(unready)} ready for {to.MinorRelease}")
+                    ? new Progress($"etcd to migrate the data of {context.NamesOf(unready)} to version {to.MinorRelease}")
                     : new Act(new EtcdStep.EnableDowngrade(from, to))
             );
     }
@@ -79,7 +79,7 @@ internal static class DowngradeRules
         && context.Voters.All(m =>
             !context.IsOutdated(m) && MemberHealth.VersionOf(m) is { } runs && former.Version.IsOfNewerMinorThan(runs)
         )
-            ? Write(context, context.Record with { DowngradedFrom = null }, $"no member runs etcd {former.Version.MinorRelease} any more")
+            ? Write(context, context.Record with { DowngradedFrom = null }, $"the downgrade from {former.Version.MinorRelease} is complete")
             : null;
 
     /// <summary>
@@ -126,8 +126,9 @@ internal static class DowngradeRules
         {
             return new(
                 EtcdBlockers.VersionDowngrade,
-                $"the cluster begins with data of etcd {running.Min()}, and only members that run can make it ready for {to}",
-                $"Put {running.Max()} back; once the cluster runs, {to} can be gone back to by another commit"
+                $"cannot downgrade to {to} during bootstrap: the data is from etcd {running.Min()}, "
+                + "and only running members can migrate it",
+                $"Revert spec.version to {running.Max()}. Once the cluster is running, downgrade to {to} in a separate commit"
             );
         }
 
@@ -135,9 +136,9 @@ internal static class DowngradeRules
         {
             return new(
                 EtcdBlockers.VersionDowngrade,
-                $"members without volumes are not restarted but replaced, and etcd {to} cannot join a cluster of "
-                    + $"{running.Min().MinorRelease}",
-                $"Put {running.Max()} back; a cluster of {to.MinorRelease} can be made beside this one"
+                "cannot downgrade a cluster with ephemeral storage: its members must be replaced, and a new member running "
+                + $"etcd {to} cannot join a {running.Min().MinorRelease} cluster",
+                $"Revert spec.version to {running.Max()}. To use etcd {to.MinorRelease}, create a separate cluster"
             );
         }
 
@@ -145,8 +146,9 @@ internal static class DowngradeRules
         {
             return new(
                 EtcdBlockers.VersionDowngrade,
-                $"every member runs {running.Min().MinorRelease}, which git has not asked for, and its data is not ready for {to}",
-                $"Commit {running.Max()}; once that is accepted, {to} can be gone back to by another commit"
+                $"cannot downgrade to {to}: all members were upgraded to {running.Min().MinorRelease} outside of Git, "
+                + "and their data has not been migrated back",
+                $"Set spec.version to {running.Max()}. Once the operator accepts that commit, downgrade to {to} in a separate commit"
             );
         }
 

@@ -116,8 +116,8 @@ internal static class DriftRules
     private static Blocked NotDone(EtcdPlanningContext context, EtcdStep step) =>
         new(
             ReconcileBlockers.ReportOnly,
-            $"the mode is report, so this is not done: {step.Describe(context.Live).Sentence}",
-            "Set spec.mode to correct, or change the live cluster back by hand"
+            $"spec.mode is \"report\", so the operator skips this step: {step.Describe(context.Live).Sentence}",
+            "Set spec.mode to \"correct\", or manually revert the change to the live cluster"
         );
 
     public static Decision<EtcdStep>? Reached(EtcdPlanningContext context) =>
@@ -131,7 +131,7 @@ internal static class DriftRules
                 {
                     Unreached = false,
                 },
-                "what git says is reached; changes of the live cluster are only reported from now on"
+                "the cluster matches Git. From now on, drift is reported but not corrected"
             )
             : null;
 

@@ -51,7 +51,7 @@ public static class EtcdForecast
             $"{desired.Source.Path}:{desired.Source.Line}",
             desired.Source.Commit,
             desired.Tombstone is not null && start.Record is { Deleted: null }
-                ? ["the cluster is deleted by a tombstone"]
+                ? ["the cluster will be deleted (tombstone annotation)"]
                 : Changes(start.Record?.Accepted?.Spec, desired.Spec),
             steps,
             Summary(forecast.Actions),
@@ -94,7 +94,7 @@ public static class EtcdForecast
             ?
             [
                 desired.ImportFrom is { } import
-                    ? $"new cluster of size {desired.Size}, etcd {desired.Version}, which takes over the etcd at {import.Endpoint}"
+                    ? $"new cluster of size {desired.Size}, etcd {desired.Version}, imported from the etcd cluster at {import.Endpoint}"
                     : $"new cluster of size {desired.Size}, etcd {desired.Version}",
             ]
             :
@@ -108,13 +108,13 @@ public static class EtcdForecast
                 .. was.Resources.Equals(desired.Resources) ? Array.Empty<string>() : ["resources change"],
                 .. was.Options.Equals(desired.Options) ? Array.Empty<string>() : ["options change"],
                 .. PodChanges.Describe(was.Pods, desired.Pods),
-                .. was.Tls == desired.Tls ? Array.Empty<string>() : ["how connections are encrypted changes"],
-                .. was.Clients == desired.Clients ? Array.Empty<string>() : ["who may connect changes"],
-                .. was.ClientService == desired.ClientService ? Array.Empty<string>() : ["the clients' Service changes"],
+                .. was.Tls == desired.Tls ? Array.Empty<string>() : ["TLS settings change"],
+                .. was.Clients == desired.Clients ? Array.Empty<string>() : ["network policy changes"],
+                .. was.ClientService == desired.ClientService ? Array.Empty<string>() : ["client Service changes"],
                 .. was.Auth == desired.Auth ? Array.Empty<string>() : ["users and roles change"],
                 .. was.Size == desired.Size || !Restarts(was, desired)
                     ? Array.Empty<string>()
-                    : ["in this order: what is broken is repaired, the members are restarted, the size is changed"],
+                    : ["the operator first repairs any failed members, then restarts the members, then resizes the cluster"],
             ];
 
     private static bool Restarts(EtcdSpec was, EtcdSpec desired) =>
@@ -161,34 +161,34 @@ public static class EtcdForecast
             .ToArray();
         return
         [
-            "no member fails meanwhile; before every step that changes etcd the live cluster is observed again",
+            "no member fails during the change (the operator rechecks the cluster before each step that changes etcd)",
             .. actions.Any(a => a is EtcdStep.AddLearner or EtcdStep.StartSeed)
-                ? new[] { "the nodes have room for every new pod and its volume" }
+                ? new[] { "the nodes have enough capacity for each new pod and its volume" }
                 : [],
             .. actions.Any(a => a is EtcdStep.UpdateMember)
-                ? new[] { "a restarted member is back within its grace, and leads only if the plan says so" }
+                ? new[] { "each restarted member recovers within the grace period, and the leader changes only as shown in the plan" }
                 : [],
             .. actions.Any(a => a is EtcdStep.AddLearner) ? new[] { "a new member catches up with the leader before it is promoted" } : [],
             .. actions.Any(a => a is EtcdStep.RemoveForeignMember)
                 ? new[]
                 {
-                    "the members of both clusters reach each other at the addresses that etcd lists, and whatever manages the other one is "
-                        + "stopped",
-                    "clients find the new members, too, before the others leave",
+                    "the original and new members can reach each other at the addresses in the etcd member list, and the tool that "
+                    + "managed the original cluster has been stopped",
+                    "clients can reach the new members before the original members are removed",
                 }
                 : [],
             .. IsAuthorityReplaced(desired, start, actions) && desired.Spec.Tls!.TimeToChangeOver is { Ticks: > 0 } overlap
                 ? new[]
                 {
-                    $"clients change over to the new authority within {AgeText.Format(overlap)}; then the one before is trusted no more, "
-                        + "and each member is restarted once again",
+                    $"clients switch to the new CA within {AgeText.Format(overlap)}. After that, the operator restarts each member again "
+                    + "to stop trusting the previous CA",
                 }
                 : [],
             .. Version(start, actions),
             .. silent.Length > 0
                 ? new[]
                 {
-                    $"{string.Join(", ", silent.Select(m => new EtcdNames(start.Cluster).Member(m.Index)))} answers again within the "
+                    $"{string.Join(", ", silent.Select(m => new EtcdNames(start.Cluster).Member(m.Index)))} will respond again within the "
                         + "grace period",
                 }
                 : [],
@@ -216,11 +216,11 @@ public static class EtcdForecast
 
         if (start.Record?.Snapshot is { For: { } reason, File: var file } && reason.EndsWith($"-before-{to}", StringComparison.Ordinal))
         {
-            yield return $"the way back is the snapshot {file}, which was taken before the first restart";
+            yield return $"you can roll back by restoring snapshot {file}, which was taken before the first restart";
         }
         else if (start.Snapshot is null && !actions.OfType<EtcdStep.TakeSnapshot>().Any())
         {
-            yield return "no snapshot is taken first; etcdctl snapshot save makes one";
+            yield return "the operator does not take a snapshot before this change. If you need a backup, run etcdctl snapshot save";
         }
 
         if (EtcdVersionRules.RaisesClusterVersion(from, to) && EtcdReleases.Find(to) is { Caveat: { } caveat })
@@ -230,7 +230,7 @@ public static class EtcdForecast
 
         if (actions.OfType<EtcdStep.EnableDowngrade>().FirstOrDefault() is { From: var left })
         {
-            yield return $"no client needs what came with {left.MinorRelease}: etcd stops offering it once the downgrade is enabled";
+            yield return $"clients do not depend on features added in etcd {left.MinorRelease}, because the downgrade disables them";
         }
     }
 }

@@ -56,16 +56,16 @@ internal static class EtcdOutline
         return work switch
         {
             Work.Restart when restarts > 1 => string.Create(CultureInfo.InvariantCulture, $"restart {restarts} members one at a time")
-                + (steps.Any(step => step.Step is EtcdStep.MoveLeader) ? ", the leader last" : "")
+                + (steps.Any(step => step.Step is EtcdStep.MoveLeader) ? ", ending with the leader" : "")
                 + (
                     steps.FirstOrDefault(step => !step.Said.Reversible).Said is { } forGood
-                        ? $"; then there is no way back: {forGood.Sentence}"
+                        ? $". One step cannot be undone: {forGood.Sentence}"
                         : ""
                 ),
             Work.Add when additions > 1 => string.Create(CultureInfo.InvariantCulture, $"add {additions} members one at a time")
-                + ", each without a vote until it has caught up",
+                + ", each as a learner until it has caught up",
             Work.Remove when removals > 1 => string.Create(CultureInfo.InvariantCulture, $"remove {removals} members one at a time")
-                + (steps.Any(step => step.Step is EtcdStep.DeleteClaim) ? ", each with its volume" : ""),
+                + (steps.Any(step => step.Step is EtcdStep.DeleteClaim) ? " and delete their volumes" : ""),
             _ => string.Join(", then ", steps.Select(step => step.Said.Sentence)),
         };
     }

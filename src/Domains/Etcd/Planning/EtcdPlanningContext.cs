@@ -33,7 +33,7 @@ internal sealed record EtcdPlanningContext(
 
     /// <summary>The cluster's record. Rules that read this property must come after the rule that creates the record.</summary>
     public EtcdRecord Record =>
-        Live.Record ?? throw new InvalidOperationException($"A rule asked for the record of {Live.Cluster}, which has none.");
+        Live.Record ?? throw new InvalidOperationException($"A planning rule requires the record of {Live.Cluster}, but no record exists.");
 
     public EtcdIntent? Intent => Record.Intent;
 

@@ -34,8 +34,8 @@ public static class EtcdVersionRules
         {
             return new(
                 EtcdBlockers.VersionWithdrawn,
-                $"etcd {desired} is not to be used: {reason}",
-                $"Give a later release of {desired.Major}.{desired.Minor}"
+                $"cannot use etcd {desired}: {reason}",
+                $"Use a later {desired.Major}.{desired.Minor} patch release"
             );
         }
 
@@ -43,9 +43,9 @@ public static class EtcdVersionRules
         {
             return new(
                 EtcdBlockers.VersionFloor,
-                $"every member has to run {release.Floor} or later before one may run {desired.MinorRelease} ({release.Source}), and "
-                    + $"{behind.Min()} is running",
-                $"Go this way, a commit for each: {string.Join(" -> ", Hops(lowest, desired))}"
+                $"cannot upgrade from {behind.Min()} to {desired.MinorRelease}: all members must first run {release.Floor} or later "
+                + $"({release.Source})",
+                $"Upgrade in this order, with one commit per version: {string.Join(" -> ", Hops(lowest, desired))}"
             );
         }
 
@@ -58,8 +58,9 @@ public static class EtcdVersionRules
         of.IsOfNewerMinorThan(desired)
             ? new(
                 EtcdBlockers.VersionDowngrade,
-                $"etcd {desired.MinorRelease} does not start on data of {of.MinorRelease}, or could not be upgraded with it any more",
-                $"Give spec.version {of}, or a snapshot that was taken before the upgrade to {of.MinorRelease}"
+                $"etcd {desired.MinorRelease} cannot use data from etcd {of.MinorRelease}. "
+                + "The cluster would either fail to start or be impossible to upgrade later",
+                $"Set spec.version to {of}, or use a snapshot that was taken before the upgrade to {of.MinorRelease}"
             )
             : Check([of], desired);
 
@@ -92,8 +93,9 @@ public static class EtcdVersionRules
         {
             return new(
                 EtcdBlockers.VersionJump,
-                $"{from} -> {to} leaves out {Skipped(to, from)}, and etcd goes back one minor at a time",
-                $"Go this way, a commit for each: {string.Join(" -> ", HopsBack(from, to, left))}"
+                $"cannot downgrade from {from} to {to}, because this skips {Skipped(to, from)}. "
+                + "etcd can only be downgraded one minor version at a time",
+                $"Downgrade in this order, with one commit per version: {string.Join(" -> ", HopsBack(from, to, left))}"
             );
         }
 
@@ -101,9 +103,9 @@ public static class EtcdVersionRules
         {
             return new(
                 EtcdBlockers.VersionFloor,
-                $"{from.MinorRelease} takes members of {left[0].Floor} or later only ({left[0].Source}), so from {to} there would "
-                    + "be no way on again, nor back in the middle of the change",
-                $"Give {left[0].Floor} or a later release of {to.MinorRelease}"
+                $"cannot downgrade to {to}: etcd {from.MinorRelease} requires all members to run {left[0].Floor} or later "
+                + $"({left[0].Source}). With {to}, you would be unable to cancel the downgrade partway or to upgrade again",
+                $"Use {left[0].Floor} or a later {to.MinorRelease} patch release"
             );
         }
 
@@ -146,26 +148,27 @@ public static class EtcdVersionRules
     private static Blocker Unknown(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired) =>
         new(
             EtcdBlockers.VersionUnknown,
-            $"the way from {string.Join(", ", running.Distinct().Order())} to {desired} is not known; the rules of "
-                + $"{string.Join(", ", EtcdReleases.Known.Select(r => $"{r.Major}.{r.Minor}"))} are",
-            "Give a version of one of those, or use a release of this operator that knows it"
+            $"unsupported version change from {string.Join(", ", running.Distinct().Order())} to {desired}. The operator supports etcd "
+            + string.Join(", ", EtcdReleases.Known.Select(r => $"{r.Major}.{r.Minor}")),
+            "Use a supported etcd version, or install an operator release that supports your version"
         );
 
     /// <param name="without">The newest release on the path that cannot migrate its data to the previous minor version.</param>
     private static Blocker Downgrade(EtcdVersion from, EtcdVersion to, EtcdRelease without) =>
         new(
             EtcdBlockers.VersionDowngrade,
-            $"every member runs {without.Major}.{without.Minor} or later, so the cluster's version has risen to that, and {to} would not "
-                + "start on its data; etcd makes data ready for an older minor only since 3.6",
-            $"Put {from} back; the way to {to.MinorRelease} is a snapshot, restored with that version: what was written since it was taken "
-                + "is not in it"
+            $"cannot downgrade to {to}: all members already run {without.Major}.{without.Minor} or later, and etcd {to} cannot start "
+            + "with their data. Only etcd 3.6 and later can migrate data to the previous minor version",
+            $"Revert spec.version to {from}. To return to {to.MinorRelease}, restore a snapshot that was taken with {to.MinorRelease}. "
+            + "All writes made after that snapshot will be lost"
         );
 
     private static Blocker Jump(EtcdVersion lowest, EtcdVersion desired) =>
         new(
             EtcdBlockers.VersionJump,
-            $"{lowest} -> {desired} leaves out {Skipped(lowest, desired)}, and etcd's members work together across one minor only",
-            $"Go this way, a commit for each: {string.Join(" -> ", Hops(lowest, desired))}"
+            $"cannot upgrade from {lowest} to {desired}, because this skips {Skipped(lowest, desired)}. "
+            + "etcd can only be upgraded one minor version at a time",
+            $"Upgrade in this order, with one commit per version: {string.Join(" -> ", Hops(lowest, desired))}"
         );
 
     private static string Skipped(EtcdVersion lowest, EtcdVersion desired) =>

@@ -39,7 +39,7 @@ internal static class FailedRestartRules
         var version = context.Accepted.Spec.Version;
         if (!MemberHealth.IsSilentForLong(member))
         {
-            return context.Live.Membership is null ? new Progress($"{context.Name(index)} to come back with {version}") : null;
+            return context.Live.Membership is null ? new Progress($"{context.Name(index)} to restart with etcd {version}") : null;
         }
 
         if (MemberHealth.IsWiped(member))
@@ -82,7 +82,7 @@ internal static class FailedRestartRules
 
         if (member.Pod is { Terminating: true, StuckOn: null })
         {
-            return new Progress($"pod {context.Names.Pod(index)} to end");
+            return new Progress($"pod {context.Names.Pod(index)} to terminate");
         }
 
         return context.Live.Membership is null && LostQuorumRules.Approved(context) is { } on ? on : NotBack(context, member);
@@ -111,14 +111,14 @@ internal static class FailedRestartRules
     {
         var isAwaited = MemberHealth.NodeNotReadyReason(member) is not null || member is { Pod: { Phase: PodPhase.Pending, Fault: null } };
         var remedy = isAwaited
-            ? "It resumes automatically once the pod runs; its events say what it waits for. Where the document is the reason, correct it "
-                + "in git, and the member is restarted with that"
-            : "Put the former version or fields back in git, and the member is restarted with them, as with any correction; where that is "
-                + "refused, delete its StatefulSet and its claim, and a new member takes its place";
+            ? "Check the pod's events for the cause. The operator resumes automatically when the pod is running. If the manifest is the "
+            + "cause, correct it in Git. The operator then restarts the member"
+            : "Revert or correct the change in Git. The operator then restarts the member. If the operator rejects the revert, "
+            + "delete the member's StatefulSet and PVC so that the member is replaced";
         return new(
             EtcdBlockers.UpdateFailed,
-            $"{context.Name(member.Index)} does not come back with {context.Accepted.Spec.Version}: "
-                + $"{Why(member)}; no other member is touched"
+            $"{context.Name(member.Index)} failed to restart with etcd {context.Accepted.Spec.Version}: "
+            + $"{Why(member)}. The rollout to the other members is paused"
                 + AcceptanceRules.Waiting(context),
             // The member may be needed for quorum and may be permanently lost, so also offer the recovery options.
             remedy + (context.Live.Membership is null ? LostQuorumRules.Further(context) : Remedy.None)
@@ -181,7 +181,7 @@ internal static class FailedRestartRules
                 {
                     Intent = new EtcdIntent.Update(stopped.Index, VersionChangeRules.LastVersionOf(context, stopped)),
                 },
-                $"{context.Name(stopped.Index)} does not run, and is restarted with what git says by now"
+                $"{context.Name(stopped.Index)} is not running and will be restarted with the current manifest"
             )
             : null;
 
@@ -208,10 +208,10 @@ internal static class FailedRestartRules
         var why = member.Pod switch
         {
             _ when MemberHealth.NodeNotReadyReason(member) is { } reason => reason,
-            null => member.StatefulSet?.PodRefusal ?? "its StatefulSet's controller makes no pod",
+            null => member.StatefulSet?.PodRefusal ?? "the StatefulSet controller has not created a pod",
             { Fault: { } fault } => fault,
             { WaitingReason: { } reason } => reason,
-            { Phase: var phase } => $"it has not answered beyond the grace period, and its pod is {phase.ToString().ToLowerInvariant()}",
+            { Phase: var phase } => $"it did not respond within the grace period, and its pod is {phase.ToString().ToLowerInvariant()}",
         };
         return $"{why}{MemberCircumstances.LastWords([member])}";
     }

@@ -29,8 +29,8 @@ internal static class ForeignMemberRules
         {
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
-                $"the etcd at {import.From.Endpoint}, which is being taken over, cannot be asked: {fault}",
-                "Put that right, and it resumes automatically"
+                $"cannot query the etcd cluster being imported from {import.From.Endpoint}: {fault}",
+                "Fix the reported problem. The operator then resumes automatically"
             );
         }
 
@@ -47,17 +47,17 @@ internal static class ForeignMemberRules
         {
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
-                $"the member list cannot be read while the etcd at {import.From.Endpoint} is being taken over, and "
-                    + $"{string.Join(", ", silent)} has not answered beyond the grace period{MemberCircumstances.Circumstances(own)}",
-                "Bring enough members back, of either cluster, and it resumes automatically"
+                $"cannot read the etcd member list during the import from {import.From.Endpoint}: "
+                + $"{string.Join(", ", silent)} did not respond within the grace period{MemberCircumstances.Circumstances(own)}",
+                "Recover enough original or new members to restore quorum. The operator then resumes automatically"
             );
         }
 
         return new Blocked(
             EtcdBlockers.ImportUnreachable,
-            $"while the etcd at {import.From.Endpoint} is being taken over, its members and those of this cluster contradict "
-                + "each other on who is a member",
-            "Find the one that was forced to be alone or runs on an older volume (etcdctl member list at each), and take it away"
+            $"cannot continue the import from {import.From.Endpoint}: the original and new members report conflicting member lists",
+            "Run etcdctl member list against each member to find the member that has diverged, and remove it. "
+            + "A member diverges if it is started with --force-new-cluster or from an outdated volume"
         );
     }
 
@@ -91,12 +91,12 @@ internal static class ForeignMemberRules
             return context.Live.Settled
                 ? new Blocked(
                     EtcdBlockers.DepartureUnconfirmed,
-                    $"etcd no longer lists {names}, and only {confirming} of {known} members that are known here confirm "
-                        + $"that ({quorum} would do): the others may have another history",
-                    $"Bring the others back; or if {names} was removed on purpose, put the annotation "
-                        + $"{new Cure.Approve(digest)} on the document in {context.Desired.Source.Path}"
+                    $"the etcd member list no longer includes {names}, but the removal is confirmed by only {confirming} of {known} "
+                    + $"known members ({quorum} required). The other members may have a different Raft history",
+                    $"Recover the other members. If the removal of {names} was intentional, add the annotation "
+                    + $"{new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
                 )
-                : new Progress($"a quorum of the members known here to confirm that {names} has left");
+                : new Progress($"a quorum of the known members to confirm the removal of {names}");
         }
 
         ForeignMember[] left = [.. import.Members.Except(gone)];
@@ -106,7 +106,7 @@ internal static class ForeignMemberRules
             {
                 Import = left.Length == 0 ? null : import with { Members = left, Leaving = null },
             },
-            $"{names} has left" + (left.Length == 0 ? ", and the cluster has been taken over" : "")
+            $"{names} left the cluster" + (left.Length == 0 ? ", and the import is complete" : "")
         );
     }
 
@@ -144,7 +144,7 @@ internal static class ForeignMemberRules
             if (import.Leaving != next.Id)
             {
                 var announced = context.Record with { Import = import with { Leaving = next.Id } };
-                return new EtcdStep.WriteRecord(announced, $"{next.Member.Name} leaves");
+                return new EtcdStep.WriteRecord(announced, $"original member {next.Member.Name} will be removed");
             }
 
             return next.Id == context.ForeignLeader?.Id && context.Heir(context.Voters) is { Entry: { } entry } heir

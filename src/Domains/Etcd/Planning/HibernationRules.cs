@@ -36,7 +36,7 @@ internal static class HibernationRules
     /// </summary>
     public static Progress? HibernationAwaited(EtcdPlanningContext context) =>
         context.Desired.Spec.Hibernate && !context.Record.Hibernates
-            ? new("the members to agree on a leader and to say their version, before they are stopped")
+            ? new("the members to elect a leader and report their versions before hibernation")
             : null;
 
     /// <summary>
@@ -78,7 +78,7 @@ internal static class HibernationRules
             };
         }
 
-        return Write(context, awake, "the members come back with what their volumes hold");
+        return Write(context, awake, "hibernation has ended, and the members will restart from their existing volumes");
     }
 
     /// <summary>
@@ -97,7 +97,7 @@ internal static class HibernationRules
                     {
                         Hibernates = true,
                     },
-                    "the members are stopped, as git says; their volumes are kept"
+                    "the members will be stopped for hibernation, and their volumes will be kept"
                 );
         }
 
@@ -107,7 +107,7 @@ internal static class HibernationRules
                 context,
                 $"{purpose}.db",
                 "the snapshot before hibernation",
-                "or put spec.hibernate back",
+                "or revert spec.hibernate",
                 KeptSnapshots.Take(context, $"{purpose}.db", member.Index, of, image),
                 kept => KeptSnapshots.WithKept(context, kept, of) with { SnapshotDue = false }
             )

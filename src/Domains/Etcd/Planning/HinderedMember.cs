@@ -22,8 +22,8 @@ internal static class HinderedMember
 
     public static string ForGood(MemberLive held) =>
         MemberHealth.NodeNotReadyReason(held) is not null
-            ? "is without its node for good, as somebody has approved,"
-            : "cannot be started for good, as somebody has approved,";
+            ? "has permanently lost its node (confirmed by an approval)"
+            : "is permanently unable to start (confirmed by an approval)";
 
     /// <summary>
     /// Returns the blocker for members whose pods Kubernetes cannot run. These members are unresponsive but may still have their data.
@@ -36,8 +36,9 @@ internal static class HinderedMember
         var reasons = string.Join("; ", held.Select(member => MemberHealth.Hindrance(member)).Distinct());
         return new(
             isNode ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
-            $"{names} {(one ? "does" : "do")} not run: {reasons}. What {(one ? "it has" : "they have")} stored "
-                + $"{(isNode ? "comes back with the node" : "is kept")}, so {(one ? "it is" : "they are")} not replaced"
+            $"{names} {(one ? "is" : "are")} not running: {reasons}. The operator does not replace "
+            + (one ? "this member, because its data " : "these members, because their data ")
+            + (isNode ? "will be available again when the node recovers" : "has not been lost")
                 + AcceptanceRules.Waiting(context),
             isNode ? BringNodeBack(context, held) : FixStart(context, held)
         );
@@ -47,22 +48,23 @@ internal static class HinderedMember
     {
         if (held.All(member => member.Pod is { Node: null }))
         {
-            return "If the document keeps the pod from every node (nodeSelector, affinity, tolerations, resources), correct it or put the "
-                + "former fields back, and the member is restarted with them: another member in its place would not run either. If its "
-                + "volume is on a node that is missing, bring the node back; only if that is gone for good, "
+            return "If the manifest makes the pod unschedulable (nodeSelector, affinity, tolerations or resources), correct it in Git. "
+            + "The operator then restarts the member. Replacing the member would not help in that case. If the member's volume is "
+            + "on an unavailable node, recover the node. As a last resort, if the node is permanently lost, "
                 + Approve(context, held);
         }
 
-        return "Bring the node back, or let the pod on another, also by a commit (nodeSelector, tolerations, resources); if it is gone for "
-            + "good, "
+        return "Recover the node, or allow the pod to run on another node, for example by changing nodeSelector, tolerations or "
+        + "resources in Git. If the node is permanently lost, "
             + Approve(context, held);
     }
 
     private static Remedy FixStart(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
     {
         var events = string.Join(", ", held.Select(member => MemberCircumstances.Evented(context, member)));
-        return $"Fix what Kubernetes names (image, registry, volume, quota; see the events of {events}), and it resumes automatically; "
-            + $"or correct the document, and what does not run is restarted with that; if that cannot be, {Approve(context, held)}";
+        return $"Check the events of {events} and fix the reported problem (image, registry, volume or quota). The operator then resumes "
+        + $"automatically. If you correct the manifest instead, the operator restarts the affected members. "
+        + $"As a last resort, {Approve(context, held)}";
     }
 
     /// <summary>
@@ -74,14 +76,14 @@ internal static class HinderedMember
         ImmutableArray<string> names = [.. held.Select(member => context.Name(member.Index))];
         if (held.Select(NodeDigest).Distinct().ToArray() is [{ } node])
         {
-            return $"approve that other members take the place of all that were on {held[0].Pod!.Node}, of this and of other clusters, and "
-                + $"that their volumes go: put the annotation {new Cure.Approve(node) { Members = names }} on the document in "
-                + $"{context.Desired.Source.Path}, or on any other one of the repository";
+            return $"add the annotation {new Cure.Approve(node) { Members = names }} to the manifest in {context.Desired.Source.Path} "
+            + $"or to any other manifest in the repository. This approves replacing all members on node {held[0].Pod!.Node}, "
+            + $"including members of other clusters, and deleting their volumes";
         }
 
         var digests = string.Join(", ", held.Select(member => ReplacementDigest(context, member)));
-        return $"approve that another member takes the place of {context.NamesOf(held)} and that its volume goes: put the annotation "
-            + $"{new Cure.Approve(digests) { Members = names }} on its document in {context.Desired.Source.Path}";
+        return $"add the annotation {new Cure.Approve(digests) { Members = names }} to the manifest in {context.Desired.Source.Path}. "
+        + $"This approves replacing {context.NamesOf(held)} and deleting {(held.Length == 1 ? "its volume" : "their volumes")}";
     }
 
     /// <summary>

@@ -47,7 +47,7 @@ internal static class HistoryRules
         // different times.
         if (!context.Live.Settled)
         {
-            return new Progress($"{context.NamesOf(contradicting)} and the other members to agree on who is a member");
+            return new Progress($"{context.NamesOf(contradicting)} and the other members to agree on the member list");
         }
 
         var sides = HistoryChoice.Sides(context.Live).Where(side => side.Others.Members.Count > 0).ToArray();
@@ -55,8 +55,8 @@ internal static class HistoryRules
             ? Discard(context, chosen)
             : new Blocked(
                 EtcdBlockers.TwoHistories,
-                "members contradict each other on who is a member, so there are two histories of one cluster, and nothing is changed "
-                    + "or deleted. "
+                "the members report conflicting member lists, so the cluster has split into two Raft histories. "
+                + "The operator will not change or delete any resources. "
                     + string.Join(
                         "; ",
                         context.Live.Members.Where(m => !MemberHealth.IsSilent(m)).Select(m => Testimony(context, m, membership))
@@ -66,20 +66,20 @@ internal static class HistoryRules
     }
 
     private static Remedy KeepOne(EtcdPlanningContext context, IEnumerable<HistoryChoice.Side> sides) =>
-        "Decide which history is kept: the one that clients have written to, as a rule that of more members and of the higher "
-        + "index; save a snapshot of each side with etcdctl. Then put one annotation on the document in "
+        "Save a snapshot of each side with etcdctl. Choose the history that clients have written to, which usually has more members "
+        + "and the higher Raft index. Then add one of these annotations to the manifest in "
         + $"{context.Desired.Source.Path}: "
-        + Remedy.Join("; ", sides.Select(side => Keep(context, side)));
+        + Remedy.Join(", or ", sides.Select(side => Keep(context, side)));
 
     private static Remedy Keep(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        $"{Annotation(context, side)} keeps that of {context.NamesOf(side.Followers)}{Loss(context, side)}";
+        $"{Annotation(context, side)} to keep the history of {context.NamesOf(side.Followers)}{Loss(context, side)}";
 
     /// <summary>Returns the annotation that a user adds to the manifest to keep the given Raft history.</summary>
     public static Cure Annotation(EtcdPlanningContext context, HistoryChoice.Side side) =>
         new Cure.Approve(DigestOf(context, side)) { Members = [.. side.Others.Members.Select(volume => context.Name(volume.Index))] };
 
     public static string Loss(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        $" (what {string.Join(", ", side.Others.Members.Select(volume => context.Name(volume.Index)))} stored goes)";
+        $" (the data on {string.Join(", ", side.Others.Members.Select(volume => context.Name(volume.Index)))} will be deleted)";
 
     public static bool IsChosen(EtcdPlanningContext context, HistoryChoice.Side side) =>
         context.Desired.Approvals.Contains(DigestOf(context, side));
@@ -98,7 +98,7 @@ internal static class HistoryRules
                         ? null
                         : context.Intent,
             },
-            $"the history of {context.NamesOf(side.Followers)} is kept, as somebody has approved{Loss(context, side)}"
+            $"a user approved keeping the Raft history of {context.NamesOf(side.Followers)}{Loss(context, side)}"
         );
 
     /// <summary>
@@ -115,12 +115,12 @@ internal static class HistoryRules
 
         if (!context.Desired.IsFromGit)
         {
-            return ApprovalUnread(context, "one of two histories of the cluster is discarded");
+            return ApprovalUnread(context, "one of the cluster's two Raft histories is being discarded");
         }
 
         var left = context.Live.Members.Where(m => discarded.Members.Any(volume => volume.IsOf(m))).ToArray();
         if (
-            left.Select(m => ObjectRules.DeleteObjects(context, m, withClaim: false, "follows the history that is discarded"))
+            left.Select(m => ObjectRules.DeleteObjects(context, m, withClaim: false, "belongs to a discarded member"))
                 .FirstOrDefault(step => step is not null) is
             { } stop
         )
@@ -142,7 +142,7 @@ internal static class HistoryRules
         var listed = left.FirstOrDefault(m => m.Entry is not null);
         if (left.Length == 0)
         {
-            return Write(context, context.Record with { Discarded = null }, "the history that was discarded is gone");
+            return Write(context, context.Record with { Discarded = null }, "all discarded members have been deleted");
         }
 
         if (listed is { Entry: { } entry } member)
@@ -161,14 +161,14 @@ internal static class HistoryRules
                         {
                             Intent = new EtcdIntent.Remove(member.Index, entry.Id, RemovalReason.Discarded),
                         },
-                        $"{context.Name(member.Index)} follows the history that is discarded and is removed"
+                        $"{context.Name(member.Index)} will be removed because its Raft history was discarded"
                     )
             );
         }
 
         return context.Intent is EtcdIntent.Remove { Index: var gone } && left.Any(m => m.Index == gone)
             ? null
-            : ObjectRules.DeleteObjects(context, left[0], withClaim: true, "follows the history that is discarded");
+            : ObjectRules.DeleteObjects(context, left[0], withClaim: true, "belongs to a discarded member");
     }
 
     /// <summary>Blocks if the members agree with each other but are behind the Raft log position in the cluster record.</summary>
@@ -193,7 +193,7 @@ internal static class HistoryRules
         );
         if (!context.Live.Settled)
         {
-            return new Progress("the members to be as far as they were");
+            return new Progress("the members to reach the last recorded Raft index");
         }
 
         if (context.Desired.Approvals.Contains(digest))
@@ -204,7 +204,7 @@ internal static class HistoryRules
                 {
                     Reached = now,
                 },
-                "the cluster goes on with an older history, as somebody has approved"
+                "a user approved continuing with older data"
             );
         }
 
@@ -212,13 +212,13 @@ internal static class HistoryRules
             EtcdBlockers.OlderHistory,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{context.NamesOf(context.Voters)} are at index {now.Index} of term {now.Term}, "
-                    + $"and the record knows of index {reached.Index} of "
-            )
-                + string.Create(CultureInfo.InvariantCulture, $"term {reached.Term}: neither ever goes back, so they run on an older ")
-                + "copy of their data, and what was written since is not there. Nothing is changed or deleted",
-            $"Put the newer volumes back. If they are lost, and the cluster is to go on with what is there, put the annotation "
-                + $"{new Cure.Approve(digest)} on its document in {context.Desired.Source.Path}"
+                $"the data on {context.NamesOf(context.Voters)} is at Raft index {now.Index} (term {now.Term}), "
+                + $"but the operator previously recorded index {reached.Index} (term {reached.Term}). "
+                )
+                + "These values never decrease, so the cluster is running on an older copy of its data, and recent writes are missing. "
+                + "The operator will not change or delete any resources",
+                $"Restore the newer volumes. If they are lost and you want to continue with the older data, add the annotation "
+                + $"{new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
         );
     }
 
@@ -231,7 +231,7 @@ internal static class HistoryRules
         && context.Live.Settled
         && context.CertainPosition is { } now
         && (context.Record.Reached is not { } reached || (!now.IsBehind(reached) && now.Index / 2 > reached.Index + PositionStep))
-            ? Write(context, context.Record, string.Create(CultureInfo.InvariantCulture, $"the members have come to index {now.Index}"))
+            ? Write(context, context.Record, string.Create(CultureInfo.InvariantCulture, $"the members reached Raft index {now.Index}"))
             : null;
 
     private static string DigestOf(EtcdPlanningContext context, HistoryChoice.Side side) =>
@@ -252,7 +252,7 @@ internal static class HistoryRules
         var lists = DescribeList(context, member, status, membership);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{context.Name(member.Index)} {follows} in term {status.RaftTerm} at index {status.RaftIndex} and {lists}"
+            $"{context.Name(member.Index)} {follows} (term {status.RaftTerm}, index {status.RaftIndex}) and {lists}"
         );
     }
 
@@ -260,12 +260,12 @@ internal static class HistoryRules
     {
         if (status.LeaderId == 0)
         {
-            return "follows nobody";
+            return "has no leader";
         }
 
         if (status.LeaderId == status.MemberId)
         {
-            return "leads";
+            return "is the leader";
         }
 
         var leader = context.Live.Members.FirstOrDefault(m => MemberHealth.Status(m)?.MemberId == status.LeaderId);
@@ -277,10 +277,10 @@ internal static class HistoryRules
         var other = context.Live.OtherLists.FirstOrDefault(other => other.Index == member.Index);
         if (other is null && status.LinearizableRead)
         {
-            return $"lists {Listed(context, membership)}";
+            return $"reports the member list [{Listed(context, membership)}]";
         }
 
-        return other?.List is { } own ? $"lists {Listed(context, own)}" : "gives no list";
+        return other?.List is { } own ? $"reports the member list [{Listed(context, own)}]" : "reports no member list";
     }
 
     private static string Listed(EtcdPlanningContext context, MembershipLive membership) =>
