@@ -12,7 +12,7 @@ public sealed class CronTimes
     public const int Fields = 5;
 
     /// <summary>The fix to suggest for an invalid schedule.</summary>
-    public const string Advice = "give minute, hour, day, month and day of the week, such as \"0 3 * * *\"";
+    public const string Advice = "use five cron fields (minute, hour, day, month and day of the week), such as \"0 3 * * *\"";
 
     private const string EveryMinute = "* * * * *";
 

@@ -12,7 +12,8 @@ namespace GitOpsOperator.Specs;
 public sealed record DocumentPolicy
 {
     private const string Option = "repositories.allow";
-    private const string ChooseNamespace = "choose one of these if it is new (what runs does not move, and would start empty there)";
+    private const string ChooseNamespace =
+        "Choose an allowed namespace (only for a new cluster, because an existing cluster would start there without its data)";
 
     public static readonly DocumentPolicy Everything = new();
 
@@ -82,7 +83,7 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 "kind",
-                $"{kind} may not be defined by this repository, only {Allowed(Kinds)}",
+                $"this repository is not allowed to define {kind} resources (allowed: {Allowed(Kinds)})",
                 DocumentRules.KindNotAllowed
             );
         }
@@ -92,7 +93,7 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 "metadata.namespace",
-                $"{DescribeNamespace(document)} may not be used by this repository, only {Allowed(Namespaces)}",
+                $"this repository is not allowed to use {DescribeNamespace(document)} (allowed: {Allowed(Namespaces)})",
                 DocumentRules.NamespaceNotAllowed,
                 ChooseNamespace
             );
@@ -103,7 +104,7 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 "metadata.namespace",
-                $"{DescribeNamespace(document)} is not seen by this operator, only {Allowed(VisibleNamespaces)}",
+                $"the operator does not watch {DescribeNamespace(document)} (allowed: {Allowed(VisibleNamespaces)})",
                 DocumentRules.NamespaceNotAllowed,
                 ChooseNamespace,
                 option: "namespaces"
@@ -115,9 +116,9 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 "spec.deleteVolumes",
-                "volumes may not be deleted by this repository",
+                "this repository is not allowed to delete volumes",
                 DocumentRules.DeletionNotAllowed,
-                "leave it out"
+                "Remove the field"
             );
         }
 
@@ -128,17 +129,19 @@ public sealed record DocumentPolicy
                     FindingSeverity.Warning,
                     document.Location,
                     privilege.Field,
-                    $"{Shown.Quoted(privilege.Value)} is {PodPrivileges.Names[privilege.Name]}; an operator applies the document only "
-                        + $"where its configuration allows that ({Option}.privileges: {privilege.Name})",
+                    $"{Shown.Quoted(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
+                        + $"The manifest is applied only if the operator's configuration allows this privilege ({Option}.privileges: "
+                        + $"{privilege.Name})",
                     DocumentRules.PrivilegeNotAllowed.Id,
                     document.Key
                 )
                 : CreateFinding(
                     document,
                     privilege.Field,
-                    $"{Shown.Quoted(privilege.Value)} is {PodPrivileges.Names[privilege.Name]}, which this repository may not have",
+                    $"{Shown.Quoted(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
+                        + "This repository is not allowed to use this privilege",
                     DocumentRules.PrivilegeNotAllowed,
-                    "leave it out",
+                    "Remove the field",
                     $"{Option}.privileges: {privilege.Name}"
                 );
         }
@@ -148,7 +151,8 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 named,
-                $"pods of this repository may not run as service account {Shown.Quoted(account)}, only as {Allowed(ServiceAccounts)}",
+                $"this repository is not allowed to run pods as service account {Shown.Quoted(account)} (allowed: "
+                    + $"{Allowed(ServiceAccounts)})",
                 DocumentRules.ServiceAccountNotAllowed
             );
         }
@@ -158,10 +162,10 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 importing,
-                $"{Shown.Quoted(url)} may not be taken over by this repository, "
-                    + (ImportFrom is { IsEmpty: false } servers ? $"only {Allowed(servers)}" : "nor any other server"),
+                $"this repository is not allowed to import data from {Shown.Quoted(url)} "
+                    + (ImportFrom is { IsEmpty: false } servers ? $"(allowed: {Allowed(servers)})" : "or any other server"),
                 DocumentRules.ImportNotAllowed,
-                "leave it out",
+                "Remove the field",
                 $"{Option}.importFrom"
             );
         }
@@ -171,9 +175,9 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 opening,
-                $"clusters of this repository may not be reached by a Service of type {type}",
+                $"this repository is not allowed to expose clusters with a Service of type {type}",
                 DocumentRules.ServiceNotAllowed,
-                "leave it out",
+                "Remove the field",
                 $"{Option}.openServices: {type}"
             );
         }
@@ -183,7 +187,7 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 field,
-                $"{Shown.Quoted(image)} may not be run by this repository, only images of {Allowed(Images)}",
+                $"this repository is not allowed to run image {Shown.Quoted(image)} (allowed registries: {Allowed(Images)})",
                 DocumentRules.ImageNotAllowed
             );
         }
@@ -199,10 +203,11 @@ public sealed record DocumentPolicy
     {
         var selected = document
             .SelectedNamespaces.Where(named => !Reaches(named.Namespace))
-            .Select(named => (named.Field, named.Namespace, Effect: "nothing is selected there"));
+            .Select(named => (named.Field, named.Namespace, Effect: "No resources are selected from that namespace"));
         var scraped = document
             .ScrapedNamespaces.Where(named => !Matches(Namespaces, named.Namespace))
-            .Select(named => (named.Field, named.Namespace, Effect: "allow does not keep a server from scraping targets there"));
+            .Select(named => (named.Field, named.Namespace, Effect: "The allow settings do not prevent Prometheus from scraping "
+                + "targets in that namespace"));
         return selected
             .Concat(scraped)
             .DistinctBy(named => named.Field)
@@ -210,7 +215,7 @@ public sealed record DocumentPolicy
                 FindingSeverity.Warning,
                 document.Location,
                 named.Field,
-                $"names the namespace {Shown.Quoted(named.Namespace)}, which this repository may not use; {named.Effect}",
+                $"this repository is not allowed to use namespace {Shown.Quoted(named.Namespace)}. {named.Effect}",
                 DocumentRules.NamespaceNotAllowed.Id,
                 document.Key
             ));
@@ -222,7 +227,7 @@ public sealed record DocumentPolicy
 
         // If the manifest was restored from the operator's state in Kubernetes, Fields is empty.
         var isMissing = document.Fields.ContainsKey("metadata.name") && !document.Fields.ContainsKey("metadata.namespace");
-        return isMissing ? $"is missing, and the default {name}" : name;
+        return isMissing ? $"namespace {name}, which applies because the field is not set" : $"namespace {name}";
     }
 
     private static Finding CreateFinding(
@@ -230,14 +235,14 @@ public sealed record DocumentPolicy
         string field,
         string message,
         Rule rule,
-        string remediation = "choose one of these",
+        string remediation = "Use an allowed value",
         string option = Option
     ) =>
         new(
             FindingSeverity.Error,
             document.Location,
             field,
-            $"{message}; {remediation}, or have the operator's configuration allow it ({option})",
+            $"{message}. {remediation}, or change the operator's configuration ({option})",
             rule.Id,
             document.Key
         );

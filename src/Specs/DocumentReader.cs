@@ -168,7 +168,7 @@ public sealed class DocumentReader
                         FindingSeverity.Error,
                         places[i],
                         "metadata.name",
-                        $"{same.Key} is defined also at {others}; neither is taken until one of them is removed",
+                        $"{same.Key} is also defined at {others}. All definitions are rejected until you remove the duplicates",
                         DocumentRules.DefinedTwice.Id,
                         same.Key
                     )
@@ -245,12 +245,15 @@ public sealed class DocumentReader
     {
         if (files.Length > _limits.Files)
         {
-            return Error($"{files.Length} YAML files; at most {_limits.Files} are read, watch a smaller path", DocumentRules.TooManyFiles);
+            return Error(
+                $"too many YAML files: found {files.Length}, but the limit is {_limits.Files}. "
+                + "Point the operator to a smaller folder", DocumentRules.TooManyFiles);
         }
 
         var bytes = files.Sum(file => (long)file.Content.Length);
         return bytes > _limits.TotalBytes
-            ? Error($"{bytes} bytes of YAML; at most {_limits.TotalBytes} are read, watch a smaller path", DocumentRules.TooManyBytes)
+            ? Error($"the YAML files total {bytes} bytes, but the limit is {_limits.TotalBytes}. "
+                + "Point the operator to a smaller folder", DocumentRules.TooManyBytes)
             : null;
 
         static Finding Error(string message, Rule rule) => new(FindingSeverity.Error, new(".", 1, 1), "", message, rule.Id);

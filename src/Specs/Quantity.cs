@@ -88,7 +88,7 @@ public readonly partial record struct Quantity : IComparable<Quantity>
             [var letter] => (BigInteger.Pow(1000, "kMGTPE".IndexOf(letter, StringComparison.Ordinal) + 1), 1),
             [var letter, 'i'] => (BigInteger.Pow(1024, "KMGTPE".IndexOf(letter, StringComparison.Ordinal) + 1), 1),
             ['e' or 'E', .. var exponent] => Exponent(int.Parse(exponent, CultureInfo.InvariantCulture)),
-            _ => throw new InvalidOperationException($"The pattern let suffix '{suffix}' through"),
+            _ => throw new InvalidOperationException($"Unexpected quantity suffix '{suffix}'"),
         };
 
     private static (BigInteger Factor, BigInteger Divisor) Exponent(int exponent) =>
@@ -104,7 +104,8 @@ public readonly partial record struct Quantity : IComparable<Quantity>
 public sealed class QuantityJsonConverter : JsonConverter<Quantity>
 {
     public override Quantity Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        Quantity.TryParse(reader.GetString(), out var quantity) ? quantity : throw new JsonException("Not a quantity, such as 1Gi or 500m");
+        Quantity.TryParse(reader.GetString(), out var quantity) ? quantity : throw new JsonException(
+            "Invalid quantity. Use a value such as 1Gi or 500m");
 
     public override void Write(Utf8JsonWriter writer, Quantity value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.ToString());

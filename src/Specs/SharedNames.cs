@@ -36,17 +36,17 @@ internal static class SharedNames
         if (document.Key.Domain != owner.Key.Domain)
         {
             // The manifests do not show which cluster existed first, so both are reported.
-            const string Advice = "give one of them another name";
+            const string Advice = "Rename one of the two clusters";
             yield return Report(shared.Severity, document, owner, name, "metadata.name", Advice);
             yield return Report(shared.Severity, owner, document, name, "metadata.name", Advice);
         }
         else if (shared.AskedForBy is { } field)
         {
-            yield return Report(shared.Severity, owner, document, name, field, "change that, or give one of them another name");
+            yield return Report(shared.Severity, owner, document, name, field, "Change this field, or rename one of the two clusters");
         }
         else
         {
-            yield return Report(shared.Severity, document, owner, name, "metadata.name", "give another name");
+            yield return Report(shared.Severity, document, owner, name, "metadata.name", "Rename this cluster");
         }
     }
 
@@ -63,7 +63,7 @@ internal static class SharedNames
             severity,
             at.Location,
             field,
-            $"{name} would be an object of {other.Key} ({other.Location}), too; {advice}",
+            $"name conflict: this cluster and {other.Key} ({other.Location}) would both create an object named {name}. {advice}",
             DocumentRules.Name.Id,
             at.Key
         );

@@ -44,7 +44,7 @@ public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan ma
         {
             if (!_failing)
             {
-                logger.LogWarning("The API server does not answer: {Reason}", error.Message);
+                logger.LogWarning("The API server does not respond: {Reason}", error.Message);
             }
 
             _failing = true;
@@ -53,7 +53,7 @@ public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan ma
 
         if (_failing)
         {
-            logger.LogInformation("The API server answers again");
+            logger.LogInformation("The API server is responding again");
         }
 
         _failing = false;

@@ -137,7 +137,7 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
             LogFailed(resource.Kind, key, e.Message);
             lock (_lock)
             {
-                _error = (_error?.Since ?? reflectors.Time.GetTimestamp(), $"{key} cannot be read: {e.Message}");
+                _error = (_error?.Since ?? reflectors.Time.GetTimestamp(), $"cannot read {key}: {e.Message}");
             }
 
             return false;
@@ -181,6 +181,6 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
         public bool IsFor(string version) => Version == version || ObjectVersion.IsAtLeast(Item.Metadata.ResourceVersion, version);
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Kind} {Key} cannot be read: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot read {Kind} {Key}: {Reason}")]
     private partial void LogFailed(string kind, ObjectKey key, string reason);
 }

@@ -40,7 +40,8 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
         {
             answer?.Dispose();
             throw new HttpRequestException(
-                $"{request.Method} {request.RequestUri?.AbsolutePath}: no whole answer within {Limit.TotalSeconds} s",
+                $"{request.Method} {request.RequestUri?.AbsolutePath}: "
+                    + $"the API server did not send a complete response within {Limit.TotalSeconds} s",
                 error
             );
         }

@@ -33,7 +33,7 @@ public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAg
         catch (TimeoutException)
         {
             var all = string.Join(", ", kinds.Select(kind => kind.Kind));
-            throw new StaleViewException(Oldest ?? new(all, maxAge, "it has not been listed yet"));
+            throw new StaleViewException(Oldest ?? new(all, maxAge, "the initial list request has not completed"));
         }
 
         EnsureFresh();

@@ -34,7 +34,7 @@ public static class ClaimRequest
             claim.Status?.AllocatedResourceStatuses is { } states
             && states.TryGetValue(Storage, out var state)
             && state.EndsWith("Infeasible", StringComparison.Ordinal)
-            ? $"Kubernetes says {state}"
+            ? $"Kubernetes reports the resize status {state}"
             : null;
     }
 

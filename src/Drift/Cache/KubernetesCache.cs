@@ -112,7 +112,7 @@ public sealed class KubernetesCache
     {
         if (_running)
         {
-            throw new InvalidOperationException($"{resource.Kind} is requested of a cache that runs already");
+            throw new InvalidOperationException($"Cannot register {resource.Kind} after the cache has started");
         }
 
         if (!_kinds.TryGetValue(resource.Kind, out var known))
@@ -146,7 +146,7 @@ public sealed class KubernetesCache
 
         if (resource.IsClusterScoped)
         {
-            throw new InvalidOperationException($"{resource.Kind} belongs to no namespace, and this cache sees only some");
+            throw new InvalidOperationException($"A namespace-scoped cache cannot watch the cluster-scoped kind {resource.Kind}");
         }
 
         return [.. _options.Namespaces];

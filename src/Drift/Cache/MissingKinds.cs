@@ -31,11 +31,11 @@ public sealed partial class MissingKinds(ILogger logger)
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Kind} of {Group}: this API server does not serve it (404), so clusters are kept without; "
-            + "it is looked for every {Minutes} minutes, and reported once it is there"
+        Message = "The API server does not serve {Kind} in API group {Group} (404). The operator manages clusters without this kind, "
+            + "checks again every {Minutes} minutes, and logs a message when the kind is available"
     )]
     private partial void LogMissing(string kind, string group, double minutes);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Kind} of {Group}: this API server serves it now")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The API server now serves {Kind} in API group {Group}")]
     private partial void LogServed(string kind, string group);
 }

@@ -26,9 +26,7 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
     {
         if (!mayAsk)
         {
-            return new(
-                $"whether its node {name} is there is not known, since this operator is kept to some namespaces and nodes are in none"
-            );
+            return new($"cannot check node {name}: a namespace-scoped operator cannot read nodes");
         }
 
         try
@@ -37,15 +35,15 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            return new($"its node {name} is not in the cluster any more");
+            return new($"node {name} no longer exists");
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            return new($"whether its node {name} is there is not known, since this operator may not get nodes");
+            return new($"cannot check node {name}: the operator does not have permission to get nodes");
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {
-            return new($"whether its node {name} is there is not known: {e.Message}");
+            return new($"cannot check node {name}: {e.Message}");
         }
     }
 
@@ -77,12 +75,12 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
         ready switch
         {
             { Status: "True" } => new(null, ready.LastTransitionTime),
-            null => new($"its node {node.Metadata.Name} has never said that it is ready"),
+            null => new($"node {node.Metadata.Name} has never reported a Ready condition"),
             { LastTransitionTime: { } since } => new(
-                $"its node {node.Metadata.Name} has not been ready since {since.ToUniversalTime():yyyy-MM-dd HH:mm} UTC: {ready.Reason}",
+                $"node {node.Metadata.Name} has not been ready since {since.ToUniversalTime():yyyy-MM-dd HH:mm} UTC: {ready.Reason}",
                 since
             ),
-            _ => new($"its node {node.Metadata.Name} is not ready: {ready.Reason}"),
+            _ => new($"node {node.Metadata.Name} is not ready: {ready.Reason}"),
         };
 }
 

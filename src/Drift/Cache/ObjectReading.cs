@@ -58,7 +58,7 @@ public static class ObjectReading
     {
         if (page is null)
         {
-            throw new JsonException("The answer is null");
+            throw new JsonException("The API server's response is null");
         }
 
         var next = page.Metadata?.ContinueProperty;
@@ -67,7 +67,7 @@ public static class ObjectReading
 
     private static T WithMetadata<T>(T? item)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        item is { Metadata: not null } ? item : throw new JsonException("An object has no metadata");
+        item is { Metadata: not null } ? item : throw new JsonException("The API server returned an object without metadata");
 
     /// <summary>
     /// Returns whether an exception indicates malformed content. The client's converters for quantities, times and numbers throw several

@@ -106,7 +106,7 @@ public sealed partial class Reflector<T>(
             catch (Exception e) when (ApiErrors.IsExpired(e))
             {
                 LogExpired(collection, _resumeAt);
-                _freshness.Closed("its watch has expired");
+                _freshness.Closed("the watch expired");
                 _resumeAt = null;
                 await PauseAsync(++failures - 1, cancellationToken);
             }
@@ -170,7 +170,7 @@ public sealed partial class Reflector<T>(
             version
             ?? throw new ApiAnswerException(
                 HttpStatusCode.OK,
-                $"The list of {collection} came without a resourceVersion, so it cannot be watched"
+                $"Cannot watch {collection}: the list response has no resourceVersion"
             );
         missing.ReportServed(collection.Resource);
         _served = true;
@@ -217,7 +217,7 @@ public sealed partial class Reflector<T>(
         }
         catch (OperationCanceledException) when (silence.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException("the watch has fallen silent");
+            throw new TimeoutException("the watch timed out without receiving data");
         }
 
         void Opened(Version protocol)
@@ -249,7 +249,8 @@ public sealed partial class Reflector<T>(
     /// <param name="Version">The resource version of the last event, or null if the collection has never been listed.</param>
     public sealed record Copy(ImmutableDictionary<ObjectKey, T> Objects, string? Version);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Collection}: watch has expired at version {Version}; listing again")]
+    [LoggerMessage(Level = LogLevel.Information, Message =
+        "{Collection}: watch expired at resource version {Version}. Listing the objects again")]
     private partial void LogExpired(ApiCollection collection, string? version);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Collection}: watch failed ({Failures} in a row): {Reason}")]
@@ -257,8 +258,8 @@ public sealed partial class Reflector<T>(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Collection}: this operator has no right to list and watch them, and waits for it: {Reason}. `gitops-operator check` "
-            + "names the file that gives it"
+        Message = "{Collection}: waiting for permission to list and watch these objects: {Reason}. "
+            + "Run `gitops-operator check` to find the file that grants the permission"
     )]
     private partial void LogForbidden(ApiCollection collection, string reason);
 }

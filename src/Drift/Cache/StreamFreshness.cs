@@ -11,7 +11,7 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     private long _heardAt = time.GetTimestamp();
     private bool _open;
     private bool _pinged;
-    private string? _reason = "it has not been listed yet";
+    private string? _reason = "the initial list request has not completed";
 
     /// <summary>Whether the watch was last opened over HTTP/2, which supports pings.</summary>
     public bool IsPinged => Volatile.Read(ref _pinged);

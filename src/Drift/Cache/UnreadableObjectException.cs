@@ -5,4 +5,4 @@ namespace GitOpsOperator.Drift.Cache;
 /// readable.
 /// </summary>
 public sealed class UnreadableObjectException(string kind, ObjectKey key, string reason)
-    : Exception($"{kind} {key} cannot be read, and nothing is changed until it can: {reason}");
+    : Exception($"cannot parse {kind} {key}, so changes to the cluster are paused: {reason}");

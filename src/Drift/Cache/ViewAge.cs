@@ -5,12 +5,12 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed record ViewAge(string Kind, TimeSpan Age, string? Reason)
 {
     public override string ToString() =>
-        $"what is known of {Kind} may be {Age.TotalSeconds:0} s old: {Reason ?? "the API server has not answered since"}";
+        $"the {Kind} cache may be {Age.TotalSeconds:0} s out of date: {Reason ?? "the API server does not respond"}";
 }
 
 /// <summary>Thrown when the API server has been unresponsive for so long that the cache is too old to use for decisions.</summary>
 public sealed class StaleViewException(ViewAge age)
-    : Exception($"Kubernetes cannot be watched: {age}. Nothing is done until it answers again.")
+    : Exception($"Cannot watch Kubernetes: {age}. The operator makes no changes until the API server responds.")
 {
     public ViewAge Age { get; } = age;
 }

@@ -23,7 +23,7 @@ public sealed record WatchLine<T>(WatchEventType Type, T Item)
             || !root.TryGetProperty("object", out var item)
         )
         {
-            throw new JsonException("A line of a watch is no event");
+            throw new JsonException("The watch returned a line that is not a valid event");
         }
 
         return type.GetString() switch
@@ -33,13 +33,13 @@ public sealed record WatchLine<T>(WatchEventType Type, T Item)
             "DELETED" => new(WatchEventType.Deleted, ObjectReading.Read<T>(item)),
             "BOOKMARK" => new(WatchEventType.Bookmark, ObjectReading.Read<T>(item)),
             "ERROR" => throw Failure(KubernetesJson.Deserialize<V1Status>(item.GetRawText())),
-            var other => throw new JsonException($"A watch has an event of the unknown type '{other}'"),
+            var other => throw new JsonException($"Unknown watch event type '{other}'"),
         };
     }
 
     private static ApiAnswerException Failure(V1Status? status) =>
         new(
             (HttpStatusCode)(status?.Code ?? (int)HttpStatusCode.InternalServerError),
-            status?.Message ?? "the watch has failed without a reason"
+            status?.Message ?? "the watch failed without an error message"
         );
 }

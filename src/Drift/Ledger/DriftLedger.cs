@@ -74,7 +74,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
         // An object is applied as a whole, so the reverts of all its fields are postponed together.
         return _attempts.Postponed(fact) is { } postponed
             ? Entry(fact with { Reverts = false, Action = postponed.Action }, postponed.When)
-            : Entry(fact, "at the next pass");
+            : Entry(fact, "at the next reconcile");
     }
 
     private DriftEntry Entry(DriftFact fact, string? when) => new(fact, _firstSeen[fact.Where], CuredAt: null, fact.Action, when);
@@ -90,7 +90,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
                 entry with
                 {
                     CuredAt = entry.CuredAt ?? now,
-                    Action = "nothing more: live state matches the desired state again",
+                    Action = "resolved: the live state matches the desired state again",
                     When = null,
                 }
             )

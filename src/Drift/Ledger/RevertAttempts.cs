@@ -42,11 +42,11 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     {
         if (_fights.TryGetValue(fact.Target, out var fight) && IsWithin(fight.Pause, fight.Since))
         {
-            return new(ActionOf(fact), $"tried again after {fight.Pause.TotalMinutes:0} min");
+            return new(ActionOf(fact), $"retrying after {fight.Pause.TotalMinutes:0} min");
         }
 
         return _failures.TryGetValue(fact.Target, out var failure) && IsWithin(failure.Pause, failure.Since)
-            ? new($"could not be reverted: {failure.Reason}", $"tried again after {failure.Pause.TotalSeconds:0} s")
+            ? new($"could not be reverted: {failure.Reason}", $"retrying after {failure.Pause.TotalSeconds:0} s")
             : null;
     }
 
@@ -111,9 +111,9 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 
     private string ActionOf(DriftFact fact)
     {
-        var owner = fact.Actor is { } actor ? $"the other owner is {actor.Manager}" : "who changes it is not recorded by the API";
-        return $"not reverted for now: it was {options.FightLimit} times within {options.FightWindow.TotalMinutes:0} min, and came "
-            + $"back each time; {owner}";
+        var owner = fact.Actor is { } actor ? $"field manager {actor.Manager}" : "an unknown client";
+        return $"revert postponed: the operator reverted this field {options.FightLimit} times within "
+            + $"{options.FightWindow.TotalMinutes:0} min, and {owner} changed it again each time";
     }
 
     private bool IsWithin(TimeSpan period, long since) => time.GetElapsedTime(since) < period;

@@ -39,12 +39,12 @@ public static class ApprovalRules
         var losses = string.Join("; ", effects.Select(effect => effect.Loss));
         var stale = document.Approvals.IsEmpty
             ? ""
-            : $". The document approves {string.Join(", ", document.Approvals)}, which is for something else, or was carried out before";
+            : $". The approval in the manifest ({string.Join(", ", document.Approvals)}) is for a different change or was already used";
         return new(
             ReconcileBlockers.NeedsApproval,
-            $"this cannot be taken back: {losses}{stale}",
-            $"If that is meant, put the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" on the document in "
-                + $"{document.Location.Path}"
+            $"this change cannot be undone: {losses}{stale}",
+            $"To approve the change, add the annotation {ClusterDocument.ApprovalAnnotation}: "
+                + $"\"{digest}\" to the manifest in {document.Location.Path}"
         )
         {
             Approval = digest,

@@ -83,7 +83,7 @@ public static partial class ConfigurationTool
     {
         if (texts.Sum(text => (long)Encoding.UTF8.GetByteCount(text)) > MaxTextBytes)
         {
-            return (true, $"it has more than {MaxTextBytes >> 20} MiB of text, which nothing checks; make it smaller");
+            return (true, $"the configuration is too large to validate. Reduce its size to {MaxTextBytes >> 20} MiB or less");
         }
 
         var ofAccount = RunsByAccount.GetOrAdd(Impersonation.Account ?? "", _ => new(MaxRuns));
@@ -155,7 +155,7 @@ public static partial class ConfigurationTool
                 await ended;
                 if (process.ExitCode >= Signal)
                 {
-                    return (false, $"{name} was ended by a signal, as where its container has no memory left");
+                    return (false, $"{name} was terminated by a signal, possibly because its container ran out of memory");
                 }
 
                 return (true, process.ExitCode == 0 ? null : OneLine(await errors + await output, files));
@@ -164,7 +164,7 @@ public static partial class ConfigurationTool
             {
                 process.Kill();
                 cancellationToken.ThrowIfCancellationRequested();
-                return (false, $"{name} has not read it within {Deadline.TotalMinutes} minutes, since this machine is too busy");
+                return (false, $"{name} timed out after {Deadline.TotalMinutes} minutes because the machine is overloaded");
             }
         }
         finally
@@ -180,11 +180,11 @@ public static partial class ConfigurationTool
             process.Refresh();
             if (process.TotalProcessorTime > limits.ProcessorTime)
             {
-                return $"reading it takes more than {limits.ProcessorTime.TotalSeconds} s of processor time; make its expressions simpler";
+                return $"validation needs more than {limits.ProcessorTime.TotalSeconds} s of CPU time. Simplify the expressions";
             }
 
             return process.WorkingSet64 > limits.Memory
-                ? $"reading it takes more than {limits.Memory >> 20} MiB of memory; make its expressions simpler"
+                ? $"validation needs more than {limits.Memory >> 20} MiB of memory. Simplify the expressions"
                 : null;
         }
         catch (Exception e) when (e is InvalidOperationException or Win32Exception)

@@ -31,7 +31,7 @@ public sealed class OperatorCommand : Command
             async (parsed, cancellationToken) =>
             {
                 var code = await RunAsync(() => run(parsed, cancellationToken));
-                Debug.Assert(Exits.ContainsKey(code), $"{Name} ended with {code}, which its help does not say");
+                Debug.Assert(Exits.ContainsKey(code), $"{Name} exited with {code}, which is not listed in its help text");
                 return (int)code;
             }
         );

@@ -72,7 +72,7 @@ public sealed class PodConnections : IDisposable
         // cluster.
         if (isInside is null && !IPAddress.TryParse(address.Host, out _))
         {
-            throw new IOException($"pod {found.Pod} is not there yet, or not ready");
+            throw new IOException($"pod {found.Pod} does not exist yet or is not ready");
         }
 
         try
@@ -123,8 +123,8 @@ public sealed class PodConnections : IDisposable
             .ToList();
         if (unreached is [{ Key: var address, Value: { } first }, ..])
         {
-            var who = unreached.Count == 1 ? $"{address} is" : $"{address} and {unreached.Count - 1} more are";
-            throw new CommandException($"{who} not reached from here: {first.Message}; {first.Remedy}");
+            var who = unreached.Count == 1 ? address : $"{address} and {unreached.Count - 1} more";
+            throw new CommandException($"cannot reach {who}: {first.Message}. {first.Remedy}");
         }
     }
 
@@ -135,7 +135,8 @@ public sealed class PodConnections : IDisposable
     public string? NoteOnSilent(IReadOnlyCollection<string> members) =>
         members.Count == 0 || _forwarded.IsEmpty
             ? null
-            : $"{string.Join(", ", members)} {(members.Count == 1 ? "does" : "do")} not answer, reached through the API server";
+            : $"{string.Join(", ", members)} {(members.Count == 1 ? "does" : "do")} not respond to requests forwarded through "
+                + "the API server";
 
     public void Dispose()
     {

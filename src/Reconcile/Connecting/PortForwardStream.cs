@@ -135,7 +135,7 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
             part = part[1..];
             if (_channel > Error)
             {
-                throw new IOException($"port-forwarding uses channel {_channel}, which is not known here");
+                throw new IOException($"unknown port forwarding channel {_channel}");
             }
         }
 

@@ -92,27 +92,28 @@ internal sealed class PortForwardException(string reason, string remedy, bool is
         code switch
         {
             HttpStatusCode.Forbidden => new(
-                $"this account may not forward ports of pods in namespace {pod.Namespace}",
-                "grant it get and create on pods/portforward there, as deploy/plan/rbac.yaml does, or run the command inside the cluster",
+                $"this account does not have permission to port-forward to pods in namespace {pod.Namespace}",
+                "Grant get and create on pods/portforward in that namespace (see deploy/plan/rbac.yaml), "
+                    + "or run the command inside the cluster",
                 isOfPod: false,
                 inner
             ),
-            HttpStatusCode.NotFound => new($"there is no pod {pod}", "run the command again", isOfPod: true, inner),
+            HttpStatusCode.NotFound => new($"pod {pod} does not exist", "Run the command again", isOfPod: true, inner),
             >= HttpStatusCode.InternalServerError => new(
-                $"the API server does not reach the kubelet of pod {pod} ({(int)code})",
-                "see whether its node is ready (kubectl get nodes), and whether kubectl port-forward works",
+                $"the API server cannot reach the kubelet for pod {pod} (HTTP {(int)code})",
+                "Check that the pod's node is ready (kubectl get nodes) and that kubectl port-forward works",
                 isOfPod: true,
                 inner
             ),
             null => new(
-                $"the API server opens no connection to pod {pod}: {inner.Message}",
-                "see whether kubectl port-forward works from here",
+                $"port forwarding to pod {pod} failed: {inner.Message}",
+                "Check that kubectl port-forward works from this machine",
                 isOfPod: false,
                 inner
             ),
             _ => new(
-                $"the API server answered {(int)code} to port-forwarding to pod {pod}",
-                "see whether everything between here and the API server lets WebSockets through",
+                $"the API server rejected port forwarding to pod {pod} (HTTP {(int)code})",
+                "Check that all proxies between this machine and the API server allow WebSocket connections",
                 isOfPod: false,
                 inner
             ),
@@ -121,8 +122,8 @@ internal sealed class PortForwardException(string reason, string remedy, bool is
     /// <summary>Creates the error for a request that the API server has not responded to yet.</summary>
     public static PortForwardException Pending(ObjectKey pod) =>
         new(
-            $"the API server has opened no connection to pod {pod} in time",
-            "see whether its node is ready (kubectl get nodes), and whether kubectl port-forward works",
+            $"port forwarding to pod {pod} timed out",
+            "Check that the pod's node is ready (kubectl get nodes) and that kubectl port-forward works",
             isOfPod: true
         );
 }

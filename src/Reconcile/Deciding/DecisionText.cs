@@ -8,10 +8,10 @@ public static class DecisionText
         decision switch
         {
             Decision<TStep>.Act { Step: var step } => $"step: {sentence(step)}",
-            Decision<TStep>.Progress { Expected: var expected } => $"waits for {expected}",
+            Decision<TStep>.Progress { Expected: var expected } => $"waiting for {expected}",
             Decision<TStep>.Blocked blocked => $"blocked [{blocked.By.Rule}]: {blocked.By.Reason}",
             Decision<TStep>.Refused refused => $"refused [{refused.By.Rule}]: {refused.By.Reason}",
-            _ => "nothing: live state matches the desired state",
+            _ => "no action: the live state matches the desired state",
         };
 
     /// <summary>

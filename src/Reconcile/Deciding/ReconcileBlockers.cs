@@ -61,8 +61,8 @@ public static class ReconcileBlockers
     /// under a previous <c>operatorId</c>.
     /// </summary>
     public const string ForeignObjectsRemediation =
-        "Delete nothing that runs. If this operator had another operatorId before, give it back in its configuration; if another operator "
-        + "manages them, leave them to it and take this document away; otherwise choose another metadata.name";
+        "Do not delete running workloads. If you changed operatorId, restore its previous value in the operator's configuration. "
+            + "If another operator manages the objects, remove this manifest from Git. Otherwise, choose a different metadata.name";
 
     /// <summary>Another operator still manages StatefulSets with this cluster's name.</summary>
     /// <remarks>
@@ -124,11 +124,12 @@ public static class ReconcileBlockers
         }
 
         var effect = violations.Cluster is null
-            ? "no lost member or StatefulSet is replaced, and no other pod is made from it"
-            : "nothing is repaired or made";
+            ? "the operator cannot replace lost members or StatefulSets, or create other pods from that manifest"
+            : "the operator cannot repair or create any objects for this cluster";
         return held with
         {
-            Remediation = $"{held.Remediation}. But allow refuses {violation.Field} of the last accepted document, so {effect}",
+            Remediation = $"{held.Remediation}. The repository's allow settings forbid {violation.Field} in the last accepted "
+                + $"manifest, so {effect}",
         };
     }
 
@@ -139,7 +140,8 @@ public static class ReconcileBlockers
     public static Blocker NotAllowed(string what, Finding violation) =>
         new(
             AcceptedNotAllowed,
-            $"{what} is not allowed for the last accepted document: {violation.Field}: {violation.Message}",
-            "Commit a document that the repository may have, or change the operator's configuration; until then what runs stays as it is"
+            $"{what} is not allowed for the last accepted manifest: {violation.Field}: {violation.Message}",
+            "Commit a manifest that the repository's allow settings permit, or change those settings in the operator's configuration. "
+                + "Until then, running workloads are not changed"
         );
 }

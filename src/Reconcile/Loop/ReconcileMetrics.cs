@@ -14,13 +14,13 @@ public static class ReconcileMetrics
     private static readonly Counter<long> Passes = Meter.CreateCounter<long>(
         "gitops_operator.passes",
         "{pass}",
-        "Passes over a cluster, by what was decided: step, progress, blocked, refused, converged or failed"
+        "Number of cluster reconciles, by result: step, progress, blocked, refused, converged or failed"
     );
 
     private static readonly Histogram<double> Steps = Meter.CreateHistogram<double>(
         "gitops_operator.step.duration",
         "s",
-        "Time that steps took, by kind of step and by whether they were done"
+        "Duration of reconcile steps, by step type and outcome"
     );
 
     internal static void Passed(string domain, string result) => Passes.Add(1, new("domain", domain), new("result", result));

@@ -95,7 +95,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
             V1DaemonSet => PatchAsync(_objects.Kinds.DaemonSets),
             V1Service => PatchAsync(_objects.Kinds.Services),
             V1ConfigMap => PatchAsync(_objects.Kinds.ConfigMaps),
-            _ => throw new NotSupportedException($"No way is known to say of a {item.Kind} where it was made from"),
+            _ => throw new NotSupportedException($"Cannot record the source repository on objects of kind {item.Kind}"),
         };
 
         Task PatchAsync<T>(WritableKind<T> kind)
@@ -105,7 +105,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Cluster}: that it is made from {Repository} now could not be written on its objects: {Reason}; next try in {Pause}"
+        Message = "{Cluster}: cannot record the new source repository {Repository} on the cluster's objects: {Reason}. Retrying in {Pause}"
     )]
     private partial void LogNotWritten(ClusterKey cluster, string repository, string reason, TimeSpan pause);
 }

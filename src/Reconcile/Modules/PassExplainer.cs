@@ -35,10 +35,10 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
     private static string Postponed(Pass<TDesired, TLive, TStep> pass)
     {
         var decision = DecisionText.Format(pass.Decision, step => step.Describe(pass.Live).Sentence);
-        var remediation = pass.Decision.Blocker is { } blocker ? $"\n  what would unblock it: {blocker.Remediation}" : "";
-        return $"\n\nNot now\n  {decision}{remediation}";
+        var remediation = pass.Decision.Blocker is { } blocker ? $"\n  to unblock: {blocker.Remediation}" : "";
+        return $"\n\nPostponed\n  {decision}{remediation}";
     }
 
     private static string NotInForce(Blocker newer) =>
-        $"\n\nNot yet\n  git says something newer, and {newer.Reason}\n  what would unblock it: {newer.Remediation}";
+        $"\n\nPending change\n  the latest change in Git is not applied: {newer.Reason}\n  to unblock: {newer.Remediation}";
 }

@@ -60,7 +60,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         catch (Exception unreported)
         {
             // An exception that escaped from here would terminate the cluster's loop.
-            logger.LogError(unreported, "{Cluster}: the status cannot say that the pass has failed", cluster);
+            logger.LogError(unreported, "{Cluster}: cannot record the failed reconcile in the status", cluster);
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     {
         var entries = domain.ExplainDrift(pass.Target.Desired, [.. drifts.Entries.Where(entry => !entry.Fact.IsUnderWay)]);
         return pass.Decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
-            ? ClusterReport.ExplainDrift(entries, DriftMode.Correct, $"nothing for now: {blocker.Rule}")
+            ? ClusterReport.ExplainDrift(entries, DriftMode.Correct, $"not corrected while the cluster is blocked by {blocker.Rule}")
             : entries;
     }
 
@@ -129,7 +129,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         logger.Log(
             isExpected ? LogLevel.Warning : LogLevel.Error,
             isExpected ? null : error,
-            "{Cluster}: pass failed ({Failures} in a row): {Message}; next try in {Pause}",
+            "{Cluster}: reconcile failed ({Failures} in a row): {Message}. Retrying in {Pause}",
             cluster,
             schedule.Failures,
             error.Message,

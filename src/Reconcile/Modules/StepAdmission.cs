@@ -126,7 +126,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         return beside is null
             ? new Decision<TStep>.Blocked(denied.Rule, denied.Reason, remediation)
             : new Decision<TStep>.Blocked(
-                new Blocker(denied.Rule, $"{denied.Reason}; and {beside.Reason}", $"{remediation}. {beside.Remediation}")
+                new Blocker(denied.Rule, $"{denied.Reason}. In addition, {beside.Reason}", $"{remediation}. {beside.Remediation}")
                 {
                     Cures = beside.Cures,
                     Approval = beside.Approval,

@@ -69,7 +69,7 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
         catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             Measure("not-yet");
-            throw new TimeoutException($"{StepKind.GetName(step)} did not come to an end within {limit.TotalSeconds:0} s");
+            throw new TimeoutException($"step {StepKind.GetName(step)} timed out after {limit.TotalSeconds:0} s");
         }
         catch (KubernetesCallException error) when (RefusalOf(error) is not null)
         {

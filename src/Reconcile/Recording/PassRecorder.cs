@@ -75,10 +75,10 @@ public sealed partial class PassRecorder : IDisposable
 
     public void Dispose() => _file?.Dispose();
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{File} has {Megabytes} MiB, and no further pass is recorded")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Recording stopped because {File} reached the size limit of {Megabytes} MiB")]
     private partial void LogFull(string file, long megabytes);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{File} cannot be written, and no further pass is recorded: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Recording stopped because {File} cannot be written: {Reason}")]
     private partial void LogBroken(string file, string reason);
 }
 

@@ -144,7 +144,7 @@ public sealed class ClusterObjects : ISelectableObjects
                 .Select(item =>
                     Files.TryGetValue(item, out var file)
                         ? file
-                        : throw new InvalidOperationException("An object was kept without its text")
+                        : throw new InvalidOperationException("A cached object is missing its YAML text")
                 ),
         ]);
         return new(

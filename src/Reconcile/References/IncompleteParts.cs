@@ -19,7 +19,7 @@ public sealed class IncompleteParts(TimeProvider time)
     /// The clause that messages use to state how long an object may be missing before the operator skips the resource that references the
     /// object.
     /// </summary>
-    public static readonly string Deadline = $"once that has been so for {Grace.TotalMinutes} minutes";
+    public static readonly string Deadline = $"if the referenced object is still missing after {Grace.TotalMinutes} minutes";
 
     private readonly ConcurrentDictionary<(ClusterKey Cluster, string Part), long> _since = [];
 

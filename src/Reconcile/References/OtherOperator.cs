@@ -86,16 +86,15 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
             null or OtherOperatorState.Released => null,
             OtherOperatorState.Unknown => new(
                 ReconcileBlockers.OtherOperatorActive,
-                $"{Name} has made {made}, and whether it still looks after it cannot be told: this operator may not read objects of "
-                    + $"kind {Kind}",
-                $"Give it the right to get {Plural} of {Group}, as the files in deploy/ do"
+                $"cannot determine whether {Name} still manages {made}: this operator does not have permission to read {Kind} resources",
+                $"Grant this operator permission to get {Plural} in API group {Group} (see the files in deploy/)"
             ),
             _ => new(
                 ReconcileBlockers.OtherOperatorActive,
-                $"{Name} looks after {made}: its object {Kind} {@namespace}/{name} is not paused",
-                $"To move it here, pause that object, and do not delete it before: kubectl -n {@namespace} patch "
+                $"{Name} still manages {made}, because {Kind} {@namespace}/{name} is not paused",
+                $"To migrate the cluster to this operator, pause that resource instead of deleting it: kubectl -n {@namespace} patch "
                     + $"{Kind.ToLowerInvariant()} {name} --type merge -p "
-                    + "'{\"spec\":{\"paused\":true}}'. Whoever applies it, such as Helm, has to say paused: true, too"
+                    + "'{\"spec\":{\"paused\":true}}'. If a tool such as Helm applies the resource, also set paused: true in that tool"
             ),
         };
 
@@ -110,14 +109,14 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         certificate is not null
             ? new(
                 ReconcileBlockers.ReplicaUnreachable,
-                $"{replica} serves over HTTPS and is not asked, since its certificate cannot be checked: there is no {certificate}, or "
-                    + "this operator may not read it",
-                "Put the certificate there, or give the operator the right to get it"
+                $"cannot query {replica}, because its HTTPS certificate cannot be verified: {certificate} is missing, "
+                    + "or the operator does not have permission to read it",
+                "Store the certificate in that location, or grant the operator permission to read it"
             )
             : new(
                 ReconcileBlockers.ReplicaUnreachable,
-                $"{replica} is ready, and does not answer this operator at {address}",
-                $"Let the operator reach port {port} of the pods; a NetworkPolicy may keep it out"
+                $"{replica} is ready but does not respond to the operator at {address}",
+                $"Make sure that the operator can reach port {port} of the pods. A NetworkPolicy may be blocking the connection"
             );
 
     /// <summary>

@@ -23,7 +23,7 @@ public sealed class SecretReader(IKubernetes client)
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            return (null, $"Secret {name} is not there");
+            return (null, $"Secret {name} does not exist");
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
@@ -31,7 +31,7 @@ public sealed class SecretReader(IKubernetes client)
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {
-            return last?.Metadata.Name == name ? (last, null) : (null, $"Secret {name} could not be read: {e.Message}");
+            return last?.Metadata.Name == name ? (last, null) : (null, $"cannot read Secret {name}: {e.Message}");
         }
     }
 }

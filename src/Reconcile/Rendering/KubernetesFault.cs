@@ -10,7 +10,7 @@ public sealed record KubernetesFault(string Path, string Cause)
     private const int Longest = 200;
 
     /// <summary>The validation message, which is displayed after the field name.</summary>
-    public string Message => $"is no value that Kubernetes takes there: {Cause}; give one as the Kubernetes API describes it";
+    public string Message => $"invalid value: {Cause}. See the Kubernetes API reference for valid values";
 
     /// <summary>Runs a deserialization and returns its error, or null if it succeeds.</summary>
     public static KubernetesFault? Find(Action read)

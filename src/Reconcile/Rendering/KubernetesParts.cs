@@ -48,7 +48,7 @@ internal static class KubernetesParts
 
         if (read["minReadySeconds"].WholeNumber > int.MaxValue)
         {
-            spec.Error("minReadySeconds", "is more than Kubernetes takes; give fewer seconds", DocumentRules.FieldValue);
+            spec.Error("minReadySeconds", "exceeds the maximum that Kubernetes accepts. Use a smaller value", DocumentRules.FieldValue);
         }
     }
 }

@@ -54,7 +54,7 @@ public sealed class MountFaults(FindingList findings, SpecNode spec, string[] co
                     at,
                     at.Location,
                     $"{field}.name",
-                    $"the pod has no volume {Shown.Quoted(name)}; add it to spec.volumes, or name one that is there",
+                    $"the pod has no volume {Shown.Quoted(name)}. Add the volume to spec.volumes, or use an existing volume",
                     DocumentRules.FieldValue
                 );
             }
@@ -65,7 +65,7 @@ public sealed class MountFaults(FindingList findings, SpecNode spec, string[] co
                     place,
                     place.Location,
                     $"{field}.mountPath",
-                    $"{Shown.Quoted(folder)} is no place of its own; give each volume another folder",
+                    $"empty or duplicate mount path {Shown.Quoted(folder)}. Use a different path for each volume",
                     DocumentRules.FieldValue
                 );
             }

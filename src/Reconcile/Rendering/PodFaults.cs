@@ -22,7 +22,7 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
 
     private static readonly string[] OfUpstream = ["config-reloader", "init-config-reloader", "thanos-sidecar"];
 
-    private const string Label = "give at most 63 lower-case letters, digits and hyphens, a letter or digit at both ends";
+    private const string Label = "Use at most 63 lowercase letters, digits and hyphens, and start and end with a letter or digit";
 
     /// <param name="read">The same spec with the API server's defaults applied.</param>
     public void Check(Fields spec, SpecNode read)
@@ -33,25 +33,25 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
             && (port.Length > 15 || !PortName().IsMatch(port) || ports.Contains(port))
         )
         {
-            var taken = ports.Length == 0 ? "" : $"; {string.Join(" and ", ports)} are taken";
+            var taken = ports.Length == 0 ? "" : $". Reserved names: {string.Join(", ", ports)}";
             spec.Error(
                 "portName",
-                $"{Shown.Quoted(port)} is no name of a port; give at most 15 lower-case letters, digits and single hyphens, with a letter "
-                    + $"among them and no hyphen at the ends{taken}",
+                $"invalid port name {Shown.Quoted(port)}. Use at most 15 lowercase letters, digits and hyphens, "
+                    + $"with at least one letter and no leading, trailing or consecutive hyphens{taken}",
                 DocumentRules.FieldValue
             );
         }
 
         if (read["mode"].Text != "DaemonSet" && read["serviceName"].NonEmptyText is { } service && !VolumeName.IsLabel(service))
         {
-            spec.Error("serviceName", $"{Shown.Quoted(service)} is no name of a Service; {Label}", DocumentRules.FieldValue);
+            spec.Error("serviceName", $"invalid Service name {Shown.Quoted(service)}. {Label}", DocumentRules.FieldValue);
         }
 
         if (read["storage"]["volumeClaimTemplate"]["metadata"]["name"].NonEmptyText is { } claim && !VolumeName.IsLabel(claim))
         {
             spec.Error(
                 "storage",
-                $"volumeClaimTemplate.metadata.name {Shown.Quoted(claim)} is no name of a volume; {Label}",
+                $"invalid volume name {Shown.Quoted(claim)} in volumeClaimTemplate.metadata.name. {Label}",
                 DocumentRules.FieldValue
             );
         }
@@ -116,7 +116,7 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
                     at,
                     at.Location,
                     $"{path}.name",
-                    $"{Shown.Quoted(name)} is no name of its own for a container; {Label}",
+                    $"invalid or duplicate container name {Shown.Quoted(name)}. {Label}",
                     DocumentRules.FieldValue
                 );
             }
@@ -126,11 +126,13 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
             }
             else if (OfUpstream.Contains(name))
             {
-                spec.Findings.Warn(at.Location, path, $"has no effect: no container {name} runs here; remove it", withoutEffect);
+                spec.Findings.Warn(at.Location, path,
+                    $"has no effect, because the pod has no {name} container. Remove this entry", withoutEffect);
             }
             else
             {
-                spec.Findings.Error(at.Location, $"{path}.image", "missing; give the image to run", DocumentRules.MissingField);
+                spec.Findings.Error(at.Location, $"{path}.image",
+                    "missing required field. Specify the container image", DocumentRules.MissingField);
             }
         }
     }
@@ -159,10 +161,10 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
     {
         if (!VolumeName.IsLabel(name))
         {
-            return $"{Shown.Quoted(name)} is no name of a volume; {Label}";
+            return $"invalid volume name {Shown.Quoted(name)}. {Label}";
         }
 
-        return known.Add(name) ? null : $"{Shown.Quoted(name)} is the name of an earlier volume, too; give each its own";
+        return known.Add(name) ? null : $"duplicate volume name {Shown.Quoted(name)}. Use a unique name for each volume";
     }
 
     [GeneratedRegex(@"\A(?=.*[a-z])[a-z0-9]+(?:-[a-z0-9]+)*\z", RegexOptions.CultureInvariant)]

@@ -18,6 +18,7 @@ public static class StatefulSetName
     public static string? Fault(string name, string document) =>
         name.Length <= MaxLength
             ? null
-            : $"Kubernetes mostly makes no pods for StatefulSet {name}, which has more than {MaxLength} characters; give metadata.name "
-                + $"at most {document.Length - (name.Length - MaxLength)} characters";
+            : $"the StatefulSet name {name} is longer than {MaxLength} characters, "
+                + "so Kubernetes will probably fail to create its pods. "
+                + $"Shorten metadata.name to at most {document.Length - (name.Length - MaxLength)} characters";
 }

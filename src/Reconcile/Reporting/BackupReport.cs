@@ -9,15 +9,15 @@ public sealed record BackupReport(DateTimeOffset? Kept, DateTimeOffset? Due)
     {
         if (Kept is not { } kept)
         {
-            return "none is kept yet";
+            return "no backup yet";
         }
 
-        var last = $"kept {AgeText.Format(now - kept)} ago";
+        var last = $"last taken {AgeText.Format(now - kept)} ago";
         if (Due is not { } due)
         {
             return last;
         }
 
-        return due > now ? $"{last}, the next in {AgeText.Format(due - now)}" : $"{last}, the next is due for {AgeText.Format(now - due)}";
+        return due > now ? $"{last}, next in {AgeText.Format(due - now)}" : $"{last}, next backup overdue by {AgeText.Format(now - due)}";
     }
 }

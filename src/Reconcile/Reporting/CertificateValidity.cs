@@ -24,8 +24,8 @@ public static class CertificateValidity
                 "CertificatesValid",
                 true,
                 "Renewed",
-                $"Certificates are valid until {expires} UTC ({first.Name}). The operator renews them for as long as it runs; without it, "
-                    + "members and clients turn each other away after that"
+                $"Certificates are valid until {expires} UTC ({first.Name}). The operator renews them automatically. "
+                    + "If the operator is not running and the certificates expire, connections between members and from clients fail"
             ),
         ];
     }

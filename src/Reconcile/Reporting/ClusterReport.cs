@@ -102,7 +102,8 @@ public sealed record ClusterReport
             }
 
             return Phase == ClusterPhase.Progressing
-                ? "It continues automatically. If something is named that is missing or refused, provide it"
+                ? "The operator continues automatically. If the current step reports a missing object or a rejected request, "
+                    + "fix that problem"
                 : null;
         }
     }
@@ -146,12 +147,12 @@ public sealed record ClusterReport
                 return Doing;
             }
 
-            return Doing.Length == 0 ? DescribeLeftOut(LeftOut.Length) : $"{Doing}; {DescribeLeftOut(LeftOut.Length)}";
+            return Doing.Length == 0 ? DescribeLeftOut(LeftOut.Length) : $"{Doing} ({DescribeLeftOut(LeftOut.Length)})";
         }
     }
 
     /// <summary>Formats the number of entries in <see cref="LeftOut"/>.</summary>
-    public static string DescribeLeftOut(int count) => $"{count} {(count == 1 ? "part" : "parts")} refused or left out";
+    public static string DescribeLeftOut(int count) => $"{count} selected {(count == 1 ? "resource" : "resources")} rejected or skipped";
 
     /// <summary>
     /// Returns whether two reports are equal. Ignores the members' measured values, such as the data size, which differ at each
@@ -190,11 +191,11 @@ public sealed record ClusterReport
         new()
         {
             Cluster = cluster,
-            Desired = "nothing: no document defines it",
+            Desired = "not defined in Git",
             Phase = ClusterPhase.Orphaned,
             Summary = certificates.IsEmpty
-                ? "orphaned: it keeps running, and nothing of it is touched"
-                : "orphaned: it keeps running, and only its certificates are renewed",
+                ? "orphaned: still running, but no longer managed"
+                : "orphaned: still running, but the operator only renews its certificates",
             Certificates = certificates,
             Conditions =
             [
@@ -202,7 +203,8 @@ public sealed record ClusterReport
                     "Accepted",
                     false,
                     "Orphaned",
-                    "Its document has gone from git; put it back, and the cluster is taken over again as it is found"
+                    "The manifest was removed from Git. Restore the manifest, "
+                        + "and the operator resumes managing the cluster in its current state"
                 ),
                 .. CertificateValidity.ConditionsOf(certificates),
             ],
@@ -214,17 +216,17 @@ public sealed record ClusterReport
         {
             Cluster = cluster,
             Revision = revision,
-            Desired = "as its document says",
+            Desired = "as defined in the manifest",
             Phase = ClusterPhase.Blocked,
-            Summary = "not seen yet",
-            Conditions = [new("Ready", null, "NotSeen", "The cluster could not be looked at yet")],
+            Summary = "not observed yet",
+            Conditions = [new("Ready", null, "NotSeen", "The operator has not been able to observe the cluster yet")],
         };
 
     /// <summary>
     /// Returns the report after a failed reconcile pass. The report keeps the last observed state and marks the cluster as blocked.
     /// </summary>
     public ClusterReport AfterFailure(Exception error) =>
-        Stopped(new(ReconcileBlockers.PassFailed, error.Message, "It is tried again automatically, less and less often"));
+        Stopped(new(ReconcileBlockers.PassFailed, error.Message, "The operator retries automatically with backoff"));
 
     /// <summary>Returns the report for a cluster that the operator is not observing. The report keeps the last observed state.</summary>
     public ClusterReport Stopped(Blocker why) =>
@@ -275,7 +277,7 @@ public sealed record ClusterReport
                     {
                         Status = false,
                         Reason = nameof(ClusterPhase.Blocked),
-                        Message = "Nothing is being changed",
+                        Message = "No changes are in progress",
                     }
                     : condition
             ),
@@ -287,7 +289,7 @@ public sealed record ClusterReport
     /// <param name="paused">The reason why all changes to the cluster are paused, or null if they are not paused.</param>
     public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? paused)
     {
-        var why = paused ?? (mode == DriftMode.Report ? "nothing: the mode is report" : null);
+        var why = paused ?? (mode == DriftMode.Report ? "not corrected, because the drift mode is report" : null);
         return why is null
             ? entries
             :

@@ -61,7 +61,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     {
         if (held is { RefusesDocument: true } && held != _refusal)
         {
-            var text = $"not accepted: {held.Reason}. {held.Remediation}";
+            var text = $"manifest rejected: {held.Reason}. {held.Remediation}";
             _history.Add(new(cluster, ClusterEventKind.DocumentRefused, ConditionReason.FromRule(held.Rule), text));
         }
 

@@ -99,7 +99,7 @@ public static class CustomResourceRenderer
         {
             ["observedGeneration"] = live.Metadata.Generation ?? 0,
             ["phase"] = "Unmanaged",
-            ["summary"] = "made by hand: no cluster comes of it",
+            ["summary"] = "created manually, so the operator does not create a cluster for it",
             ["conditions"] = new JsonArray(Shown(new("Ready", false, "NotFromGit", message), live, now)),
         };
 
@@ -129,7 +129,7 @@ public static class CustomResourceRenderer
                     {
                         Class = DriftClass.Drift,
                         Reverts = true,
-                        Action = "reverted: this object shows what git says, and changing it changes no cluster",
+                        Action = "reverted: this object only mirrors Git, so editing it does not affect the cluster",
                     }
                 ),
         ];
@@ -145,7 +145,7 @@ public static class CustomResourceRenderer
                 drifts.Count > 0
                     ? string.Join("; ", drifts.Take(3).Select(entry => $"{entry.Fact.Target} {entry.Fact.Path}".TrimEnd()))
                         + (drifts.Count > 3 ? $" and {drifts.Count - 3} more" : "")
-                    : "Nothing differs from git"
+                    : "The live state matches Git"
             )
         );
     }

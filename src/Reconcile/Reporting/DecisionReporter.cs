@@ -50,7 +50,7 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
             case Decision<TStep>.Act { Step: var step }:
                 var description = describe(step);
                 return notYet is not null
-                    ? new(cluster, ClusterEventKind.Waiting, StepKind.GetName(step), $"{description.Sentence}: not yet: {notYet}")
+                    ? new(cluster, ClusterEventKind.Waiting, StepKind.GetName(step), $"{description.Sentence}: not complete yet: {notYet}")
                     : new(
                         cluster,
                         description.IsMinor ? ClusterEventKind.Bookkeeping : ClusterEventKind.Step,

@@ -15,7 +15,7 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
     /// <summary>Describes the incident in one line.</summary>
     public string Text(DateTimeOffset now) =>
         $"{Member} was lost {AgeText.Format(now - Lost)} ago: {Because}"
-        + (Ended is { } ended ? $"; {Outcome} after {AgeText.Format(ended - Lost)}" : "");
+        + (Ended is { } ended ? $" ({Outcome} after {AgeText.Format(ended - Lost)})" : "");
 
     /// <summary>
     /// Updates the cluster's last incident with a new observation. Returns the same instance if the incident is unchanged.

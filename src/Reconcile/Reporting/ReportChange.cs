@@ -24,7 +24,7 @@ public static class ReportChange
 
         if (before.Blocker is { } over && report.Blocker is null)
         {
-            return $"no longer {over.Rule}";
+            return $"no longer blocked by {over.Rule}";
         }
 
         foreach (var member in report.Members)

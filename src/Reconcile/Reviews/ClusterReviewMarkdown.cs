@@ -26,7 +26,8 @@ internal static class ClusterReviewMarkdown
         if (clusters.Others.Length > 0)
         {
             text.Append(
-                $"\nThe same for {Escape(string.Join(", ", clusters.Others.Take(MaxListed).Select(other => other.Cluster.ToString())))}"
+                "\nThe same plan applies to "
+                    + $"{Escape(string.Join(", ", clusters.Others.Take(MaxListed).Select(other => other.Cluster.ToString())))}"
                     + $"{(clusters.Others.Length > MaxListed ? $" and {clusters.Others.Length - MaxListed} more" : "")}.\n"
             );
         }
@@ -48,7 +49,7 @@ internal static class ClusterReviewMarkdown
             WriteDrift(text, review.Drift);
         }
 
-        return text.Append($"\n**Next**\n\n{Next(review)}\n\n</details>\n").ToString();
+        return text.Append($"\n**Next steps**\n\n{Next(review)}\n\n</details>\n").ToString();
     }
 
     private static string Names(AlikeClusters clusters, ReviewLinks links)
@@ -68,7 +69,7 @@ internal static class ClusterReviewMarkdown
         review switch
         {
             { Change: DocumentChange.Added } => "new cluster",
-            { Change: DocumentChange.Removed } => "no longer in git",
+            { Change: DocumentChange.Removed } => "removed from Git",
             { Fields.Length: > 0 and <= MaxNamed } => string.Join(
                 ", ",
                 review.Fields.Select(field =>
@@ -81,8 +82,8 @@ internal static class ClusterReviewMarkdown
     private static string Summary(ClusterReview review) =>
         review switch
         {
-            { Change: DocumentChange.Removed } => "no longer in git",
-            { Error: not null } => "live state could not be seen",
+            { Change: DocumentChange.Removed } => "removed from Git",
+            { Error: not null } => "cannot read the live state",
             { Plan: { } plan } => PlanText.LastLine(plan),
             _ => "not planned",
         };
@@ -102,7 +103,7 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        text.Append("\n**What changes**\n\n| field | now | after the merge |\n|---|---|---|\n");
+        text.Append("\n**Changed fields**\n\n| field | current value | after the merge |\n|---|---|---|\n");
         foreach (var field in review.Fields.Take(MaxFields))
         {
             text.Append(
@@ -124,7 +125,7 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        text.Append("\n**To look at first**\n\n");
+        text.Append("\n**Warnings**\n\n");
         foreach (var warning in plan.Warnings.Take(MaxFields))
         {
             text.Append($"- {Escape(warning, MaxWarningLength)}\n");
@@ -144,7 +145,7 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        text.Append("\n**What comes of it**\n\n");
+        text.Append("\n**Resulting changes**\n\n");
         foreach (var change in plan.Change.Take(MaxFields))
         {
             text.Append($"- {Escape(change, MaxValueLength)}\n");
@@ -167,10 +168,10 @@ internal static class ClusterReviewMarkdown
 
         ImmutableArray<PlannedStep> steps = [.. plan.MajorSteps];
         var minor = plan.Steps.Length - steps.Length;
-        text.Append("\n**How**\n\n");
+        text.Append("\n**Steps**\n\n");
         if (steps.IsEmpty)
         {
-            text.Append($"{ReviewMessages.Count(minor, "step")} of bookkeeping.\n");
+            text.Append($"{ReviewMessages.Count(minor, "bookkeeping step")}.\n");
             return;
         }
 
@@ -181,20 +182,21 @@ internal static class ClusterReviewMarkdown
 
         foreach (var impact in steps.Select(step => step.ClientImpact).Where(IsFelt).Distinct())
         {
-            text.Append($"- clients: {Escape(impact)}\n");
+            text.Append($"- client impact: {Escape(impact)}\n");
         }
 
         if (ApproximateDuration.Describe(steps) is { } takes)
         {
-            text.Append($"- takes {takes}, as such steps did lately\n");
+            text.Append($"- estimated duration: {takes}, based on similar recent steps\n");
         }
 
         text.Append(
-            $"\n<details><summary>{(steps.Length == 1 ? "The step" : $"Each of {steps.Length} steps")}, with figures and the way back"
+            $"\n<details><summary>{(steps.Length == 1 ? "Step details" : $"Details of all {steps.Length} steps")}, "
+                + "including how to roll back"
                 + "</summary>\n"
         );
         StepTable.Write(text, steps);
-        text.Append(minor > 0 ? $"\nand {ReviewMessages.Count(minor, "step")} of bookkeeping.\n\n</details>\n" : "\n</details>\n");
+        text.Append(minor > 0 ? $"\nPlus {ReviewMessages.Count(minor, "bookkeeping step")}.\n\n</details>\n" : "\n</details>\n");
     }
 
     private static bool IsFelt(string impact) => impact.Length > 0 && !impact.StartsWith("none", StringComparison.Ordinal);
@@ -206,11 +208,11 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        text.Append("\n**What could refuse or wait**\n\n");
+        text.Append("\n**Blockers and assumptions**\n\n");
         if (plan.Stop is { } stop)
         {
             text.Append(
-                $"- **{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waits")}** [{stop.Rule}]: {Escape(stop.Reason)}. Remediation: "
+                $"- **{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waiting")}** [{stop.Rule}]: {Escape(stop.Reason)}. Remediation: "
                     + $"{Escape(stop.Remediation)}.\n"
             );
         }
@@ -219,7 +221,7 @@ internal static class ClusterReviewMarkdown
         {
             foreach (var assumption in plan.Assumptions)
             {
-                text.Append($"- It is assumed that {Escape(assumption)}.\n");
+                text.Append($"- The plan assumes that {Escape(assumption)}.\n");
             }
         }
     }
@@ -231,7 +233,7 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        text.Append($"\n**Once it is approved**\n\n{Escape(PlanText.LastLine(approved))}\n");
+        text.Append($"\n**After approval**\n\n{Escape(PlanText.LastLine(approved))}\n");
         WriteSteps(text, approved);
         WriteIrreversible(text, approved);
     }
@@ -244,7 +246,7 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        text.Append("\n**What cannot be undone**\n\n");
+        text.Append("\n**Irreversible steps**\n\n");
         foreach (var step in forGood)
         {
             text.Append($"- {Escape(step.Sentence)}\n");
@@ -258,7 +260,7 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        text.Append("\n**Drift found**\n\n| what | git | live | changed by | what is done |\n|---|---|---|---|---|\n");
+        text.Append("\n**Drift found**\n\n| field | Git | live | changed by | action |\n|---|---|---|---|---|\n");
         foreach (var fact in drift.Take(MaxFields))
         {
             text.Append(
@@ -280,18 +282,20 @@ internal static class ClusterReviewMarkdown
         review switch
         {
             { Change: DocumentChange.Removed } =>
-                "After the merge the cluster keeps running, with its data, and nothing looks after it any more. To keep it looked "
-                    + "after, put the document back.",
-            { Error: { } error } => $"Live state could not be seen: {Escape(error, 500)}. It is planned again by itself.",
-            { Plan: null } => "Somebody who may see live state pushes the branch to this repository; then it is planned.",
-            { NeedsApproval: true, Plan.Stop: { } stop } => $"Merged as it is, this is not done. {Escape(stop.Remediation)}.",
-            { Plan: { Verdict: PlanVerdict.Refused, Stop: { } stop } } => $"Do not merge as it is. {Escape(stop.Remediation)}.",
+                "After the merge, the cluster keeps running and keeps its data, but the operator no longer manages it. "
+                    + "To keep the cluster managed, restore the manifest.",
+            { Error: { } error } => $"Cannot read the live state: {Escape(error, 500)}. The operator retries automatically.",
+            { Plan: null } => "To get a plan, a user who is allowed to view the live state must push the branch to this repository.",
+            { NeedsApproval: true, Plan.Stop: { } stop } =>
+                $"Without an approval, this change will not be applied. {Escape(stop.Remediation)}.",
+            { Plan: { Verdict: PlanVerdict.Refused, Stop: { } stop } } =>
+                $"Do not merge this change in its current form. {Escape(stop.Remediation)}.",
             { Plan: { Verdict: PlanVerdict.Waits, Stop: { } stop } } =>
-                $"Merged now, it goes as far as shown and then waits. {Escape(stop.Remediation)}.",
+                $"If you merge now, the operator runs only the steps shown and then waits. {Escape(stop.Remediation)}.",
             { CannotBeUndone: true } =>
-                "Look at what cannot be undone. Merging is the consent; it is planned again on what is then true, and carried out one "
-                    + "step at a time.",
-            { Plan.Verdict: PlanVerdict.NothingToDo } => "Merge; there is nothing to carry out.",
-            _ => "Merge to apply. It is planned again on what is then true, and carried out one step at a time.",
+                "Review the irreversible steps, because merging approves them. After the merge, "
+                    + "the operator recomputes the plan from the live state and runs one step at a time.",
+            { Plan.Verdict: PlanVerdict.NothingToDo } => "You can merge. The cluster needs no changes.",
+            _ => "Merge to apply the change. The operator then recomputes the plan from the live state and runs one step at a time.",
         };
 }

@@ -45,13 +45,16 @@ public static class PlanReview
 
         (bool IsWorse, string Text)[] differences =
         [
-            (reviewed.Completes && !now.Completes, $"it would stop half way: {plan.Stop?.Reason ?? "nothing more could be done"}"),
-            (!reviewed.LosesData && now.LosesData, "data would be destroyed for good"),
-            (now.Tolerates < reviewed.Tolerates, $"at its weakest moment {now.Tolerates} more could fail instead of {reviewed.Tolerates}"),
+            (reviewed.Completes && !now.Completes,
+                $"the change would stop before completion: {plan.Stop?.Reason ?? "no further step is possible"}"),
+            (!reviewed.LosesData && now.LosesData, "data would be permanently deleted"),
+            (now.Tolerates < reviewed.Tolerates,
+                $"the number of tolerated member failures would drop to {now.Tolerates} instead of {reviewed.Tolerates}"),
             (now.Remove > reviewed.Remove, $"{now.Remove} to remove instead of {reviewed.Remove}"),
             (now.Replace > reviewed.Replace, $"{now.Replace} to replace instead of {reviewed.Replace}"),
             (now.Restart > reviewed.Restart, $"{now.Restart} to restart instead of {reviewed.Restart}"),
-            (now.Irreversible > reviewed.Irreversible, $"{now.Irreversible} steps could not be undone instead of {reviewed.Irreversible}"),
+            (now.Irreversible > reviewed.Irreversible,
+                $"{ReviewMessages.Count(now.Irreversible, "irreversible step")} instead of {reviewed.Irreversible}"),
         ];
         var worse = differences.Where(difference => difference.IsWorse).Select(difference => difference.Text).ToArray();
         return worse.Length == 0 ? null : string.Join("; ", worse);
@@ -61,9 +64,9 @@ public static class PlanReview
     public static Blocker Blocks(ReviewedPlan reviewed, string worse) =>
         new(
             ReconcileBlockers.WorseThanReviewed,
-            $"the plan for this change is worse than the one shown in {reviewed.ReviewedIn}, and nothing of it is applied: {worse}",
-            "It resumes automatically once the plan is as good as it was; or change the document by another commit, which is evaluated on "
-                + "its own"
+            $"the change is not applied, because the current plan is riskier than the plan reviewed in {reviewed.ReviewedIn}: {worse}",
+            "The operator resumes automatically when the plan is as safe as the reviewed plan. To proceed sooner, "
+                + "commit another change to the manifest. The new commit is evaluated separately"
         );
 
     private static bool Completes(PlanForecast plan) => plan.Verdict is PlanVerdict.NothingToDo or PlanVerdict.Changes;

@@ -29,7 +29,7 @@ public static class ProgressMarkdown
         );
         if (progress.Clusters.Length > 0)
         {
-            text.Append("\n| cluster | | now | what is done or waited for |\n|---|---|---|---|\n");
+            text.Append("\n| cluster | progress | status | current step |\n|---|---|---|---|\n");
         }
 
         var ordered = progress
@@ -40,7 +40,8 @@ public static class ProgressMarkdown
         if (shown < ordered.Length)
         {
             text.Append(
-                $"\n{ordered.Length - shown} of {ordered.Length} clusters are left out: a comment has room for {longest} characters.\n"
+                $"\n{ordered.Length - shown} of {ordered.Length} clusters are omitted, "
+                    + $"because a comment is limited to {longest} characters.\n"
             );
         }
 
@@ -75,7 +76,7 @@ public static class ProgressMarkdown
     {
         var blocker = cluster.Blocker!;
         return $"\n**{Escape(cluster.Cluster.ToString())}** "
-            + $"{(cluster.WorseThanReviewed ? "is worse off than when it was reviewed, and waits" : "waits")} "
+            + $"{(cluster.WorseThanReviewed ? "is waiting because the plan is now riskier than the reviewed plan" : "is waiting")} "
             + $"[{blocker.Rule}]: {Escape(blocker.Reason, 600)}. Remediation: {Escape(blocker.Remediation, 600)}.\n";
     }
 
@@ -88,36 +89,36 @@ public static class ProgressMarkdown
         {
             var others = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.OfAnotherShard);
             var superseded = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Superseded);
-            return (others + superseded == 0 ? $" {clusters} as merged" : $" {done - others - superseded} of {clusters} as merged")
-                + (superseded == 0 ? "" : $", {superseded} changed again since")
-                + (others == 0 ? "" : $", {others} left to other shards of the operator");
+            return (others + superseded == 0 ? $" {clusters} updated" : $" {done - others - superseded} of {clusters} updated")
+                + (superseded == 0 ? "" : $", {superseded} superseded by a later commit")
+                + (others == 0 ? "" : $", {others} handled by other operator shards");
         }
 
         if (!progress.Errors.IsEmpty)
         {
-            var errors = ReviewMessages.Count(progress.Errors.Length, "document");
-            return $"Waits: {errors} with an error, which changes nothing until it is corrected"
-                + (progress.Clusters.IsEmpty ? "" : $"; {done} of {clusters} done");
+            var errors = ReviewMessages.Count(progress.Errors.Length, "invalid manifest");
+            return $"Waiting: {errors} must be corrected before the operator can proceed"
+                + (progress.Clusters.IsEmpty ? "" : $" ({done} of {clusters} done)");
         }
 
-        return stopped > 0 ? $"Waits: {stopped} of {clusters} cannot go on, {done} done" : $"In progress: {done} of {clusters} done";
+        return stopped > 0 ? $"Waiting: {stopped} of {clusters} blocked, {done} done" : $"In progress: {done} of {clusters} done";
     }
 
     private static string Stage(ProgressStage stage) =>
         stage switch
         {
             ProgressStage.NotYetSeen => "not yet observed",
-            ProgressStage.Underway => "under way",
-            ProgressStage.Stopped => "**waits**",
+            ProgressStage.Underway => "in progress",
+            ProgressStage.Stopped => "**waiting**",
             ProgressStage.Done => "done",
-            ProgressStage.Unmanaged => "no longer managed; it keeps running",
-            ProgressStage.OfAnotherShard => "changed by another shard, whose status has it",
-            _ => "changed again by a later commit",
+            ProgressStage.Unmanaged => "still running, but no longer managed",
+            ProgressStage.OfAnotherShard => "handled by another operator shard (see that shard's status)",
+            _ => "superseded by a later commit",
         };
 
     private static string Doing(ClusterProgress cluster)
     {
-        var left = cluster.Remaining.IsDefaultOrEmpty ? "" : $"; {ReviewMessages.Count(cluster.Remaining.Length, "step")} left";
+        var left = cluster.Remaining.IsDefaultOrEmpty ? "" : $" ({ReviewMessages.Count(cluster.Remaining.Length, "step")} left)";
         return cluster.Step is { } step ? Escape(step, 300) + left : "";
     }
 }

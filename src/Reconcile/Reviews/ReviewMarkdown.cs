@@ -44,15 +44,16 @@ public static class ReviewMarkdown
         WriteFindings(text, review, links, longest / 2);
         if (!review.Waves.IsEmpty)
         {
-            text.Append("\n**In waves**\n\n");
+            text.Append("\n**Rollout waves**\n\n");
             text.AppendWhileFits(longest / 2, review.Waves.Select(wave => $"- {Escape(wave, 500)}\n"));
         }
 
         WriteClusters(text, review, longest, links);
         if (review.AsOf is { } seen && review.Clusters.Any(cluster => cluster.Plan is not null))
         {
-            text.Append(CultureInfo.InvariantCulture, $"\n{AsOf}{seen.UtcDateTime:yyyy-MM-dd HH:mm} UTC; edited when it changes.")
-                .Append(links.Page is { } page ? $" [All clusters now]({page})\n" : "\n");
+            text.Append(CultureInfo.InvariantCulture,
+                $"\n{AsOf}{seen.UtcDateTime:yyyy-MM-dd HH:mm} UTC. This comment is updated when the plan changes.")
+                .Append(links.Page is { } page ? $" [Current status of all clusters]({page})\n" : "\n");
         }
 
         return text.ToString();
@@ -78,11 +79,11 @@ public static class ReviewMarkdown
         var withoutDetails = Count(byGravity[details..]);
         text.Append(
             rows < byGravity.Length
-                ? $"\n{withoutRow} of {all} changed clusters are in no row, and {withoutDetails} have no details: a comment has room for "
-                    + $"{longest} characters. "
-                : $"\nThe details of {withoutDetails} of {all} clusters are left out: a comment has room for {longest} characters. "
+                ? $"\nA comment is limited to {longest} characters, so the table omits {withoutRow} of {all} changed clusters, "
+                    + $"and details are omitted for {withoutDetails}. "
+                : $"\nA comment is limited to {longest} characters, so details are omitted for {withoutDetails} of {all} clusters. "
         );
-        text.Append("The gravest are shown; `gitops-operator plan --revision` prints all.\n");
+        text.Append("The riskiest changes are shown. Run `gitops-operator plan --revision` to see all changes.\n");
     }
 
     private static int Count(AlikeClusters[] alike) => alike.Sum(clusters => 1 + clusters.Others.Length);
@@ -112,14 +113,15 @@ public static class ReviewMarkdown
             var written = text.AppendWhileFits(longest, gravest.Select(finding => LineOf(finding, links)));
             if (review.Findings.Length > written)
             {
-                text.Append($"- and {review.Findings.Length - written} more; `gitops-operator validate` prints all\n");
+                text.Append($"- and {review.Findings.Length - written} more. Run `gitops-operator validate` to see all findings\n");
             }
         }
 
         if (review.ErrorsBefore > 0)
         {
             text.Append(
-                $"\n{ReviewMessages.Count(review.ErrorsBefore, "error")} that the target branch has already: see its status branch.\n"
+                $"\nThe target branch already has {ReviewMessages.Count(review.ErrorsBefore, "error")}. "
+                    + "See the status branch for details.\n"
             );
         }
     }

@@ -18,28 +18,28 @@ public static class ReviewMessages
         {
             ReviewVerdict.Invalid when review.Blocker is { } blocker => Blocker(blocker),
             ReviewVerdict.Invalid =>
-                $"Invalid: {Count(review.Findings.Count(IsError), "error")} in the documents; what is broken would change nothing",
-            ReviewVerdict.NothingToDo when changed == 0 => "No cluster is changed",
-            ReviewVerdict.NothingToDo => $"Nothing to do for {OfAll(review)}",
+                $"Invalid: {Count(review.Findings.Count(IsError), "error")} in the manifests. Invalid manifests will not be applied",
+            ReviewVerdict.NothingToDo when changed == 0 => "No clusters are affected",
+            ReviewVerdict.NothingToDo => $"No changes needed for {OfAll(review)}",
             ReviewVerdict.Refused when review.Clusters.Any(IsRefused) =>
-                $"Refused: {review.Clusters.Count(IsRefused)} of {Count(changed, "changed cluster")} may not become what is proposed",
-            ReviewVerdict.Refused => $"Refused: {Count(review.LeftOut.Length, "document")} would not be followed because of a fault",
+                $"Refused: the change is not allowed for {review.Clusters.Count(IsRefused)} of {Count(changed, "changed cluster")}",
+            ReviewVerdict.Refused => $"Refused: {Count(review.LeftOut.Length, "manifest")} would be skipped because of errors",
             ReviewVerdict.Waits =>
-                $"Waits: {review.Clusters.Count(Waits)} of {Count(changed, "changed cluster")} cannot go all the way now",
+                $"Waiting: {review.Clusters.Count(Waits)} of {Count(changed, "changed cluster")} cannot be fully updated yet",
             ReviewVerdict.LetsGo => $"Stops managing {review.Clusters.Count(cluster => cluster.Change == DocumentChange.Removed)} of "
-                + $"{Count(review.ClustersInAll, "cluster")}, left running"
-                + (Steps(review) is > 0 and var steps ? $"; and {Count(steps, "step")} for others" : ""),
+                + $"{Count(review.ClustersInAll, "cluster")}, which will keep running"
+                + (Steps(review) is > 0 and var steps ? $". Also runs {Count(steps, "step")} on other clusters" : ""),
             ReviewVerdict.NeedsApproval => "Needs approval: "
                 + (
                     review.Held
                     ?? $"{review.Clusters.Count(cluster => cluster.NeedsApproval)} of {Count(changed, "changed cluster")} would lose data, "
-                        + "and no document approves it"
+                        + "and the data loss has not been approved"
                 ),
             ReviewVerdict.Irreversible => $"Cannot be undone: {Named(review.Steps.Where(step => !step.Reversible))}",
             ReviewVerdict.Outage => $"Outage: {Named(review.Steps.Where(step => step.Risk == RiskClass.Outage))}",
-            ReviewVerdict.Unplanned => $"Valid: {OfAll(review)}; not planned on live state",
+            ReviewVerdict.Unplanned => $"Valid: {OfAll(review)} changed, but not checked against the live state",
             ReviewVerdict.Safe => $"Safe: {Count(Steps(review), "step")} for {OfAll(review)}",
-            _ => throw new ArgumentOutOfRangeException(nameof(review), review.Verdict, "A verdict without words"),
+            _ => throw new ArgumentOutOfRangeException(nameof(review), review.Verdict, "Unknown review verdict"),
         };
     }
 
@@ -47,8 +47,8 @@ public static class ReviewMessages
 
     private static string Blocker(ReviewBlocker blocker) =>
         blocker.By.Kind == ProposalBlockers.MergeConflict
-            ? $"Conflict: the branch does not merge, {Files(blocker.Places)} changed on both sides"
-            : "Unreadable: what the merge would give cannot be read";
+            ? $"Conflict: cannot merge, because both branches changed {Files(blocker.Places)}"
+            : "Unreadable: cannot read the result of the merge";
 
     /// <summary>Summarizes the files in one line, because a commit status cannot display a list.</summary>
     private static string Files(ImmutableArray<string> places) =>
@@ -60,8 +60,8 @@ public static class ReviewMessages
 
     private static string Named(IEnumerable<PlannedStep> steps) =>
         steps.ToArray() is [var first, .. var others]
-            ? $"{first.Sentence}{(others.Length > 0 ? $"; and {Count(others.Length, "more step")}" : "")}"
-            : throw new ArgumentException("A verdict about steps needs one", nameof(steps));
+            ? $"{first.Sentence}{(others.Length > 0 ? $" (and {Count(others.Length, "more step")})" : "")}"
+            : throw new ArgumentException("This verdict requires at least one step", nameof(steps));
 
     private static int Steps(Review review) => review.Clusters.Sum(cluster => cluster.Plan?.MajorSteps.Count() ?? 0);
 

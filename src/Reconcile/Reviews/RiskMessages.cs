@@ -17,7 +17,7 @@ internal static class RiskMessages
             { Change: DocumentChange.Removed } => "keeps running, **no longer managed**",
             { Error: not null } => "unknown",
             { Plan: null } => "not planned",
-            { Plan.Verdict: PlanVerdict.Waits } => "waits",
+            { Plan.Verdict: PlanVerdict.Waits } => "waiting",
             _ => Describe(review.Plan),
         };
 
@@ -26,7 +26,7 @@ internal static class RiskMessages
         var deleted = plan.Steps.Where(step => step.Risk == RiskClass.Data).Select(step => step.Subject).Distinct().ToArray();
         string[] words =
         [
-            .. deleted.Length > 0 ? [$"**deletes** what {Named(deleted)} stored"] : Array.Empty<string>(),
+            .. deleted.Length > 0 ? [$"**deletes** the data of {Named(deleted)}"] : Array.Empty<string>(),
             .. plan.Steps.Any(step => !step.Reversible && step.Risk != RiskClass.Data) ? ["**cannot be undone**"] : Array.Empty<string>(),
             .. plan
                 .Steps.Where(step => step.Risk == RiskClass.Outage)
@@ -71,7 +71,7 @@ internal static class RiskMessages
         }
     }
 
-    private static string Less(int before, int now) => now == 0 ? "no failure" : $"{ReviewMessages.Count(before - now, "failure")} less";
+    private static string Less(int before, int now) => now == 0 ? "no failures" : ReviewMessages.Count(before - now, "fewer failure");
 
     private static string Named(string[] subjects) =>
         MarkdownText.Escape(string.Join(", ", subjects.Take(MaxNamed)))

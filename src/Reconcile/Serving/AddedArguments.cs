@@ -72,7 +72,7 @@ public sealed class AddedArguments(ProgramFlags flags, IReadOnlyDictionary<strin
             }
             else if (flag != name)
             {
-                findings.Warn(at.Location, field, $"{Shown.Quoted(name)} has a value in it; give that as value: …", rule);
+                findings.Warn(at.Location, field, $"{Shown.Quoted(name)} includes a value. Move the value to the value field", rule);
             }
         }
 
@@ -93,13 +93,13 @@ public sealed class AddedArguments(ProgramFlags flags, IReadOnlyDictionary<strin
     {
         if (argument.StartsWith('-'))
         {
-            return $"{Shown.Quoted(argument)} begins with a dash; give {Shown.Quoted(argument.TrimStart('-'))} alone";
+            return $"{Shown.Quoted(argument)} must not start with a dash. Use {Shown.Quoted(argument.TrimStart('-'))}";
         }
 
         var name = flags.NameOf(argument);
         if (flags.TypeOf(name) == "end")
         {
-            return $"with --{argument} {flags.Program} writes something and ends; remove it";
+            return $"--{argument} makes {flags.Program} print output and exit. Remove the flag";
         }
 
         if (FaultOfMode(name) is { } fault)
@@ -112,12 +112,12 @@ public sealed class AddedArguments(ProgramFlags flags, IReadOnlyDictionary<strin
             return null;
         }
 
-        var instead = given.Field.Length == 0 ? "remove it" : $"give spec.{given.Field} instead";
-        return $"--{argument} is given by the operator, and {flags.Program} does not start with a flag that is there twice; {instead}";
+        var instead = given.Field.Length == 0 ? "Remove the flag" : $"Set spec.{given.Field} instead";
+        return $"the operator already sets --{argument}, and {flags.Program} fails to start if a flag is repeated. {instead}";
     }
 
     private string? FaultOfRepetition(string argument, bool isFirst) =>
         isFirst || flags.TypeOf(flags.NameOf(argument)) is null or "list"
             ? null
-            : $"--{argument} is there twice, and {flags.Program} does not start with it; remove one of them";
+            : $"duplicate flag --{argument} prevents {flags.Program} from starting. Remove one of the entries";
 }

@@ -13,7 +13,8 @@ public static class ImageParts
     {
         var end = path.LastIndexOf('.') + 1;
         return Names.Contains(path[end..])
-            ? $"has no effect, so that another image may run than is meant; write the whole as {path[..end]}image, such as "
+            ? "is ignored, so the pods may run a different image than you intended. "
+                + $"Set the full image reference in {path[..end]}image, such as "
                 + "registry.example.com/name:v1.2.3"
             : null;
     }

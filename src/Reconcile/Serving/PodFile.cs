@@ -77,8 +77,8 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
             }
             catch (CryptographicException)
             {
-                return $"{certificate.Section}: {key.Entry.In(@namespace)} is not the key of the certificate in "
-                    + $"{certificate.Entry.In(@namespace)}, or is encrypted";
+                return $"{certificate.Section}: the private key ({key.Entry.In(@namespace)}) is encrypted or does not match the "
+                    + $"certificate ({certificate.Entry.In(@namespace)})";
             }
         }
 

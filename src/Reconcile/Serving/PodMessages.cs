@@ -68,7 +68,7 @@ public static partial class PodMessages
         return
             pod.Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" })
                 is { Message: { Length: > 0 } unscheduled }
-            ? $"no node takes its pod: {Cut(unscheduled)}"
+            ? $"the pod cannot be scheduled: {Cut(unscheduled)}"
             : null;
     }
 
@@ -99,16 +99,16 @@ public static partial class PodMessages
         }
 
         return lines.Any(line => line.StartsWith("--", StringComparison.Ordinal))
-            ? "it does not take its arguments and shows its help; its log begins with the reason (kubectl logs --previous)"
+            ? "invalid command-line arguments. See the start of the log for the reason (kubectl logs --previous)"
             : Cut(Plain(lines.LastOrDefault() ?? ""));
     }
 
     private static string DescribeTermination(V1ContainerStateTerminated end)
     {
-        var how = string.Create(CultureInfo.InvariantCulture, $"its process ended with {end.ExitCode}");
+        var how = string.Create(CultureInfo.InvariantCulture, $"the process exited with code {end.ExitCode}");
         if (end.Reason is { Length: > 0 } reason and not "Error")
         {
-            return $"{how}, {reason}";
+            return $"{how} ({reason})";
         }
 
         return end.Message is { Length: > 0 } words ? $"{how}: {ErrorIn(words)}" : how;
@@ -118,7 +118,7 @@ public static partial class PodMessages
     {
         if (waiting.Reason is "ErrImagePull" or "ImagePullBackOff")
         {
-            return $"ErrImagePull: image {image} cannot be pulled";
+            return $"ErrImagePull: cannot pull image {image}";
         }
 
         return waiting.Message is { Length: > 0 } message ? $"{waiting.Reason}: {Cut(message)}" : waiting.Reason;

@@ -60,19 +60,19 @@ public sealed partial class ProgramFlags
         {
             return release.CompareTo(Newest) > 0
                 ? null
-                : $"{Program} {release.Major}.{release.Minor} has no flag --{argument}, and does not start with it; "
+                : $"{Program} {release.Major}.{release.Minor} does not support the flag --{argument} and would fail to start. "
                     + Hint(argument, flag => flag.IsIn(release));
         }
 
-        var missing = $"{Program} {release.Major}.{release.Minor} has no flag --{argument}";
+        var missing = $"{Program} {release.Major}.{release.Minor} does not support the flag --{argument}";
         if (release.CompareTo(flag.First) < 0)
         {
-            return $"{missing}, which came with {flag.First.Major}.{flag.First.Minor}; remove it, or give a newer version";
+            return $"{missing}, which was added in {flag.First.Major}.{flag.First.Minor}. Remove the flag, or use a newer version";
         }
 
         if (release.CompareTo(flag.Last) > 0 && flag.Last != Newest)
         {
-            return $"{missing} any more: {flag.Last.Major}.{flag.Last.Minor} was the last; remove it";
+            return $"{missing}, which was removed after {flag.Last.Major}.{flag.Last.Minor}. Remove the flag";
         }
 
         return RefusedValue(argument, flag, hasValue);
@@ -90,25 +90,26 @@ public sealed partial class ProgramFlags
             return RefusedValue(argument, flag, hasValue);
         }
 
-        return $"no release of {Program} up to {Newest.Major}.{Newest.Minor} has a flag --{argument}, and none of them starts with it; "
+        return $"unknown flag --{argument}. {Program} {Newest.Major}.{Newest.Minor} and all earlier releases fail to start with this flag. "
             + Hint(argument, flag => flag.Last == Newest);
     }
 
     private string? RefusedValue(string argument, Flag flag, bool hasValue)
     {
-        var negation = argument == flag.Name ? $", or name it {Negation}{flag.Name} for false" : "";
+        var negation = argument == flag.Name ? $". To turn the option off, use {Negation}{flag.Name}" : "";
         return flag.Type switch
         {
-            "boolean" when hasValue => $"--{argument} takes no value, and {Program} does not start with one; remove the value{negation}",
-            "text" or "list" when !hasValue => $"--{argument} needs a value, and {Program} does not start without one; give value: …",
+            "boolean" when hasValue =>
+                $"--{argument} does not accept a value, so {Program} would fail to start. Remove the value{negation}",
+            "text" or "list" when !hasValue => $"--{argument} requires a value, so {Program} would fail to start. Set the value field",
             _ => null,
         };
     }
 
     private string Hint(string name, Func<Flag, bool> isCandidate) =>
         NearestName.Find(name, [.. _known.Values.Where(isCandidate).Select(flag => flag.Name)]) is { } nearest
-            ? $"did you mean {nearest}?"
-            : "its --help lists those that it has";
+            ? $"Did you mean {nearest}?"
+            : "Run the program with --help to list the supported flags";
 
     private static IEnumerable<Flag> Read(Type assemblyOf, string resource)
     {

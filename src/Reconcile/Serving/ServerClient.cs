@@ -123,7 +123,7 @@ public sealed class ServerClient : IDisposable
             {
                 HttpStatusCode.OK => null,
                 HttpStatusCode.InternalServerError => said,
-                _ => throw new ServerCallException($"{root}-/reload answered {(int)answer.StatusCode}: {said}"),
+                _ => throw new ServerCallException($"{root}-/reload returned HTTP {(int)answer.StatusCode}: {said}"),
             };
         }
         catch (Exception e) when (IsSilence(e, cancellationToken))

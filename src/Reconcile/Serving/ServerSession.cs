@@ -76,7 +76,7 @@ public sealed class ServerSession
         _bytes += more;
         return _bytes <= MaxBytes
             ? _memory.GrowAsync(_claim, _bytes, cancellationToken)
-            : throw new IOException($"{_root} answers with more than {MaxBytes >> 20} MiB");
+            : throw new IOException($"{_root} returned more than {MaxBytes >> 20} MiB");
     }
 
     private static long CountTokens(ReadOnlySpan<byte> json)

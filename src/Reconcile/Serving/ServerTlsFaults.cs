@@ -63,7 +63,8 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
             {
                 spec.Error(
                     "listenLocal",
-                    "contradicts web.tlsConfig: what asks within the pod, as its probes do, asks in plain text; remove one of them",
+                    "cannot be combined with web.tlsConfig, because probes and other clients inside the pod use plain HTTP. "
+                        + "Remove one of the two fields",
                     program.Rule
                 );
             }
@@ -74,8 +75,8 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
     {
         CheckPair();
         CheckOnce("cert", "certFile", "the certificate");
-        CheckOnce("keySecret", "keyFile", "its key");
-        CheckOnce("client_ca", "clientCAFile", "the authority of clients");
+        CheckOnce("keySecret", "keyFile", "the private key");
+        CheckOnce("client_ca", "clientCAFile", "the client CA");
         CheckClients();
         CheckVersions();
         CheckList("curvePreferences", Curves);
@@ -88,19 +89,19 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
         var hasKey = IsGiven("keySecret") || IsGiven("keyFile");
         if (!hasCertificate && IsGiven("keySecret"))
         {
-            Error("keySecret", "a key needs its certificate; give cert: {secret: {name: …, key: …}}");
+            Error("keySecret", "the private key has no certificate. Set cert: {secret: {name: …, key: …}}");
         }
         else if (!hasCertificate)
         {
-            Error("cert", "missing; a server cannot encrypt without a certificate; give cert or certFile");
+            Error("cert", "missing TLS certificate. Set cert or certFile");
         }
         else if (!hasKey && IsGiven("cert"))
         {
-            Error("cert", "a certificate needs its key; give keySecret: {name: …, key: …}");
+            Error("cert", "the certificate has no private key. Set keySecret: {name: …, key: …}");
         }
         else if (!hasKey)
         {
-            Error("keyFile", "missing; a certificate needs its key; give keySecret or keyFile");
+            Error("keyFile", "missing private key for the certificate. Set keySecret or keyFile");
         }
     }
 
@@ -108,7 +109,7 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
     {
         if (IsGiven(entry) && IsGiven(file))
         {
-            Error(file, $"contradicts {entry}: both say where {what} is; remove one of them");
+            Error(file, $"cannot be combined with {entry}, because both fields specify {what}. Remove one of the two fields");
         }
     }
 
@@ -119,20 +120,20 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
         {
             Error(
                 "clientAuthType",
-                $"{type} refuses the kubelet's probes, which have no certificate, and the pods would never be ready; give "
-                    + "VerifyClientCertIfGiven, and let a proxy in containers or a NetworkPolicy keep out who has none"
+                $"{type} rejects the kubelet's probes, which have no client certificate, so the pods would never become ready. "
+                    + "Use VerifyClientCertIfGiven, and block clients that have no certificate with a sidecar proxy or a NetworkPolicy"
             );
         }
         else if (type.Length > 0 && !Optional.Contains(type) && !Required.Contains(type))
         {
             var allowed = program.IsProbed ? Optional : [.. Optional, .. Required];
-            Error("clientAuthType", $"{Shown.Quoted(type)} is not taken; give one of {string.Join(", ", allowed)}");
+            Error("clientAuthType", $"invalid value {Shown.Quoted(type)}. Use one of {string.Join(", ", allowed)}");
         }
         else if (type is "" or "NoClientCert" && (IsGiven("client_ca") || IsGiven("clientCAFile")))
         {
             Error(
                 "clientAuthType",
-                $"missing; {program.Name} does not start with an authority of clients alone; give "
+                $"must enable client authentication if a client CA is set, or {program.Name} fails to start. Use "
                     + (program.IsProbed ? "VerifyClientCertIfGiven" : "RequireAndVerifyClientCert")
             );
         }
@@ -144,7 +145,7 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
         {
             if (Text(field) is { Length: > 0 } given && !Versions.Contains(given))
             {
-                Error(field, $"{Shown.Quoted(given)} is not taken; give one of {string.Join(", ", Versions)}");
+                Error(field, $"invalid TLS version {Shown.Quoted(given)}. Use one of {string.Join(", ", Versions)}");
                 return;
             }
         }
@@ -153,11 +154,11 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
         var most = Array.IndexOf(Versions, Text("maxVersion") ?? "");
         if (program.IsProbed && most is 0 or 1)
         {
-            Error("maxVersion", "the kubelet's probes speak TLS 1.2 and later, and the pods would never be ready; give TLS12 or TLS13");
+            Error("maxVersion", "the kubelet's probes require TLS 1.2 or later, so the pods would never become ready. Use TLS12 or TLS13");
         }
         else if (most >= 0 && least > most)
         {
-            Error("maxVersion", "is below minVersion, and nobody could connect; raise it, or remove it");
+            Error("maxVersion", "is lower than minVersion, so no client could connect. Raise or remove maxVersion");
         }
     }
 
@@ -170,7 +171,7 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
                 findings.Error(
                     item.Location,
                     $"{path}.{field}[{index}]",
-                    $"{Shown.Quoted(text)} is none that this version of {program.Name} takes; give one of {string.Join(", ", allowed)}",
+                    $"this version of {program.Name} does not support {Shown.Quoted(text)}. Use one of {string.Join(", ", allowed)}",
                     program.Rule
                 );
             }

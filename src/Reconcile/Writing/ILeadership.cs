@@ -38,4 +38,4 @@ public static class Leadership
 
 /// <summary>Thrown instead of sending a change when this replica is not the leader or its leadership is uncertain.</summary>
 public sealed class LeadershipLostException()
-    : Exception("this operator does not hold the lease for certain, so it changes nothing; the holder of the lease is active");
+    : Exception("this operator replica cannot confirm that it holds the leader lease. Only the leader makes changes");

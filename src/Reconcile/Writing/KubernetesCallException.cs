@@ -24,11 +24,11 @@ public sealed class KubernetesCallException(string what, HttpOperationException 
             using var status = JsonDocument.Parse(body ?? "");
             return status.RootElement.ValueKind == JsonValueKind.Object && status.RootElement.TryGetProperty("message", out var message)
                 ? message.ToString()
-                : "without a reason";
+                : "(no error message)";
         }
         catch (JsonException)
         {
-            return body is { Length: > 0 } ? body[..Math.Min(body.Length, 200)] : "without a reason";
+            return body is { Length: > 0 } ? body[..Math.Min(body.Length, 200)] : "(no error message)";
         }
     }
 }
@@ -38,5 +38,6 @@ public sealed class KubernetesCallException(string what, HttpOperationException 
 /// </summary>
 public sealed class ForeignObjectException(string kind, ObjectKey key)
     : Exception(
-        $"{kind}/{key} exists and is not managed by this operator, so it is left alone. " + ReconcileBlockers.ForeignObjectsRemediation
+        $"{kind}/{key} exists and is not managed by this operator, so the operator does "
+            + "not modify it. " + ReconcileBlockers.ForeignObjectsRemediation
     );

@@ -44,7 +44,7 @@ public sealed partial class OwnedObjects
                 new { metadata = new { labels = pod.Metadata.Labels } },
                 cancellationToken
             ),
-            _ => throw new NotSupportedException($"No way is known to put a {rendered.Kind} back"),
+            _ => throw new NotSupportedException($"Cannot revert objects of kind {rendered.Kind}"),
         };
 
         async Task WholeAsync<T>(WritableKind<T> kind, T whole)

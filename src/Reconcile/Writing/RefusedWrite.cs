@@ -10,21 +10,23 @@ namespace GitOpsOperator.Reconcile.Writing;
 public static class RefusedWrite
 {
     private const string GiveTheRight =
-        "Give the named user that right, or change the quota or policy that the message names; it is tried again automatically. "
-        + "gitops-operator check --config FILE --service-account NAMESPACE/NAME, with the operator's configuration and account, "
-        + "says which rights are missing and how to give them. A namespace that does not exist is refused in the same way: create it first";
+        "Grant the missing permission to the user in the error message, or change the quota or policy that the message names. "
+            + "The operator retries automatically. To list missing permissions and how to grant them, "
+            + "run gitops-operator check --config FILE --service-account NAMESPACE/NAME with the operator's configuration and service "
+            + "account. A missing namespace causes the same error, so make sure that the namespace exists";
 
     private const string DoAsThePolicySays =
-        "Do what the message of the policy or webhook asks for, or commit a document that it allows; it is tried again automatically";
+        "Follow the instructions in the message from the admission policy or webhook, or commit a compliant manifest. "
+            + "The operator retries automatically";
 
     /// <summary>The text with which <see cref="OwnedObjects.GrowClaimAsync"/> starts to describe its request in error messages.</summary>
-    internal const string EnlargeClaim = "enlarge PersistentVolumeClaim/";
+    internal const string EnlargeClaim = "expand PersistentVolumeClaim/";
 
     private const string GiveAnotherVolume =
-        "Put the former size of the volume back, or give the storage class allowVolumeExpansion: true where its volumes can be enlarged; "
-        + "it is tried again automatically";
+        "Restore the previous volume size, or set allowVolumeExpansion: true on the StorageClass if its volumes can be expanded. "
+            + "The operator retries automatically";
 
-    private const string CorrectTheField = "Correct the named field in the document; it is tried again automatically";
+    private const string CorrectTheField = "Correct the rejected field in the manifest. The operator retries automatically";
 
     /// <summary>Returns the blocker for a rejected write, or null if the error does not need a user's intervention.</summary>
     /// <param name="space">The cluster's namespace.</param>
@@ -65,8 +67,9 @@ public static class RefusedWrite
     public static Blocker MissingNamespace(string space) =>
         new(
             ReconcileBlockers.NamespaceMissing,
-            $"there is no namespace {space}",
-            $"Create it (kubectl create namespace {space}), and the cluster begins automatically; or give another metadata.namespace"
+            $"namespace {space} does not exist",
+            $"Create the namespace (kubectl create namespace {space}), or change metadata.namespace. "
+                + "The operator then creates the cluster automatically"
         );
 
     /// <summary>Recognizes the API server's messages for policies ("denied request: …") and for webhooks ("denied the request").</summary>

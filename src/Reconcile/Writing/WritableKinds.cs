@@ -27,5 +27,5 @@ public sealed class WritableKinds(IKubernetes client, KubernetesView view)
 
     private WritableKind<T> Writable<T>(CachedKind<T>? copy)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        new(client, copy ?? throw new InvalidOperationException($"This view does not watch {typeof(T).Name}, so none can be written"));
+        new(client, copy ?? throw new InvalidOperationException($"Cannot write {typeof(T).Name}: this view does not watch that kind"));
 }

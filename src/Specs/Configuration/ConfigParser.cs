@@ -37,7 +37,7 @@ public static class ConfigParser
         }
         catch (YamlException broken)
         {
-            throw new InvalidDataException($"is not well-formed YAML (line {broken.Start.Line}, column {broken.Start.Column})");
+            throw new InvalidDataException($"is not valid YAML (line {broken.Start.Line}, column {broken.Start.Column})");
         }
     }
 
@@ -86,9 +86,9 @@ public static class ConfigParser
         }
     }
 
-    private static InvalidDataException NoText() => new("has a key that is no text");
+    private static InvalidDataException NoText() => new("has a key that is not a string");
 
-    private static InvalidDataException TooLarge() => new($"holds more than {MaxNodes} values or {MaxLevels} levels");
+    private static InvalidDataException TooLarge() => new($"has more than {MaxNodes} values or more than {MaxLevels} levels of nesting");
 
     private static ConfigNode Convert(YamlNode node, ref int nodes, int level)
     {
@@ -122,7 +122,7 @@ public static class ConfigParser
                     isText: scalar.Style is not ScalarStyle.Plain || scalar.Value is { Length: > 0 } text && !IsOneToken(text)
                 );
             default:
-                throw new InvalidDataException("holds an alias without an anchor");
+                throw new InvalidDataException("has a YAML alias without a matching anchor");
         }
     }
 

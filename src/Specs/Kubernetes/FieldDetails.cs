@@ -64,6 +64,6 @@ public sealed record FieldDetails
             ["patch"] => this with { IsPatch = true },
             ["schema", var yaml] => this with { Schema = yaml },
             ["optional-in-schema"] => this with { IsOptionalInSchema = true },
-            _ => throw new FormatException($"a table of fields has the line \"{line}\", which is no detail of a field"),
+            _ => throw new FormatException($"invalid detail line in the field table: \"{line}\""),
         };
 }

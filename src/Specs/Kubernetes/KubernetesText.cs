@@ -10,7 +10,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static partial class KubernetesText
 {
     private const string HostAllowed =
-        "give at most 253 lower-case letters, digits, hyphens and dots, with a letter or digit around each dot";
+        "use at most 253 lowercase letters, digits, hyphens and dots, with a letter or digit on both sides of each dot";
 
     /// <summary>
     /// The maximum length of a ConfigMap or Secret key. Kubernetes allows 253 characters, but the operator adds five characters to the
@@ -20,19 +20,20 @@ internal static partial class KubernetesText
 
     public static readonly ImmutableArray<TextFormat> Formats =
     [
-        new("address", IsAddress, "give an IP address such as 10.0.0.1 or 2001:db8::1") { TakesEmpty = false },
-        new("image", text => !text.Any(char.IsWhiteSpace), "give the name of an image, without blanks"),
-        new("range", text => TryReadRange(text, out _, out _), "give addresses such as 10.0.0.0/8 or 2001:db8::/32") { TakesEmpty = false },
+        new("address", IsAddress, "specify an IP address such as 10.0.0.1 or 2001:db8::1") { TakesEmpty = false },
+        new("image", text => !text.Any(char.IsWhiteSpace), "specify an image name without spaces"),
+        new("range", text => TryReadRange(text, out _, out _),
+            "specify a CIDR range such as 10.0.0.0/8 or 2001:db8::/32") { TakesEmpty = false },
         new("host", IsHost, HostAllowed),
         new("object", IsHost, HostAllowed) { TakesEmpty = false },
         new(
             "key",
             text => text.Length <= LongestKey && Key().IsMatch(text),
-            $"give at most {LongestKey} letters, digits, '-', '_' and '.'"
+            $"use at most {LongestKey} letters, digits, '-', '_' and '.'"
         ),
-        new("namespace", IsDnsLabel, "give the name of a namespace") { TakesEmpty = false },
-        new("label", IsLabelKey, "give the key of a label, such as disk or example.com/disk"),
-        new("search", IsSearchDomain, "give a domain such as svc.cluster.local") { TakesEmpty = false },
+        new("namespace", IsDnsLabel, "specify a valid namespace name") { TakesEmpty = false },
+        new("label", IsLabelKey, "specify a label key, such as disk or example.com/disk"),
+        new("search", IsSearchDomain, "specify a domain such as svc.cluster.local") { TakesEmpty = false },
     ];
 
     /// <summary>Parses a CIDR range (<c>ADDRESS/BITS</c>). The address may have bits set beyond the prefix.</summary>

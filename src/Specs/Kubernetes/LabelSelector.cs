@@ -37,7 +37,7 @@ public readonly record struct LabelSelector(SpecNode Selector)
                 "Exists" => (value is not null, $"{label} is set"),
                 "DoesNotExist" => (value is null, $"{label} is not set"),
                 // Kubernetes rejects unknown selector operators, so treat such a condition as not satisfied.
-                _ => (false, $"{label} {operation}, which is no operator of Kubernetes"),
+                _ => (false, $"{label} {operation} (unknown selector operator)"),
             };
             if (!matches)
             {

@@ -59,7 +59,7 @@ internal static class OwnScalar
         }
 
         var advice = field.Details.ShowsRange ? $"{field.Advice}, from {least} to {most}" : field.Advice;
-        fields.Error(field.Name, FindRefusal(field, text) ?? $"{Shown.Shorten(text)} is out of range; {advice}", rule);
+        fields.Error(field.Name, FindRefusal(field, text) ?? $"{Shown.Shorten(text)} is out of range. {Shown.AsSentence(advice)}", rule);
         return null;
     }
 
@@ -76,7 +76,7 @@ internal static class OwnScalar
             return text;
         }
 
-        fields.Error(field.Name, $"{Shown.Quoted(text)} is no such duration; {field.Advice}", rule);
+        fields.Error(field.Name, $"invalid duration {Shown.Quoted(text)}. {Shown.AsSentence(field.Advice)}", rule);
         return null;
     }
 
@@ -105,12 +105,12 @@ internal static class OwnScalar
             _ => null,
         };
 
-        string Describe() => $"{Shown.Quoted(text)} {field.Details.Fault}; {field.Advice}";
+        string Describe() => $"{Shown.Quoted(text)} {field.Details.Fault}. {Shown.AsSentence(field.Advice)}";
     }
 
     private static (string Least, string Most) GetRange(FieldDefinition field) =>
-        field.Details.Range ?? throw new InvalidOperationException($"the table of fields gives {field.Name} no range");
+        field.Details.Range ?? throw new InvalidOperationException($"missing range for {field.Name} in the field table");
 
     private static TimeSpan ParseBound(string text) =>
-        Duration.TryParse(text, out var bound) ? bound : throw new FormatException($"the table of fields has {text} for a duration");
+        Duration.TryParse(text, out var bound) ? bound : throw new FormatException($"invalid duration {text} in the field table");
 }

@@ -79,18 +79,18 @@ public static class PodPrivileges
 
     /// <summary>Maps the name of each privilege to its description.</summary>
     public static readonly ImmutableSortedDictionary<string, string> Names = ImmutableSortedDictionary.CreateRange<string, string>([
-        new("appArmor", "freedom from the runtime's AppArmor profile"),
-        new("capabilities", "Linux capabilities beyond those that a container has"),
-        new("hostNamespaces", "the node's network, processes or memory"),
-        new("hostPath", "a folder of the node"),
-        new("hostPorts", "a port of the node"),
-        new("hostProbes", "probes and hooks that the kubelet sends to any host"),
-        new("privileged", "all that root of the node may"),
-        new("procMount", "/proc unmasked"),
-        new("seLinux", "an SELinux type, user or role of another kind"),
-        new("seccomp", "freedom from the runtime's seccomp profile"),
-        new("sysctls", "settings of the node's kernel"),
-        new("systemPriority", "a priority by which any other pod is displaced"),
+        new("appArmor", "an exemption from the container runtime's AppArmor profile"),
+        new("capabilities", "Linux capabilities beyond the container defaults"),
+        new("hostNamespaces", "access to the node's network, process or IPC namespace"),
+        new("hostPath", "access to a directory on the node"),
+        new("hostPorts", "a port on the node"),
+        new("hostProbes", "a probe or hook that the kubelet sends to an arbitrary host"),
+        new("privileged", "full root access to the node"),
+        new("procMount", "an unmasked /proc file system"),
+        new("seLinux", "a custom SELinux type, user or role"),
+        new("seccomp", "an exemption from the container runtime's seccomp profile"),
+        new("sysctls", "changes to the node's kernel settings"),
+        new("systemPriority", "a system priority that can preempt any other pod"),
     ]);
 
     /// <summary>Returns the privileges that a partial PodSpec requests.</summary>

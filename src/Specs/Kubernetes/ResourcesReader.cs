@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
@@ -57,7 +58,7 @@ public static class ResourcesReader
                     list.Findings.Error(
                         list.LocationOf(name),
                         list.PathOf(name),
-                        $"no resource of a container; {NearestName.Hint(name, Known)}",
+                        $"unknown container resource. {Shown.AsSentence(NearestName.Hint(name, Known))}",
                         DocumentRules.ResourceName
                     );
                 }

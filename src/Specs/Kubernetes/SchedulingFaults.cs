@@ -50,26 +50,27 @@ internal static class SchedulingFaults
             && values.Count == 1
             && condition["key"].TextOf() == "metadata.name"
                 ? default(StructureFault?)
-                : StructureFault.Value(condition, "key", "the one field is metadata.name; compare it by In or NotIn with one name"),
+                : StructureFault.Value(condition, "key",
+                    "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value"),
             "In" or "NotIn" when values.Count == 0 => StructureFault.Value(
                 condition,
                 "values",
-                $"missing; {comparison} compares with a list of values, and for any value it is Exists or DoesNotExist"
+                $"operator {comparison} requires at least one value. To check only whether the label is set, use Exists or DoesNotExist"
             ),
             "Exists" or "DoesNotExist" when values.Count > 0 => StructureFault.Value(
                 condition,
                 "values",
-                $"{comparison} takes none; give In or NotIn to compare with them"
+                $"must be empty if operator is {comparison}. To match specific values, use In or NotIn"
             ),
             "Gt" or "Lt" when !isOfNodes => StructureFault.Value(
                 condition,
                 "operator",
-                $"{comparison} is for labels of nodes alone; give one of In, NotIn, Exists, DoesNotExist"
+                $"{comparison} is valid only for node labels. Use one of In, NotIn, Exists, DoesNotExist"
             ),
             "Gt" or "Lt" when values.Count != 1 => StructureFault.Value(
                 condition,
                 "values",
-                $"{comparison} compares with one number; give a list of one, such as [\"4\"]"
+                $"operator {comparison} requires a list with exactly one number, such as [\"4\"]"
             ),
             _ => null,
         };
@@ -102,8 +103,8 @@ internal static class SchedulingFaults
         new(
             field,
             value,
-            $"{Shown.Quoted(value.TextOf()!)} is no value of a label; give at most 63 letters, digits, '-', '_' and '.', a letter or digit "
-                + "at both ends",
+            $"invalid label value {Shown.Quoted(value.TextOf()!)}. Use at most 63 letters, digits, '-', '_' and '.', "
+                + "and start and end with a letter or digit",
             DocumentRules.FieldValue
         );
 
@@ -112,11 +113,11 @@ internal static class SchedulingFaults
         var fields = peer.GetSetEntries().Count();
         if (fields == 0)
         {
-            return [StructureFault.Value(peer, "podSelector", "nobody is named; give a selector, {} for all, or an ipBlock")];
+            return [StructureFault.Value(peer, "podSelector", "the peer is empty. Specify a selector ({} matches all pods) or an ipBlock")];
         }
 
         return peer["ipBlock"] is YamlMapping && fields > 1
-            ? [StructureFault.Value(peer, "ipBlock", "stands alone; give pods as an entry of their own")]
+            ? [StructureFault.Value(peer, "ipBlock", "cannot be combined with a selector. Move the selector to a separate list item")]
             : [];
     }
 
@@ -137,7 +138,7 @@ internal static class SchedulingFaults
             .Select(item => new StructureFault(
                 "except",
                 item,
-                $"{Shown.Quoted(item.TextOf()!)} is no part of {cidr}",
+                $"{Shown.Quoted(item.TextOf()!)} must be a smaller range within {cidr}",
                 DocumentRules.FieldValue
             ));
     }
@@ -155,7 +156,7 @@ internal static class SchedulingFaults
             ? []
             : ((string[])["matchLabelKeys", "mismatchLabelKeys"])
                 .Where(field => term[field].HasItems())
-                .Select(field => StructureFault.Value(term, field, "narrows down labelSelector, which is missing"));
+                .Select(field => StructureFault.Value(term, field, "requires labelSelector, which is not set"));
 
     private static IEnumerable<StructureFault> OfToleration(YamlMapping toleration)
     {
@@ -172,17 +173,18 @@ internal static class SchedulingFaults
 
         if (comparison == "Exists" && value.Length > 0)
         {
-            yield return StructureFault.Value(toleration, "value", "Exists takes none; give Equal to compare with it");
+            yield return StructureFault.Value(toleration, "value",
+                "must be empty if operator is Exists. To match a value, set operator: Equal");
         }
 
         if (!KubernetesText.IsLabelValue(value))
         {
-            yield return StructureFault.Value(toleration, "value", $"{Shown.Quoted(value)} is no value that a taint can have");
+            yield return StructureFault.Value(toleration, "value", $"invalid taint value {Shown.Quoted(value)}");
         }
 
         if (toleration["tolerationSeconds"].TextOf() is not null && toleration["effect"].TextOf() != "NoExecute")
         {
-            yield return StructureFault.Value(toleration, "tolerationSeconds", "is for the effect NoExecute");
+            yield return StructureFault.Value(toleration, "tolerationSeconds", "can be set only if effect is NoExecute");
         }
     }
 }

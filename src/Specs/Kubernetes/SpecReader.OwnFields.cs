@@ -110,7 +110,7 @@ public sealed partial class SpecReader
     {
         if (field.Details.RefusesNull && fields.Mapping[field.Name] is YamlScalar { Type: ScalarType.Null })
         {
-            fields.Error(field.Name, $"has no value; {field.Advice}", rule);
+            fields.Error(field.Name, $"missing value. {Shown.AsSentence(field.Advice)}", rule);
         }
 
         if (fields.Nested(field.Name, field.Advice) is not { } nested)
@@ -166,7 +166,8 @@ public sealed partial class SpecReader
             return items;
         }
 
-        fields.Error(field.Name, $"is no list of at most {most} {(ofMappings ? "mappings" : "names")}; {field.Advice}", rule);
+        fields.Error(field.Name,
+            $"must be a list of at most {most} {(ofMappings ? "mappings" : "names")}. {Shown.AsSentence(field.Advice)}", rule);
         return [];
 
         bool Fits(YamlNode item) => !ofMappings || item is YamlMapping or YamlRefused;

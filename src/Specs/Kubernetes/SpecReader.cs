@@ -55,7 +55,7 @@ public sealed partial class SpecReader(
                 if (value is not YamlRefused)
                 {
                     var hint = WordsOfOthers?.Invoke(below) ?? NearestName.Hint(key.Text, [.. fields.Select(known => known.Name)]);
-                    findings.Add(unknown, key.Location, below, $"unknown field; {hint}", DocumentRules.UnknownField);
+                    findings.Add(unknown, key.Location, below, $"unknown field. {Shown.AsSentence(hint)}", DocumentRules.UnknownField);
                 }
             }
             else if (isPatch && value is YamlScalar { Type: ScalarType.Null })
@@ -91,7 +91,7 @@ public sealed partial class SpecReader(
                 findings.Error(
                     mapping.Location,
                     FindingList.Below(path, field.Name),
-                    "missing; the field must be there",
+                    "missing required field",
                     DocumentRules.MissingField
                 );
             }
@@ -163,9 +163,9 @@ public sealed partial class SpecReader(
                     path,
                     type switch
                     {
-                        FieldType.Structure or FieldType.MapOf => "give a mapping",
-                        FieldType.ListOf => "give a list",
-                        _ => "give a single value",
+                        FieldType.Structure or FieldType.MapOf => "specify a mapping",
+                        FieldType.ListOf => "specify a list",
+                        _ => "specify a single value",
                     }
                 );
                 break;
@@ -179,7 +179,7 @@ public sealed partial class SpecReader(
             findings.Error(
                 entry.Location,
                 $"{path}[{index}]",
-                $"an entry before it has the same {key}; remove one of the two",
+                $"an earlier entry has the same {key}. Remove one of the two entries",
                 DocumentRules.FieldValue
             );
         }
@@ -195,7 +195,7 @@ public sealed partial class SpecReader(
                     scalar,
                     path,
                     scalar.Type == ScalarType.Boolean,
-                    "write true or false, without quotes",
+                    "use true or false, without quotes",
                     () => json.WriteBooleanValue(scalar.Text[0] is 't' or 'T')
                 );
                 break;
@@ -206,7 +206,7 @@ public sealed partial class SpecReader(
                     scalar,
                     path,
                     IsInteger(scalar) && !(isCount && CoreSchema.IntegerOf(scalar.Text) < 0),
-                    isCount ? "give an integer of zero or more" : "give an integer",
+                    isCount ? "specify a non-negative integer" : "specify an integer",
                     () => json.WriteRawValue(CoreSchema.IntegerOf(scalar.Text).ToString())
                 );
                 break;
@@ -222,7 +222,7 @@ public sealed partial class SpecReader(
                     scalar,
                     path,
                     scalar.Type is ScalarType.Integer or ScalarType.Number,
-                    "give a number",
+                    "specify a number",
                     () => UntypedValue.Write(json, scalar)
                 );
                 break;
@@ -235,7 +235,7 @@ public sealed partial class SpecReader(
                     scalar,
                     path,
                     scalar.Type is ScalarType.Text or ScalarType.Number,
-                    "give text or an integer",
+                    "specify a string or an integer",
                     () => json.WriteStringValue(scalar.Text)
                 );
                 break;
@@ -248,7 +248,7 @@ public sealed partial class SpecReader(
                     scalar,
                     path,
                     text => allowed.IsEmpty || allowed.Contains(text),
-                    $"give one of {string.Join(", ", allowed.Where(a => a.Length > 0))}"
+                    $"use one of {string.Join(", ", allowed.Where(a => a.Length > 0))}"
                 );
                 break;
         }
@@ -261,14 +261,14 @@ public sealed partial class SpecReader(
             findings.Error(
                 scalar.Location,
                 path,
-                $"{Shown.Shorten(scalar.Text)} without quotes means different things to YAML 1.1 and 1.2; put it in quotes",
+                $"the unquoted value {Shown.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2. Put the value in quotes",
                 DocumentRules.AmbiguousValue
             );
             json.WriteNullValue();
         }
         else if (scalar.Type != ScalarType.Text)
         {
-            Wrong(json, scalar, path, "put it in quotes if text is meant");
+            Wrong(json, scalar, path, "to specify a string, put the value in quotes");
         }
         else if (!isAllowed(scalar.Text))
         {
@@ -276,7 +276,7 @@ public sealed partial class SpecReader(
                 scalar,
                 scalar.Location,
                 path,
-                $"{Shown.Quoted(scalar.Text)} is not taken; {allowed}",
+                $"invalid value {Shown.Quoted(scalar.Text)}. {Shown.AsSentence(allowed)}",
                 DocumentRules.FieldValue
             );
             json.WriteNullValue();
@@ -301,7 +301,8 @@ public sealed partial class SpecReader(
 
     private void Wrong(Utf8JsonWriter json, YamlNode node, string path, string allowed)
     {
-        findings.ErrorOf(node, node.Location, path, $"is {node.Description}; {allowed}", DocumentRules.WrongType);
+        findings.ErrorOf(node, node.Location, path,
+            $"wrong type: found {node.Description}. {Shown.AsSentence(allowed)}", DocumentRules.WrongType);
         json.WriteNullValue();
     }
 

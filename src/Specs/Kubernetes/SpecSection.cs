@@ -64,5 +64,5 @@ public sealed class SpecSection : Fields
 
     private FieldDefinition GetDefinition(string name) =>
         _table.GetFields(Type).FirstOrDefault(field => field.Name == name)
-        ?? throw new InvalidOperationException($"the table of fields has no {name} in {Type}");
+        ?? throw new InvalidOperationException($"the field table does not define {name} in {Type}");
 }

@@ -12,5 +12,5 @@ internal readonly record struct StructureFault(string Field, YamlNode At, string
         new(field, structure[field] ?? structure, message, DocumentRules.FieldValue);
 
     public static StructureFault Missing(YamlMapping structure, string field, string message) =>
-        new(field, structure[field] ?? structure, $"missing; {message}", DocumentRules.MissingField);
+        new(field, structure[field] ?? structure, $"missing required field. {Shown.AsSentence(message)}", DocumentRules.MissingField);
 }

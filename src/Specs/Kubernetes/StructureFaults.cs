@@ -17,7 +17,7 @@ internal static class StructureFaults
             "Container" when path.Contains("podTemplate.spec.initContainers", StringComparison.Ordinal) => OfInitContainer(structure),
             _ when structure["dnsPolicy"].TextOf() == "None" && !((structure["dnsConfig"] as YamlMapping)?["nameservers"]).HasItems() =>
             [
-                StructureFault.Value(structure, "dnsPolicy", "None needs servers of its own; give them in dnsConfig.nameservers"),
+                StructureFault.Value(structure, "dnsPolicy", "the policy None requires at least one DNS server in dnsConfig.nameservers"),
             ],
             _ => SchedulingFaults.Find(type, structure, path) ?? VolumeFaults.Find(type, structure, path),
         };
@@ -52,7 +52,7 @@ internal static class StructureFaults
         string fix
     ) =>
         structure[field].TextOf() is { Length: > 0 } text && !isValid(text)
-            ? [StructureFault.Value(structure, field, $"invalid {noun} {Shown.Quoted(text)}; {fix}")]
+            ? [StructureFault.Value(structure, field, $"invalid {noun} {Shown.Quoted(text)}. {Shown.AsSentence(fix)}")]
             : [];
 
     public static bool IsOutOfRange(YamlNode? node, long least, long most) =>
@@ -75,7 +75,7 @@ internal static class StructureFaults
             .Kubernetes.GetFields(type)
             .Where(field => field.IsRequired && (source[field.Name].TextOf() is "" || source[field.Name] is YamlSequence { Items: [] }))
             .Select(field =>
-                StructureFault.Missing(source, field.Name, "Kubernetes requires this field, so set a value that is not empty")
+                StructureFault.Missing(source, field.Name, "Kubernetes treats an empty value as missing, so set a non-empty value")
             );
 
     private static IEnumerable<StructureFault> OfResources(YamlMapping resources)
@@ -85,7 +85,7 @@ internal static class StructureFaults
             yield return StructureFault.Value(
                 resources,
                 "claims",
-                "names entries of resourceClaims, which the operator's pods have not; leave it out"
+                "is not supported, because pods created by the operator have no resourceClaims. Remove the field"
             );
         }
 
@@ -111,20 +111,22 @@ internal static class StructureFaults
     private static IEnumerable<StructureFault> OfProfile(YamlMapping profile) =>
         (profile["type"].TextOf() == "Localhost") == profile["localhostProfile"].TextOf() is { Length: > 0 }
             ? []
-            : [StructureFault.Value(profile, "localhostProfile", "goes with type Localhost, and with no other")];
+            : [StructureFault.Value(profile, "localhostProfile", "must be set if type is Localhost, and must not be set for other types")];
 
     private static IEnumerable<StructureFault> OfInitContainer(YamlMapping container)
     {
         if (container["image"].TextOf() is null or "")
         {
-            yield return StructureFault.Missing(container, "image", "the operator has no container of this name to lay it over");
+            yield return StructureFault.Missing(container, "image",
+                "specify an image, because the operator has no container with this name to patch");
         }
 
         foreach (var probe in (string[])["livenessProbe", "readinessProbe", "startupProbe", "lifecycle"])
         {
             if (container[probe] is YamlMapping && container["restartPolicy"].TextOf() != "Always")
             {
-                yield return StructureFault.Value(container, probe, "is for a container that goes on running; give restartPolicy: Always");
+                yield return StructureFault.Value(container, probe,
+                    "is allowed only for an init container that keeps running. Set restartPolicy: Always");
             }
         }
     }

@@ -64,7 +64,7 @@ internal static partial class VolumeDriverFaults
         var byTarget = volume["targetWWNs"].HasItems();
         if (byTarget == volume["wwids"].HasItems())
         {
-            return [StructureFault.Value(volume, "targetWWNs", "give either these, with lun, or wwids")];
+            return [StructureFault.Value(volume, "targetWWNs", "set either targetWWNs and lun, or wwids, but not both")];
         }
 
         if (!byTarget)
@@ -73,7 +73,7 @@ internal static partial class VolumeDriverFaults
         }
 
         return volume["lun"].TextOf() is null
-            ? [StructureFault.Missing(volume, "lun", "targetWWNs need it")]
+            ? [StructureFault.Missing(volume, "lun", "set lun when you use targetWWNs")]
             : OfNumbers(volume, 0, 255, "lun");
     }
 

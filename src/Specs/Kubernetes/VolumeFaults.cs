@@ -53,7 +53,7 @@ internal static class VolumeFaults
         var name = volume["name"].TextOf();
         if (name is not null && path.Contains("podTemplate", StringComparison.Ordinal) && !KubernetesText.IsDnsLabel(name))
         {
-            yield return StructureFault.Value(volume, "name", $"invalid volume name {Shown.Quoted(name)}; {DnsLabelFix}");
+            yield return StructureFault.Value(volume, "name", $"invalid volume name {Shown.Quoted(name)}. {Shown.AsSentence(DnsLabelFix)}");
         }
 
         if (
@@ -65,8 +65,8 @@ internal static class VolumeFaults
             yield return StructureFault.Value(
                 volume,
                 "name",
-                $"too long: if iscsi.initiatorName is set, NAME:TARGETPORTAL can have at most {LongestIscsiInterface} characters; "
-                    + "shorten the volume name"
+                $"too long: if iscsi.initiatorName is set, NAME:TARGETPORTAL can have at most {LongestIscsiInterface} characters. "
+                    + "Shorten the volume name"
             );
         }
     }
@@ -91,11 +91,11 @@ internal static class VolumeFaults
     }
 
     private static IEnumerable<StructureFault> OfName(YamlMapping reference) =>
-        reference["name"].TextOf() is null or "" ? [StructureFault.Missing(reference, "name", "give the name of the object")] : [];
+        reference["name"].TextOf() is null or "" ? [StructureFault.Missing(reference, "name", "specify the name of the object")] : [];
 
     private static IEnumerable<StructureFault> OfClaimSize(YamlMapping template) =>
         template["spec"] is YamlMapping spec && GetRequests(spec)?["storage"].TextOf() is null
-            ? [StructureFault.Value(template, "spec", "resources.requests.storage is missing. Give a size such as 50Gi")]
+            ? [StructureFault.Value(template, "spec", "resources.requests.storage is missing. Set a size such as 50Gi")]
             : [];
 
     private static YamlMapping? GetRequests(YamlMapping spec) => (spec["resources"] as YamlMapping)?["requests"] as YamlMapping;
@@ -105,7 +105,7 @@ internal static class VolumeFaults
     /// </summary>
     private static IEnumerable<StructureFault> OfAccessModes(YamlMapping template) =>
         template["spec"] is YamlMapping spec && !spec["accessModes"].HasItems()
-            ? [StructureFault.Value(template, "spec", "accessModes is missing. Give [ReadWriteOnce]")]
+            ? [StructureFault.Value(template, "spec", "accessModes is missing. Set accessModes: [ReadWriteOnce]")]
             : [];
 
     private static IEnumerable<StructureFault> OfClaimMetadata(YamlMapping metadata)
@@ -155,7 +155,7 @@ internal static class VolumeFaults
             yield return StructureFault.Value(
                 spec,
                 "accessModes",
-                "cannot combine ReadWriteOncePod with other modes. Remove it or the others"
+                "cannot combine ReadWriteOncePod with other modes. Remove either ReadWriteOncePod or the other modes"
             );
         }
 

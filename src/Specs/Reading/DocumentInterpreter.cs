@@ -28,7 +28,7 @@ public sealed class DocumentInterpreter(
                 yaml.Findings.Warn(
                     yaml.Root!.Location,
                     "",
-                    $"is {yaml.Root.Description}, not a document of Kubernetes; left alone",
+                    $"this YAML document is ignored, because it contains {yaml.Root.Description} instead of a Kubernetes manifest",
                     DocumentRules.NotADocument
                 );
             }
@@ -55,7 +55,7 @@ public sealed class DocumentInterpreter(
             findings.Error(
                 list.Location,
                 "items",
-                $"{items.Count} documents; a list may hold {documentLimit}, split it",
+                $"the list contains {items.Count} manifests, but the limit is {documentLimit}. Split the list",
                 DocumentRules.TooManyDocuments
             );
             return read;
@@ -101,13 +101,13 @@ public sealed class DocumentInterpreter(
     {
         var metadata = MetadataReader.Read(document, kind, blobId);
         ClusterDocument? read = null;
-        if (document.Nested("spec", "give a mapping that says what the cluster shall be") is { } spec)
+        if (document.Nested("spec", "specify a mapping that describes the desired state") is { } spec)
         {
             read = ReadSpec(document, kind, metadata, spec);
         }
         else if (!document.Has("spec"))
         {
-            document.Missing("spec", $"say under it what the {kind.MetadataStyle.Noun} shall be");
+            document.Missing("spec", $"add a spec that describes the desired state of the {kind.MetadataStyle.Noun}");
         }
 
         document.Ignore(kind.MetadataStyle.IgnoredRootFields);
@@ -129,8 +129,8 @@ public sealed class DocumentInterpreter(
             document.Findings.Error(
                 document.LocationOf("spec"),
                 document.PathOf("spec"),
-                $"cannot be read: {fault.GetType().Name}: {Shown.Shorten(fault.Message, LongestFault)}; undo the last change of this "
-                    + "document, and report it to the maintainers of the operator, which should have named the field",
+                $"internal error while reading the manifest: {fault.GetType().Name}: {Shown.Shorten(fault.Message, LongestFault)}. "
+                    + "Revert the last change to this manifest, and report this bug to the operator's maintainers",
                 DocumentRules.ReaderFailed
             );
             return null;
@@ -148,18 +148,18 @@ public sealed class DocumentInterpreter(
             findings.Warn(
                 document.Location,
                 "",
-                "names no apiVersion, so it is no document of Kubernetes; left alone",
+                "this YAML document is ignored, because it has no apiVersion and is therefore not a Kubernetes manifest",
                 DocumentRules.NotADocument
             );
             return null;
         }
 
-        var allowedVersion = $"write {(kinds.FirstOrDefault(kind => kind.Name == kindName) ?? kinds[0]).ApiVersion}";
+        var allowedVersion = $"Use {(kinds.FirstOrDefault(kind => kind.Name == kindName) ?? kinds[0]).ApiVersion}";
         var apiVersion = document.Text("apiVersion", allowedVersion);
         var group = apiVersion is null ? null : DocumentRecognizer.GroupOf(apiVersion);
         var ofGroup = kinds.Where(kind => kind.ApiGroup == group).ToArray();
         kindNames = ofGroup.Length == 0 ? kindNames : [.. ofGroup.Select(kind => kind.Name)];
-        kindName = document.Text("kind", $"write one of {string.Join(", ", kindNames)}");
+        kindName = document.Text("kind", $"Use one of {string.Join(", ", kindNames)}");
         if (!whole)
         {
             return apiVersion is not null && kindName is not null
@@ -175,7 +175,7 @@ public sealed class DocumentInterpreter(
                 document.Findings.Error(
                     meant.Key.Location,
                     document.PathOf(meant.Key.Text),
-                    "unknown field; did you mean \"apiVersion\"?",
+                    "unknown field. Did you mean \"apiVersion\"?",
                     DocumentRules.UnknownField
                 );
             }
@@ -187,7 +187,7 @@ public sealed class DocumentInterpreter(
         {
             document.Error(
                 "apiVersion",
-                $"{Shown.Quoted(apiVersion)} is not {DocumentKind.Group}; {allowedVersion}",
+                $"{Shown.Quoted(apiVersion)} is not in the API group {DocumentKind.Group}. {allowedVersion}",
                 DocumentRules.ApiGroup
             );
             return null;
@@ -195,7 +195,7 @@ public sealed class DocumentInterpreter(
 
         if (kindName is null && !document.Has("kind"))
         {
-            document.Missing("kind", $"write one of {string.Join(", ", kindNames)}");
+            document.Missing("kind", $"Use one of {string.Join(", ", kindNames)}");
         }
 
         if (apiVersion is null || kindName is null)
@@ -208,7 +208,7 @@ public sealed class DocumentInterpreter(
         {
             document.Error(
                 "kind",
-                $"{Shown.Quoted(kindName)} is no kind of {group}; {NearestName.Hint(kindName, kindNames)}",
+                $"unknown kind {Shown.Quoted(kindName)} in API group {group}. {Shown.AsSentence(NearestName.Hint(kindName, kindNames))}",
                 DocumentRules.UnknownKind
             );
             return null;
@@ -219,7 +219,8 @@ public sealed class DocumentInterpreter(
         {
             document.Error(
                 "apiVersion",
-                $"{Shown.Quoted(apiVersion)} has no {kindName}; write {string.Join(" or ", ofName.Select(known => known.ApiVersion))}",
+                $"unsupported API version {Shown.Quoted(apiVersion)} for {kindName}. "
+                    + $"Use {string.Join(" or ", ofName.Select(known => known.ApiVersion))}",
                 DocumentRules.UnknownVersion
             );
             // Only the API version is wrong. Continue reading, so that the cluster is identified and all errors are reported together.

@@ -79,7 +79,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         var kind = TextOf(root, "kind");
         if (_related.FirstOrDefault(related => related.Group == group && related.Kinds.Contains(kind)) is { } related)
         {
-            return ($"{kind} is of {related.Project}, and this operator leaves it alone; {related.WayOver}", DocumentRules.OtherOperator);
+            return ($"this operator ignores {kind} resources, which belong to {related.Project}. "
+                + $"{Shown.AsSentence(related.WayOver)}", DocumentRules.OtherOperator);
         }
 
         if (kinds.FirstOrDefault(known => known.ApiGroup == group && !known.KindsOfGroup.IsEmpty) is { } one)
@@ -90,7 +91,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
             }
 
             return (
-                $"{Shown.Quoted(kind)} is no kind of {group} that this operator knows, and it is left alone; write one of "
+                $"unknown kind {Shown.Quoted(kind)} in API group {group}, so the manifest is ignored. Use one of "
                     + string.Join(", ", one.KindsOfGroup),
                 DocumentRules.UnknownKind
             );
@@ -98,7 +99,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
 
         return _ownNames.Contains(kind)
             ? (
-                $"{kind} of {Shown.Shorten(group)} is not this operator's, whose apiVersion is {ApiVersionOf(kind)}; left alone",
+                $"{kind} in API group {Shown.Shorten(group)} belongs to another operator and is ignored. "
+                    + $"This operator uses apiVersion {ApiVersionOf(kind)}",
                 DocumentRules.OtherOperator
             )
             : null;

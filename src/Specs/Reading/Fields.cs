@@ -31,7 +31,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
     public void Warn(string name, string message, Rule rule) => findings.Warn(ValueLocation(name), PathOf(name), message, rule);
 
     public void Missing(string name, string allowed) =>
-        findings.Error(LocationOf(name), PathOf(name), $"missing; {allowed}", DocumentRules.MissingField);
+        findings.Error(LocationOf(name), PathOf(name), $"missing required field. {Shown.AsSentence(allowed)}", DocumentRules.MissingField);
 
     public BigInteger? Integer(string name, string allowed)
     {
@@ -59,7 +59,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
 
     public bool? Boolean(string name)
     {
-        const string Allowed = "write true or false, without quotes";
+        const string Allowed = "use true or false, without quotes";
         switch (Scalar(name, Allowed))
         {
             case null:
@@ -132,15 +132,15 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
             case YamlRefused:
                 return null;
             case YamlScalar { Plain: true } scalar when CoreSchema.IsAmbiguous(scalar.Text):
-                Ambiguous(scalar, field, "put it in quotes");
+                Ambiguous(scalar, field, "put the value in quotes");
                 return null;
             case YamlScalar { Type: ScalarType.Text } scalar:
                 return scalar.Text;
             case YamlScalar { Type: not ScalarType.Null } scalar:
-                WrongType(scalar, field, $"put it in quotes if text is meant; {allowed}");
+                WrongType(scalar, field, $"{allowed}. To specify a string, put the value in quotes");
                 return null;
             case YamlScalar:
-                findings.Error(node.Location, field, $"has no value; {allowed}", DocumentRules.WrongType);
+                findings.Error(node.Location, field, $"missing value. {Shown.AsSentence(allowed)}", DocumentRules.WrongType);
                 return null;
             default:
                 WrongType(node, field, allowed);
@@ -164,7 +164,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
                 findings.Error(
                     entry.Key.Location,
                     PathOf(entry.Key.Text),
-                    $"unknown field; {wordsOfOthers?.Invoke(entry.Key.Text) ?? NearestName.Hint(entry.Key.Text, _known)}",
+                    $"unknown field. {Shown.AsSentence(wordsOfOthers?.Invoke(entry.Key.Text) ?? NearestName.Hint(entry.Key.Text, _known))}",
                     DocumentRules.UnknownField
                 );
             }
@@ -183,7 +183,8 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
             case null or YamlRefused:
                 return null;
             case YamlScalar empty:
-                findings.Error(LocationOf(name), PathOf(name), $"has no value; {allowed}, or remove the line", DocumentRules.WrongType);
+                findings.Error(LocationOf(name), PathOf(name),
+                    $"missing value. {Shown.AsSentence(allowed)}. Alternatively, remove the line", DocumentRules.WrongType);
                 return null;
             case var other:
                 WrongType(other, PathOf(name), allowed);
@@ -192,13 +193,14 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
     }
 
     private void WrongType(YamlNode node, string field, string allowed) =>
-        findings.ErrorOf(node, node.Location, field, $"is {node.Description}; {allowed}", DocumentRules.WrongType);
+        findings.ErrorOf(node, node.Location, field,
+            $"wrong type: found {node.Description}. {Shown.AsSentence(allowed)}", DocumentRules.WrongType);
 
     private void Ambiguous(YamlScalar scalar, string field, string allowed) =>
         findings.Error(
             scalar.Location,
             field,
-            $"{Shown.Shorten(scalar.Text)} without quotes means different things to YAML 1.1 and 1.2; {allowed}",
+            $"the unquoted value {Shown.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2. {Shown.AsSentence(allowed)}",
             DocumentRules.AmbiguousValue
         );
 }

@@ -46,7 +46,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         {
             return Refused(
                 new(Shown.Shorten(file.Path), 1, 1),
-                "the path holds characters that do not show; rename the file",
+                "the file path contains invisible characters. Rename the file",
                 DocumentRules.FileName
             );
         }
@@ -56,7 +56,8 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         {
             return Refused(
                 start,
-                $"{file.Content.Length} bytes; a file may hold {limits.FileBytes}, split it or keep it outside the watched path",
+                $"the file size is {file.Content.Length} bytes, but the limit is {limits.FileBytes}. Split the file, "
+                    + "or move it out of the watched folder",
                 DocumentRules.FileSize
             );
         }
@@ -65,18 +66,18 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         {
             return Refused(
                 start,
-                "is encrypted by git-crypt, and this operator decrypts nothing; keep its documents readable, or name the file in "
-                    + ".gitopsignore",
+                "the file is encrypted with git-crypt, and the operator cannot decrypt it. Store manifests unencrypted, "
+                    + "or add the file to .gitopsignore",
                 DocumentRules.Encrypted
             );
         }
 
         if (YamlText.Decode(file.Content.Span, out var badOffset) is not { } text)
         {
-            var byteShown = badOffset < file.Content.Length ? $"byte 0x{file.Content.Span[badOffset]:X2} is" : "the end is";
+            var byteShown = badOffset < file.Content.Length ? $"byte 0x{file.Content.Span[badOffset]:X2}" : "the end of the file";
             return Refused(
                 YamlText.LocationOf(file.Path, file.Content.Span, badOffset),
-                $"{byteShown} not UTF-8; save the file as UTF-8",
+                $"invalid UTF-8 at {byteShown}. Save the file as UTF-8",
                 DocumentRules.NotUtf8
             );
         }
@@ -85,8 +86,8 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         {
             return Refused(
                 start,
-                "is a pointer of Git LFS, and this operator does not fetch what it points to; keep documents in git itself "
-                    + "(git lfs untrack, then commit the file again)",
+                "the file is a Git LFS pointer, and the operator does not download LFS objects. "
+                    + "Store manifests directly in Git (run git lfs untrack, then commit the file again)",
                 DocumentRules.LargeFilePointer
             );
         }
@@ -101,7 +102,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         {
             return Refused(
                 start,
-                $"{count} documents; a file may hold {limits.DocumentsPerFile}, split it",
+                $"the file contains {count} manifests, but the limit is {limits.DocumentsPerFile}. Split the file",
                 DocumentRules.TooManyDocuments
             );
         }
@@ -154,7 +155,8 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             FindingSeverity.Error,
             location,
             "",
-            $"with its aliases written out, it takes {size >> 20} MiB; one may take {limits.MemoryPerDocument >> 20} MiB, split it",
+            $"the manifest needs {size >> 20} MiB after its YAML aliases are expanded, "
+                + $"but the limit is {limits.MemoryPerDocument >> 20} MiB. Split the manifest",
             DocumentRules.TooManyNodes.Id
         );
 
@@ -168,7 +170,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         first with
         {
             Severity = FindingSeverity.Warning,
-            Message = $"{first.Message}; it names no kind of this operator and is left alone",
+            Message = $"{first.Message}. The manifest is ignored, because this operator does not manage its kind",
         };
 
     private static FileContent Refused(SourceLocation location, string message, Rule rule) =>

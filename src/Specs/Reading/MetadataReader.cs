@@ -14,7 +14,7 @@ public static partial class MetadataReader
     private const int AnnotationBytes = 256 * 1024;
     private const string ReservedPrefix = "gitops-operator.dev/";
     private const string NamespaceAllowed =
-        "a namespace is 1 to 63 lower-case letters, digits and hyphens, starts and ends with a letter or digit";
+        "Use 1 to 63 lowercase letters, digits and hyphens, and start and end with a letter or digit";
 
     /// <summary>
     /// Returns the cluster that the manifest refers to, or null if the cluster is uncertain. After a null result, callers must not assume
@@ -46,11 +46,11 @@ public static partial class MetadataReader
     public static Metadata? Read(Fields document, DocumentKind kind, string blobId)
     {
         var style = kind.MetadataStyle;
-        if (document.Nested("metadata", "give a mapping with a name") is not { } metadata)
+        if (document.Nested("metadata", "specify a mapping with a name field") is not { } metadata)
         {
             if (!document.Has("metadata"))
             {
-                document.Missing("metadata", $"give the {style.Noun} a name under it");
+                document.Missing("metadata", $"set metadata.name to the name of the {style.Noun}");
             }
 
             return null;
@@ -59,7 +59,8 @@ public static partial class MetadataReader
         var name = metadata.Text("name", style.NameAllowed);
         if (name is not null && !style.IsName(name))
         {
-            metadata.Error("name", $"{Shown.Quoted(name)} is no name of a {style.Noun}; {style.NameAllowed}", DocumentRules.Name);
+            metadata.Error("name",
+                $"invalid {style.Noun} name {Shown.Quoted(name)}. {Shown.AsSentence(style.NameAllowed)}", DocumentRules.Name);
         }
         else if (metadata.Mapping["name"] is null)
         {
@@ -69,7 +70,7 @@ public static partial class MetadataReader
         var space = metadata.Text("namespace", NamespaceAllowed);
         if (space is not null && !IsNamespace(space))
         {
-            metadata.Error("namespace", $"{Shown.Quoted(space)} is no namespace; {NamespaceAllowed}", DocumentRules.Namespace);
+            metadata.Error("namespace", $"invalid namespace {Shown.Quoted(space)}. {NamespaceAllowed}", DocumentRules.Namespace);
         }
 
         var labels = Pairs(metadata, "labels", CheckLabel);
@@ -77,7 +78,8 @@ public static partial class MetadataReader
         var size = annotations.Sum(pair => Encoding.UTF8.GetByteCount(pair.Key) + Encoding.UTF8.GetByteCount(pair.Value));
         if (size > AnnotationBytes)
         {
-            metadata.Error("annotations", $"hold {size} bytes; at most {AnnotationBytes} fit", DocumentRules.Annotation);
+            metadata.Error("annotations",
+                $"the annotations total {size} bytes, but the limit is {AnnotationBytes}", DocumentRules.Annotation);
         }
 
         metadata.Ignore(style.IgnoredFields);
@@ -90,11 +92,11 @@ public static partial class MetadataReader
     private static ImmutableSortedDictionary<string, string> Pairs(Fields metadata, string field, Action<Fields, YamlScalar, string> check)
     {
         var pairs = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        if (metadata.Nested(field, "give a mapping of keys to text") is { } nested)
+        if (metadata.Nested(field, "specify a mapping of keys to strings") is { } nested)
         {
             foreach (var (key, node) in nested.Mapping.Entries)
             {
-                if (nested.TextOf(node, nested.PathOf(key.Text), "give text") is { } value)
+                if (nested.TextOf(node, nested.PathOf(key.Text), "specify a string") is { } value)
                 {
                     check(nested, key, value);
                     pairs[key.Text] = value;
@@ -125,8 +127,8 @@ public static partial class MetadataReader
         {
             labels.Error(
                 key.Text,
-                $"{Shown.Quoted(value)} is no value of a label; at most 63 letters, digits, '-', '_' and '.', a letter or digit "
-                    + "at both ends",
+                $"invalid label value {Shown.Quoted(value)}. Use at most 63 letters, digits, '-', '_' and '.', "
+                    + "and start and end with a letter or digit",
                 DocumentRules.Label
             );
         }
@@ -148,7 +150,7 @@ public static partial class MetadataReader
                 {
                     annotations.Error(
                         key.Text,
-                        $"{Shown.Quoted(value)} is no time for a restart; {RestartTime.Allowed}",
+                        $"invalid restart time {Shown.Quoted(value)}. {Shown.AsSentence(RestartTime.Allowed)}",
                         DocumentRules.Annotation
                     );
                 }
@@ -157,7 +159,8 @@ public static partial class MetadataReader
             case ClusterDocument.RolloutPolicyAnnotation:
                 if (value is not (nameof(RolloutPolicy.OnChange) or nameof(RolloutPolicy.Always)))
                 {
-                    annotations.Error(key.Text, $"{Shown.Quoted(value)} is no policy; give OnChange or Always", DocumentRules.Annotation);
+                    annotations.Error(key.Text,
+                        $"invalid rollout policy {Shown.Quoted(value)}. Use OnChange or Always", DocumentRules.Annotation);
                 }
 
                 break;
@@ -166,7 +169,7 @@ public static partial class MetadataReader
                 {
                     annotations.Error(
                         key.Text,
-                        $"{Shown.Quoted(value)} is not taken; give {string.Join(" or ", allowed)}",
+                        $"invalid value {Shown.Quoted(value)}. Use {string.Join(" or ", allowed)}",
                         DocumentRules.Annotation
                     );
                 }
@@ -185,7 +188,7 @@ public static partial class MetadataReader
             pairs.Findings.Error(
                 key.Location,
                 pairs.PathOf(key.Text),
-                $"{ReservedPrefix} is the operator's own; choose another prefix",
+                $"the prefix {ReservedPrefix} is reserved for the operator. Use a different prefix",
                 DocumentRules.ReservedKey
             );
         }
@@ -194,8 +197,8 @@ public static partial class MetadataReader
             pairs.Findings.Error(
                 key.Location,
                 pairs.PathOf(key.Text),
-                "no valid key; at most 63 letters, digits, '-', '_' and '.', a letter or digit at both ends, with a domain and "
-                    + "'/' before it if wanted",
+                "invalid key. Use at most 63 letters, digits, '-', '_' and '.', and start and end with a letter or digit. "
+                    + "The key can also have a domain prefix, such as example.com/",
                 rule
             );
         }

@@ -46,7 +46,7 @@ public sealed partial record MetadataStyle(
         "cluster",
         40,
         ClusterName(),
-        "a name is 1 to 40 lower-case letters, digits and hyphens, starts with a letter and ends with a letter or digit",
+        "use 1 to 40 lowercase letters, digits and hyphens. The name must start with a letter and end with a letter or digit",
         WrittenByTheCluster,
         ["status"]
     );
@@ -56,7 +56,7 @@ public sealed partial record MetadataStyle(
         "object",
         253,
         DnsSubdomain(),
-        "a name is 1 to 253 lower-case letters, digits, hyphens and dots, a letter or digit at both ends of each part",
+        "use 1 to 253 lowercase letters, digits, hyphens and dots. Each dot-separated part must start and end with a letter or digit",
         WrittenByTheCluster,
         ["status"]
     );

@@ -33,10 +33,10 @@ public static class NearestName
     public static string Hint(string name, IReadOnlyCollection<string> known) =>
         Find(name, known) is { } nearest
             ? $"did you mean \"{nearest}\"?"
-            : $"known are {string.Join(", ", known.Order(StringComparer.Ordinal))}";
+            : $"valid names are {string.Join(", ", known.Order(StringComparer.Ordinal))}";
 
     /// <summary>Returns the edit distance, counting insertions, deletions, substitutions and swaps of adjacent characters.</summary>
-    [SuppressMessage("Performance", "CA1814:Prefer jagged arrays over multidimensional", Justification = "The table is a rectangle.")]
+    [SuppressMessage("Performance", "CA1814:Prefer jagged arrays over multidimensional", Justification = "The table is rectangular.")]
     public static int Distance(string left, string right)
     {
         var rows = new int[left.Length + 1, right.Length + 1];

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Specs.Reading;
 /// <summary>Validates quantities in any field.</summary>
 internal static class QuantityFault
 {
-    public const string Allowed = "give a quantity such as 500m, 2, 512Mi or 1.5Gi";
+    public const string Allowed = "specify a quantity such as 500m, 2, 512Mi or 1.5Gi";
 
     private static readonly Quantity Kibibyte = Quantity.TryParse("1Ki", out var quantity) ? quantity : default;
 
@@ -15,30 +15,31 @@ internal static class QuantityFault
     {
         if (!Quantity.TryParse(text, out quantity))
         {
-            return ($"{Shown.Quoted(text)} is no quantity; {Allowed}", DocumentRules.QuantityFormat);
+            return ($"invalid quantity {Shown.Quoted(text)}. {Shown.AsSentence(Allowed)}", DocumentRules.QuantityFormat);
         }
 
         if (quantity < default(Quantity) || (!zeroAllowed && !quantity.IsPositive))
         {
-            return ($"{text} is too little; {(zeroAllowed ? "give zero or more" : "give more than zero")}", DocumentRules.QuantityRange);
+            return ($"{text} is too small. The value must be "
+                + $"{(zeroAllowed ? "zero or greater" : "greater than zero")}", DocumentRules.QuantityRange);
         }
 
         if (quantity.Units > long.MaxValue)
         {
-            return ($"{text} is more than Kubernetes can count; {Allowed}", DocumentRules.QuantityRange);
+            return ($"{text} is too large for Kubernetes. {Shown.AsSentence(Allowed)}", DocumentRules.QuantityRange);
         }
 
         if (ofBytes && text[^1] is 'm' or 'u' or 'n')
         {
             return (
-                $"{text} is a fraction of a byte; did you mean {text[..^1]}{(text[^1] == 'm' ? "Mi" : "Ki")}?",
+                $"{text} uses a suffix that means fractions of a byte. Did you mean {text[..^1]}{(text[^1] == 'm' ? "Mi" : "Ki")}?",
                 DocumentRules.QuantityUnit
             );
         }
 
         if (ofBytes && quantity.IsPositive && quantity < Kibibyte)
         {
-            var meant = char.IsAsciiDigit(text[^1]) ? $"; did you mean {text}Gi?" : $"; {Allowed}";
+            var meant = char.IsAsciiDigit(text[^1]) ? $". Did you mean {text}Gi?" : $". {Shown.AsSentence(Allowed)}";
             return ($"{text} is less than 1024 bytes{meant}", DocumentRules.QuantityUnit);
         }
 
@@ -49,6 +50,7 @@ internal static class QuantityFault
     /// <returns>The validation error, or null if the request does not exceed the limit.</returns>
     public static (string Message, Rule Rule)? OfRequest(string resource, Quantity request, Quantity limit) =>
         request > limit
-            ? ($"{resource} asks for {request}, above its limit of {limit}; Kubernetes takes no such pod", DocumentRules.RequestAboveLimit)
+            ? ($"the {resource} request of {request} exceeds the limit of {limit}, "
+                + "so Kubernetes would reject the pod", DocumentRules.RequestAboveLimit)
             : null;
 }

@@ -30,7 +30,8 @@ internal static partial class UnresolvedVariables
                     scalar.Location,
                     field,
                     $"unresolved variable {Shown.Shorten(variable.Value)}: no Flux Kustomization substitutes it, so the text is used as "
-                        + "written. Write the value, or follow the folder that contains the Flux Kustomization",
+                        + "written. Replace the variable with its value, "
+                        + "or point the operator to the folder that contains the Flux Kustomization",
                     DocumentRules.UnresolvedVariable
                 );
             }

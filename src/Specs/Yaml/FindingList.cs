@@ -27,7 +27,7 @@ public sealed class FindingList
             Error(
                 location,
                 field,
-                "is encrypted by SOPS, and this operator decrypts nothing; keep the document readable",
+                "the value is encrypted with SOPS, and the operator cannot decrypt it. Store the manifest unencrypted",
                 DocumentRules.Encrypted
             );
         }
@@ -97,7 +97,7 @@ public sealed class FindingList
                 severity,
                 _findings[0].Location,
                 "",
-                $"{_findings.Count - limit} more findings in this document are not shown; fix these first",
+                $"too many findings in this manifest ({_findings.Count - limit} not shown). Fix the reported findings first",
                 DocumentRules.MoreFindings.Id,
                 subject
             );

@@ -17,8 +17,7 @@ internal static class MergeConflict
             {
                 return (
                     number,
-                    $"{Shown.Shorten(line.ToString())} is left of a merge with a conflict; keep what is right of both versions, and remove "
-                        + "git's marks"
+                    $"found the merge conflict marker {Shown.Quoted(line.ToString())}. Resolve the conflict and remove the markers"
                 );
             }
         }

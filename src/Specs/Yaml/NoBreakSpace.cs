@@ -6,7 +6,8 @@ namespace GitOpsOperator.Specs.Yaml;
 /// </summary>
 internal static class NoBreakSpace
 {
-    public const string Explanation = "a no-break space (U+00A0) looks like a space and is read as a letter; replace it with a space";
+    public const string Explanation =
+        "found a no-break space (U+00A0), which YAML does not treat as whitespace. Replace it with a regular space";
 
     private const char Character = '\u00A0';
 

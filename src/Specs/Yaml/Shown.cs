@@ -11,6 +11,17 @@ public static class Shown
 {
     public static string Quoted(string text) => $"\"{Shorten(text)}\"";
 
+    /// <summary>
+    /// Capitalizes a suggested fix so that it can follow a period. A leading identifier, such as <c>spec.size</c> or <c>etcd</c>, keeps its
+    /// case.
+    /// </summary>
+    public static string AsSentence(string advice)
+    {
+        var firstWord = advice.Split(' ', 2)[0];
+        var isPlainWord = firstWord is not ("" or "etcd") && firstWord.All(char.IsAsciiLetterLower);
+        return isPlainWord ? $"{char.ToUpperInvariant(advice[0])}{advice[1..]}" : advice;
+    }
+
     public static string Shorten(string text, int longest = 60)
     {
         var shown = new StringBuilder();

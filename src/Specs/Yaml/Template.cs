@@ -12,7 +12,7 @@ public static partial class Template
     /// <summary>The maximum number of characters to inspect in a value.</summary>
     private const int Longest = 1000;
 
-    private const string Explanation = "a template, and templates are not rendered here; commit what it renders to";
+    private const string Explanation = "a template expression, and the operator does not render templates. Commit the rendered manifest";
 
     /// <summary>Returns an error message for the first template expression in the value, or null if the value has no expression.</summary>
     public static string? Explain(string value) =>

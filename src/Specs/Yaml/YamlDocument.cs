@@ -93,13 +93,13 @@ public sealed class YamlDocument
 
         if (NoBreakSpace.FindBefore(_text, checked((int)place.Line)) is { } space)
         {
-            Error(At(space.Line, space.Column), $"not well-formed YAML: {NoBreakSpace.Explanation}", DocumentRules.BrokenYaml);
+            Error(At(space.Line, space.Column), $"invalid YAML: {NoBreakSpace.Explanation}", DocumentRules.BrokenYaml);
             return;
         }
 
         Error(
             At(place),
-            $"not well-formed YAML: {Shown.Shorten(broken.Message.TrimEnd('.'), longest: 200)}; the rest of this document is not read",
+            $"invalid YAML: {Shown.Shorten(broken.Message.TrimEnd('.'), longest: 200)}. The rest of this manifest was not read",
             DocumentRules.BrokenYaml
         );
     }
@@ -117,7 +117,7 @@ public sealed class YamlDocument
         Findings.Error(
             At(before.Count('\n') + 1, hidden - before.LastIndexOf('\n')),
             "",
-            $"the character U+{code} does not show but changes how this is read; remove it, or write it as \"\\u{code}\"",
+            $"the invisible character U+{code} affects parsing. Remove the character, or escape it as \"\\u{code}\"",
             DocumentRules.ControlCharacter
         );
     }
@@ -203,7 +203,7 @@ public sealed class YamlDocument
                 throw new SyntaxErrorException(
                     current.Start,
                     current.End,
-                    "a key or value is missing, or two stand side by side, before this place"
+                    "a key, value or separator is missing before this position"
                 );
         }
     }
@@ -218,7 +218,8 @@ public sealed class YamlDocument
         {
             Error(
                 location,
-                $"the alias *{Shown.Shorten(name)} has no anchor &{Shown.Shorten(name)} before it in this document; write the value out",
+                $"the alias *{Shown.Shorten(name)} has no matching anchor &{Shown.Shorten(name)} earlier in this manifest. "
+                    + "Replace the alias with its value",
                 DocumentRules.YamlAlias
             );
             return new YamlRefused(location);
@@ -233,11 +234,12 @@ public sealed class YamlDocument
         _deepest = Math.Max(_deepest, depth);
         if (_nodes > _limits.NodesPerDocument)
         {
-            Stop(location, $"more than {_limits.NodesPerDocument} keys and values in one document; split it", DocumentRules.TooManyNodes);
+            Stop(location,
+                $"the manifest has more than {_limits.NodesPerDocument} keys and values. Split the manifest", DocumentRules.TooManyNodes);
         }
         else if (depth > _limits.Depth)
         {
-            Stop(location, $"nested deeper than {_limits.Depth} levels, which no field needs", DocumentRules.TooDeep);
+            Stop(location, $"the manifest exceeds the nesting limit of {_limits.Depth} levels", DocumentRules.TooDeep);
         }
 
         return !_stopped;
@@ -251,7 +253,7 @@ public sealed class YamlDocument
     private bool RefuseTag(NodeEvent node, SourceLocation location)
     {
         var tag = node.Tag.IsNonSpecific ? "!" : node.Tag.Value.Replace("tag:yaml.org,2002:", "!!", StringComparison.Ordinal);
-        Error(location, $"the tag {Shown.Shorten(tag)} is not taken; remove it", DocumentRules.YamlTag);
+        Error(location, $"unsupported YAML tag {Shown.Shorten(tag)}. Remove the tag", DocumentRules.YamlTag);
         return true;
     }
 
@@ -291,7 +293,7 @@ public sealed class YamlDocument
             {
                 if (key is not (YamlRefused or YamlScalar { Text.Length: > 0 }))
                 {
-                    Error(key.Location, $"a key is text, not {key.Description}", DocumentRules.YamlKey);
+                    Error(key.Location, $"invalid key: expected a non-empty string, but found {key.Description}", DocumentRules.YamlKey);
                 }
 
                 ReadEntry(mapping, known, key, depth);
@@ -335,7 +337,8 @@ public sealed class YamlDocument
             }
             else if (source is not YamlRefused)
             {
-                Error(source.Location, $"<< merges mappings, and this is {source.Description}", DocumentRules.YamlAlias);
+                Error(source.Location,
+                    $"invalid value for the merge key <<: expected a mapping, but found {source.Description}", DocumentRules.YamlAlias);
             }
         }
     }
@@ -365,7 +368,7 @@ public sealed class YamlDocument
                 mapping.Ambiguous.Add(name.Text);
                 Error(
                     key.Location,
-                    $"the key {Shown.Quoted(name.Text)} stands here already on line {first.Line}; keep one of the two",
+                    $"duplicate key {Shown.Quoted(name.Text)}, first defined on line {first.Line}. Remove one of the two entries",
                     DocumentRules.DuplicateKey
                 );
             }

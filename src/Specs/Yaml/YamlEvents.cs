@@ -10,7 +10,7 @@ public sealed class YamlEvents(string text)
     private readonly ApostropheParser _parser = new(text);
     private Mark _last = Mark.Empty;
 
-    public ParsingEvent Current => _parser.Current ?? throw new UnreachableException("YamlDotNet has no event where one must stand");
+    public ParsingEvent Current => _parser.Current ?? throw new UnreachableException("YamlDotNet has no current parsing event");
 
     /// <summary>Skips the start events of the stream and the document. Returns false if the stream has no document.</summary>
     public bool Begin()
@@ -31,7 +31,8 @@ public sealed class YamlEvents(string text)
         {
             // YamlDotNet's scanner throws other exception types for some invalid input, such as a block key inside an open bracket. These
             // exceptions also indicate a syntax error, but their messages are not useful.
-            throw new YamlException(_last, _last, "a bracket, brace or quote is not closed, or an escape is wrong, after this place", slip);
+            throw new YamlException(_last, _last,
+                "unclosed bracket, brace or quote, or invalid escape sequence, after this position", slip);
         }
         finally
         {

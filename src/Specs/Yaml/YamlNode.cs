@@ -25,10 +25,10 @@ public sealed class YamlScalar(SourceLocation location, string text, bool plain)
         Type switch
         {
             ScalarType.Null => "no value",
-            ScalarType.Boolean => $"{Shown.Shorten(Text)}, a boolean",
-            ScalarType.Integer => $"{Shown.Shorten(Text)}, an integer",
-            ScalarType.Number => $"{Shown.Shorten(Text)}, a number",
-            _ => $"the text {Shown.Quoted(Text)}",
+            ScalarType.Boolean => $"the boolean {Shown.Shorten(Text)}",
+            ScalarType.Integer => $"the integer {Shown.Shorten(Text)}",
+            ScalarType.Number => $"the number {Shown.Shorten(Text)}",
+            _ => $"the string {Shown.Quoted(Text)}",
         };
 }
 
@@ -57,7 +57,7 @@ public sealed class YamlSequence(SourceLocation location) : YamlNode(location)
 /// <summary>A placeholder for a value that has already been reported as invalid. It causes no further findings.</summary>
 public sealed class YamlRefused(SourceLocation location) : YamlNode(location)
 {
-    public override string Description => "a refused value";
+    public override string Description => "an invalid value";
 }
 
 public sealed record YamlEntry(YamlScalar Key, YamlNode Value);
