@@ -68,7 +68,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
             if (DesiredFiles is null)
             {
                 return (
-                    live.Rendered.Refusal ?? "no configuration can be made",
+                    live.Rendered.Refusal ?? "cannot render the configuration",
                     "Correct the manifest, Secret or permission in the message. Until then, the base configuration and the pods are "
                         + "not changed"
                 );
@@ -76,8 +76,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
 
             return live is { Confirmed: { } confirmed, Rendered.MissingBase: { } missing } && !BaseConfiguration.IsOfNobody(confirmed)
                 ? (
-                    $"{missing}, and without it nobody would be told of alerts; what is at work stays",
-                    "Put the Secret back, or name another one in spec.configSecret"
+                    $"{missing}. The operator keeps the last known good base configuration, so that notifications are still sent",
+                    "Restore the Secret, or set spec.configSecret to a different Secret"
                 )
                 : null;
         }

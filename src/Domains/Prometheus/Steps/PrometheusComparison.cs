@@ -43,7 +43,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public override (string Reason, string Remediation)? RenderingFault =>
         DesiredFiles is null
             ? (
-                live.Rendered.Refusal ?? "no configuration can be made",
+                live.Rendered.Refusal ?? "cannot render the configuration",
                 "Correct the manifest, Secret or permission in the message. Until then, the Prometheus settings and pods are not changed"
             )
             : null;
