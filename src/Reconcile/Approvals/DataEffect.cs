@@ -5,12 +5,16 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Approvals;
 
 /// <summary>An irreversible effect that a change has on data.</summary>
-/// <param name="Name">The name of the effect, such as <c>retention 5d</c>. The name must be stable while the change is in progress.</param>
+/// <param name="Name">The name of the effect, such as <c>retention 5d</c>.</param>
 /// <param name="Before">The state before the change.</param>
 /// <param name="Loss">
 /// A description of the lost data, as a sentence without a period. The digest excludes this text, so it may contain times and amounts that
 /// vary.
 /// </param>
+/// <remarks>
+/// <paramref name="Name"/> and <paramref name="Before"/> are hashed into approval digests, which users commit to their repositories. Both
+/// must be stable while the change is in progress, and must never be reworded.
+/// </remarks>
 public sealed record DataEffect(string Name, string Before, string Loss);
 
 /// <summary>

@@ -11,7 +11,10 @@ public sealed record StepDescription
     /// <summary>The step as an imperative sentence without a period.</summary>
     public required string Sentence { get; init; }
 
-    /// <summary>The step's effect on clients. Empty if the step does not affect clients.</summary>
+    /// <summary>
+    /// The step's effect on clients. If the step does not affect clients, the text is empty or starts with the keyword <c>none</c>, and
+    /// pull request summaries omit it.
+    /// </summary>
     public required string ClientImpact { get; init; }
 
     public required RiskClass Risk { get; init; }

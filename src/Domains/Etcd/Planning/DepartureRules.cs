@@ -1,7 +1,6 @@
 using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -135,7 +134,7 @@ internal static class DepartureRules
             return null;
         }
 
-        var approve = new Cure.Approve(DepartureDigest(context, gone)) { Members = [context.Name(gone.Index)] };
+        var approve = new Cure.Approve(context.Digests.DeleteUnlistedMember(context.Record.Incarnation, gone)) { Members = [context.Name(gone.Index)] };
         return $"If {context.Name(gone.Index)} was removed intentionally, add the annotation {approve} to the manifest in "
         + $"{context.Desired.Source.Path}. This approves deleting the member's remaining resources, including its volume";
     }
@@ -153,16 +152,5 @@ internal static class DepartureRules
     }
 
     private static bool IsDepartureApproved(EtcdPlanningContext context, MemberLive gone) =>
-        context.Desired.Approvals.Contains(DepartureDigest(context, gone));
-
-    /// <summary>
-    /// Returns the approval digest for deleting the member's objects. The approval is valid only for the member's current volume.
-    /// </summary>
-    private static string DepartureDigest(EtcdPlanningContext context, MemberLive gone) =>
-        ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            [context.Record.Incarnation, gone.Claim?.Uid ?? "ephemeral"],
-            [new DataEffect($"delete {context.Name(gone.Index)}", "not listed", $"what {context.Name(gone.Index)} has stored")],
-            used: 0
-        );
+        context.Desired.Approvals.Contains(context.Digests.DeleteUnlistedMember(context.Record.Incarnation, gone));
 }

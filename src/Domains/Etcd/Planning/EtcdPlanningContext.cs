@@ -95,6 +95,8 @@ internal sealed record EtcdPlanningContext(
 
     public string Name(int index) => Names.Member(index);
 
+    public EtcdApprovals Digests => new(Desired.Cluster);
+
     /// <summary>
     /// The comma-separated names of the unhealthy voters, including the original voters of a cluster that is being imported.
     /// </summary>

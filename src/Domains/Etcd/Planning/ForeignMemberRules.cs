@@ -1,7 +1,5 @@
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -85,7 +83,7 @@ internal static class ForeignMemberRules
         confirming += own.Count(m => MemberHealth.IsHealthyVoter(m) && context.Live.OtherLists.All(other => other.Index != m.Index));
         var names = string.Join(", ", gone.Select(m => m.Name));
         var quorum = Quorum.Majority(known);
-        var digest = DepartureDigest(context, gone);
+        var digest = context.Digests.ImportWithout(context.Record.Incarnation, gone.Select(member => member.Id));
         if (confirming < quorum && !context.Desired.Approvals.Contains(digest))
         {
             return context.Live.Settled
@@ -152,14 +150,6 @@ internal static class ForeignMemberRules
                 : new EtcdStep.RemoveForeignMember(next.Member);
         }
     }
-
-    private static string DepartureDigest(EtcdPlanningContext context, IEnumerable<ForeignMember> gone) =>
-        ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            [context.Record.Incarnation],
-            gone.Select(m => new DataEffect(string.Create(CultureInfo.InvariantCulture, $"go on without {m.Id:x}"), "not listed", m.Name)),
-            used: 0
-        );
 
     private static ForeignMember[] Unlisted(EtcdPlanningContext context) =>
         [.. context.Record.Import!.Members.Where(m => !IsListed(context, m))];

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -17,7 +16,7 @@ internal static class HinderedMember
     /// Returns whether a user has approved replacing this member, or has confirmed that the member's node is permanently lost.
     /// </summary>
     public static bool IsReplacementApproved(EtcdPlanningContext context, MemberLive lost) =>
-        context.Desired.Approvals.Contains(ReplacementDigest(context, lost))
+        context.Desired.Approvals.Contains(context.Digests.ReplaceMember(context.Record.Incarnation, lost))
         || (NodeDigest(lost) is { } node && context.Desired.Approvals.Concat(context.Desired.RepositoryApprovals).Contains(node));
 
     public static string ForGood(MemberLive held) =>
@@ -81,33 +80,15 @@ internal static class HinderedMember
             + $"including members of other clusters, and deleting their volumes";
         }
 
-        var digests = string.Join(", ", held.Select(member => ReplacementDigest(context, member)));
+        var digests = string.Join(", ", held.Select(member => context.Digests.ReplaceMember(context.Record.Incarnation, member)));
         return $"add the annotation {new Cure.Approve(digests) { Members = names }} to the manifest in {context.Desired.Source.Path}. "
         + $"This approves replacing {context.NamesOf(held)} and deleting {(held.Length == 1 ? "its volume" : "their volumes")}";
     }
-
-    /// <summary>
-    /// Returns the approval digest for replacing this member. The digest depends on the member ID and the volume UID. Neither is ever
-    /// reused, so the approval works only once.
-    /// </summary>
-    private static string ReplacementDigest(EtcdPlanningContext context, MemberLive lost) =>
-        ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            [context.Record.Incarnation, lost.Claim?.Uid ?? "ephemeral"],
-            [
-                new DataEffect(
-                    $"replace {context.Name(lost.Index)}",
-                    $"member {lost.Entry!.Id:x}",
-                    $"what {context.Name(lost.Index)} has stored"
-                ),
-            ],
-            used: 0
-        );
 
     /// <summary>
     /// Returns the approval digest for the current outage of the member's node. The digest is not valid for a later outage. Returns null if
     /// the node could not be read.
     /// </summary>
     private static string? NodeDigest(MemberLive lost) =>
-        lost.Pod is { Node: { } node, Outage: { } outage } ? ContentDigest.Compute(["node gone for good", node, outage]) : null;
+        lost.Pod is { Node: { } node, Outage: { } outage } ? EtcdApprovals.AbandonNode(node, outage) : null;
 }

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -38,26 +36,13 @@ internal static class HistoryChoice
         return new(silent, new([], [.. alone.Select(Volume)]));
     }
 
-    /// <summary>Returns the digest that a user adds to the manifest to approve discarding the given history.</summary>
-    public static string Digest(ClusterKey cluster, string incarnation, DiscardedHistory others) =>
-        ApprovalDigest.Compute(
-            cluster,
-            [incarnation, .. others.Members.Select(member => member.ClaimUid ?? "ephemeral")],
-            others.Members.Select(member => new DataEffect(
-                string.Create(CultureInfo.InvariantCulture, $"discard member {member.Index}"),
-                $"kept: {string.Join(' ', others.Kept.Select(id => id.ToString("x", CultureInfo.InvariantCulture)))}",
-                "what it has stored"
-            )),
-            used: 0
-        );
-
     /// <summary>
     /// Returns the Raft history that a user chose to discard. Returns null if no history was chosen or the approval has been removed from
     /// Git. If the manifest is unusable, the choice still applies and the discarded members remain stopped.
     /// </summary>
     public static DiscardedHistory? InForce(EtcdDesired desired, EtcdRecord? record) =>
         record?.Discarded is { } discarded
-        && (!desired.IsFromGit || desired.Approvals.Contains(Digest(desired.Cluster, record.Incarnation, discarded)))
+        && (!desired.IsFromGit || desired.Approvals.Contains(new EtcdApprovals(desired.Cluster).DiscardHistory(record.Incarnation, discarded)))
             ? discarded
             : null;
 

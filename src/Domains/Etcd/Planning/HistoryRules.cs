@@ -1,7 +1,6 @@
 using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -179,18 +178,7 @@ internal static class HistoryRules
             return null;
         }
 
-        var digest = ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            [context.Record.Incarnation, .. context.Voters.Select(m => m.Claim?.Uid ?? "ephemeral")],
-            [
-                new DataEffect(
-                    "go on with an older history",
-                    string.Create(CultureInfo.InvariantCulture, $"{reached}"),
-                    "what came after it"
-                ),
-            ],
-            used: 0
-        );
+        var digest = context.Digests.AcceptOlderHistory(context.Record.Incarnation, context.Voters, reached);
         if (!context.Live.Settled)
         {
             return new Progress("the members to reach the last recorded Raft index");
@@ -235,7 +223,7 @@ internal static class HistoryRules
             : null;
 
     private static string DigestOf(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        HistoryChoice.Digest(context.Desired.Cluster, context.Record.Incarnation, side.Others);
+        context.Digests.DiscardHistory(context.Record.Incarnation, side.Others);
 
     /// <summary>
     /// Returns whether the cluster record shows that the operator is removing this member. A response from such a member does not mean that

@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -173,7 +172,7 @@ internal static class KeptSnapshots
 
     /// <summary>Deletes the snapshot PVC if a user has approved its replacement. Otherwise returns null.</summary>
     public static Act? ReplaceClaim(EtcdPlanningContext context) =>
-        context.Live.SnapshotClaim is { } claim && context.Desired.Approvals.Contains(ClaimDigest(context, claim))
+        context.Live.SnapshotClaim is { } claim && context.Desired.Approvals.Contains(context.Digests.ReplaceSnapshotVolume(claim.Uid))
             ? new(new EtcdStep.DeleteSnapshots(claim.Uid))
             : null;
 
@@ -189,15 +188,7 @@ internal static class KeptSnapshots
         }
 
         return $". If the volume of PVC {context.Names.SnapshotClaim} is lost or full, you can replace the PVC, which deletes its "
-        + $"snapshots. To approve this, add the annotation {new Cure.Approve(ClaimDigest(context, claim))} to the manifest in "
+        + $"snapshots. To approve this, add the annotation {new Cure.Approve(context.Digests.ReplaceSnapshotVolume(claim.Uid))} to the manifest in "
             + $"{context.Desired.Source.Path}";
     }
-
-    private static string ClaimDigest(EtcdPlanningContext context, ClaimLive claim) =>
-        ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            [claim.Uid],
-            [new DataEffect($"replace claim {context.Names.SnapshotClaim}", "snapshots", "the snapshots on it")],
-            used: 0
-        );
 }

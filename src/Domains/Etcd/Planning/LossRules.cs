@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -72,7 +71,7 @@ internal static class LossRules
             return null;
         }
 
-        var digest = AnewDigest(context);
+        var digest = context.Digests.DiscardAllData(context.Record.Incarnation);
         Remedy approve =
             $"add the annotation {new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}. The operator then "
             + $"replaces the cluster with a new, empty cluster";
@@ -115,25 +114,12 @@ internal static class LossRules
     /// <summary>
     /// Returns whether the manifest approves discarding all data of the cluster. The cluster record is not sufficient proof of approval.
     /// </summary>
-    public static bool MayBeginAnew(EtcdPlanningContext context) => context.Desired.Approvals.Contains(AnewDigest(context));
-
-    private static string AnewDigest(EtcdPlanningContext context) =>
-        ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            [context.Record.Incarnation],
-            [new DataEffect("begin anew", "quorum lost", "what the members that are left have stored")],
-            used: 0
-        );
+    public static bool MayBeginAnew(EtcdPlanningContext context) => context.Desired.Approvals.Contains(context.Digests.DiscardAllData(context.Record.Incarnation));
 
     /// <param name="bringBack">The instructions for recovering the cluster, as a sentence without a final period.</param>
     private static Decision<EtcdStep> Lost(EtcdPlanningContext context, string uid, BlockerRule rule, string reason, string bringBack)
     {
-        var digest = ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            [uid],
-            [new DataEffect("found a new cluster", "lost", "what the lost one stored")],
-            used: 0
-        );
+        var digest = context.Digests.ReplaceLostCluster(uid);
         return context.Desired.Approvals.Contains(digest)
             ? BootstrapRules.Founding(context, "creating a new cluster because the previous cluster was lost")
             : (context.Live.Record is null ? null : LostQuorumRules.Approved(context))

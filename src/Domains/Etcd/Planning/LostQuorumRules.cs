@@ -149,19 +149,11 @@ internal static class LostQuorumRules
         return kept.Store is { } then && (then.Bucket, then.Endpoint) != (named?.Bucket, named?.Endpoint) ? then : named;
     }
 
-    /// <summary>
-    /// Returns the approval digest for recovering from a survivor. The digest changes if another member responds or the survivor's applied
-    /// index changes.
-    /// </summary>
     private static string DigestWith(EtcdPlanningContext context, MemberLive survivor) =>
-        RestoreRequest.Digest(
-            context,
-            $"go on with {context.Name(survivor.Index)} at index {MemberHealth.Status(survivor)!.AppliedIndex}",
-            $"without {context.NamesOf(context.Live.Members.Where(member => MemberHealth.Status(member) is null))}"
-        );
+        context.Digests.RecoverFromMember(context.Record.Incarnation, survivor.Index, MemberHealth.Status(survivor)!.AppliedIndex, context.Live.Members.Where(member => MemberHealth.Status(member) is null).Select(member => member.Index));
 
     private static string DigestWith(EtcdPlanningContext context, string name, KeptSnapshot kept) =>
-        RestoreRequest.Digest(context, $"go on with {name} {kept.For} {kept.Taken?.ToUnixTimeSeconds()}", "quorum lost");
+        context.Digests.RecoverFromSnapshot(context.Record.Incarnation, name, kept);
 
     /// <summary>A recovery option that a user can approve for a cluster without quorum.</summary>
     /// <param name="With">The description of the data source for messages.</param>

@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
@@ -49,14 +48,14 @@ internal static class LostRecordRules
             return new Progress($"access to the status branch, to look up the cluster's previous members: {unread}");
         }
 
-        if (Doubt(context, left, membership) is { } doubt && !context.Desired.Approvals.Contains(RebuildDigest(context, incarnation, left)))
+        if (Doubt(context, left, membership) is { } doubt && !context.Desired.Approvals.Contains(context.Digests.RebuildRecord(incarnation, left)))
         {
             return new Blocked(
                 EtcdBlockers.RecordLost,
                 $"the operator's record (ConfigMap {context.Names.Record}) is missing and cannot be rebuilt safely: {doubt}. "
                 + "The operator makes no changes without the record",
                 $"Restore the ConfigMap. To rebuild the record from the etcd member list and the manifest in Git instead, add the "
-                + $"annotation {new Cure.Approve(RebuildDigest(context, incarnation, left))} to the manifest in "
+                + $"annotation {new Cure.Approve(context.Digests.RebuildRecord(incarnation, left))} to the manifest in "
                 + $"{context.Desired.Source.Path}. The volumes of unlisted members are deleted once a quorum confirms the list"
             );
         }
@@ -113,7 +112,7 @@ internal static class LostRecordRules
             return Write(context, last, "restoring the missing record from the last observed copy, which is still current");
         }
 
-        var digest = StartDigest(context, left);
+        var digest = context.Digests.StartWithoutRecord(left);
         if (context.Desired.Approvals.Contains(digest) && KeepsVolumes(context))
         {
             return Start(context, left);
@@ -166,14 +165,6 @@ internal static class LostRecordRules
             : new Progress($"a quorum of {context.NamesOf(left)} to respond before rebuilding the operator's record (ConfigMap)");
     }
 
-    private static string StartDigest(EtcdPlanningContext context, MemberLive[] left) =>
-        ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            left.Select(m => m.Claim?.Uid ?? "ephemeral"),
-            left.Select(m => new DataEffect($"start {context.Name(m.Index)} with what its volume holds", "record lost", "")),
-            used: 0
-        );
-
     /// <summary>
     /// Returns an index that is higher than the index of any current or former member. A former member may still run on a lost node even
     /// though its Kubernetes objects are gone. The status branch is untrusted, so the index stored there is ignored if it is implausibly
@@ -222,16 +213,4 @@ internal static class LostRecordRules
 
         return left.Any(m => MemberHealth.Status(m)!.ClusterId != membership.ClusterId) ? "members report different cluster IDs" : null;
     }
-
-    private static string RebuildDigest(EtcdPlanningContext context, string incarnation, MemberLive[] left) =>
-        ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            [incarnation, .. left.Select(m => m.Claim?.Uid ?? "ephemeral")],
-            left.Select(m => new DataEffect(
-                $"write the record of {context.Name(m.Index)} anew",
-                m.Entry is null ? "not listed" : "listed",
-                ""
-            )),
-            used: 0
-        );
 }

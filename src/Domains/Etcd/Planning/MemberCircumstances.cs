@@ -18,7 +18,11 @@ internal static class MemberCircumstances
     /// Returns a message suffix that explains why a member currently cannot start, or an empty string if no reason is known.
     /// </summary>
     public static string Trouble(MemberLive member) =>
-        MemberHealth.IsSilent(member) && TroubleOf(member) is { } trouble ? $": {trouble}{LastWords([member])}" : "";
+        DescribeTrouble(member) is { } trouble ? $": {trouble}" : "";
+
+    /// <summary>Explains why a member currently cannot start. Returns null if no reason is known.</summary>
+    public static string? DescribeTrouble(MemberLive member) =>
+        MemberHealth.IsSilent(member) && TroubleOf(member) is { } trouble ? $"{trouble}{LastWords([member])}" : null;
 
     private static string? TroubleOf(MemberLive member) =>
         member.Pod switch

@@ -1,7 +1,6 @@
 using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -136,18 +135,5 @@ internal static class RestoreRequest
     /// of the snapshot. Names in an object store are never reused.
     /// </summary>
     public static string Digest(EtcdPlanningContext context, EtcdRestore from) =>
-        from.Store is null && KeptSnapshots.Find(context, from) is { Taken: { } taken } kept
-            ? DigestOfRestore(context, from, $" {kept.For} {taken.ToUnixTimeSeconds()}")
-            : DigestOfRestore(context, from);
-
-    public static string DigestOfRestore(EtcdPlanningContext context, EtcdRestore from, string identity = "") =>
-        Digest(context, $"restore {from.Describe(context.Names.SnapshotClaim)}{identity}", "all that the cluster has stored");
-
-    public static string Digest(EtcdPlanningContext context, string effect, string before) =>
-        ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            [context.Record.Incarnation],
-            [new DataEffect(effect, before, "what was written since")],
-            used: 0
-        );
+        context.Digests.Restore(context.Record.Incarnation, from, from.Store is null ? KeptSnapshots.Find(context, from) : null);
 }

@@ -210,7 +210,7 @@ internal static class SuccessionRules
         && KeptSnapshots.Find(context, from) is { Taken: not null }
         && successor.Approval != RestoreRequest.Digest(context, from)
         // Also accept an approval from an earlier operator release, which identified the file only by name.
-        && successor.Approval != RestoreRequest.DigestOfRestore(context, from);
+        && successor.Approval != context.Digests.Restore(context.Record.Incarnation, from, snapshot: null);
 
     private static Decision<EtcdStep> Undo(EtcdPlanningContext context, SuccessorCluster successor, string why) =>
         RestoreRules.Over(context)

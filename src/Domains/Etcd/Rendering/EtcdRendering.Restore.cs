@@ -163,6 +163,6 @@ public static partial class EtcdRendering
     public static string RestoredAs(ClusterKey cluster, int index, EtcdRestore from)
     {
         var names = new EtcdNames(cluster);
-        return $"{from.Describe(names.SnapshotClaim)} to {names.Claim(index)}";
+        return $"{from.GetStableKey(names.SnapshotClaim)} to {names.Claim(index)}";
     }
 }

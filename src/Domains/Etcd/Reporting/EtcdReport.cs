@@ -192,7 +192,7 @@ public static class EtcdReport
             { Entry: null } when context.Live.Membership is not null => "not in the etcd member list",
             { Pod: null } => "pod is missing",
             { Endpoint: EndpointLive.Closed } => "responds but requires etcd authentication",
-            _ when MemberCircumstances.Trouble(member) is { Length: > 2 } trouble => trouble[2..],
+            _ when MemberCircumstances.DescribeTrouble(member) is { } trouble => trouble,
             _ when status is null && MemberHealth.Hindrance(member) is { } reason => reason,
             { Pod.Terminating: true } => "pod is terminating",
             _ when status is { Alarms.IsEmpty: false } => $"alarms: {string.Join(", ", status.Alarms)}",

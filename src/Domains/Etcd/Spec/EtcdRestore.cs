@@ -31,7 +31,17 @@ public sealed record EtcdRestore(string? Claim, string File)
 
     /// <summary>Returns a description of the source for use in messages.</summary>
     /// <param name="own">The name of the cluster's own snapshot PVC.</param>
-    public string Describe(string own)
+    public string Describe(string own) =>
+        this switch
+        {
+            { Etcd: { } other } => $"a copy of {other.Endpoint}",
+            { Store: { } store } => $"{File} in bucket {store.Bucket}",
+            _ => $"{File} on PVC {Claim ?? own}",
+        };
+
+    /// <summary>Identifies the source in approval digests and in an annotation of the restore pod. The text must never change.</summary>
+    /// <param name="own">The name of the cluster's own snapshot PVC.</param>
+    public string GetStableKey(string own)
     {
         if (Etcd is { } other)
         {

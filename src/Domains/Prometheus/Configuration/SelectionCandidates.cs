@@ -98,7 +98,7 @@ internal sealed class SelectionCandidates
                     || (finding.Subject is { } subject && selected.Contains(subject) && _ofCluster.Contains(subject))
                 )
                 .Select(finding =>
-                    $"in the cluster: {NameOf(finding)}{(finding.Severity == FindingSeverity.Error ? " is left out" : "")}: "
+                    $"in the cluster: {NameOf(finding)}{(finding.Severity == FindingSeverity.Error ? " is skipped" : "")}: "
                     + $"{(finding.Field.Length == 0 ? "" : finding.Field + ": ")}{finding.Message}"
                 ),
         ];

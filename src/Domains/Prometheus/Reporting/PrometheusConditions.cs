@@ -102,7 +102,7 @@ internal static class PrometheusConditions
             "; ",
             faults
                 .Take(MaxNamed)
-                .Select(item => $"{item.Place}: {item.Name} {(item.IsIn ? "stays as it was last at work" : "is left out")}: {item.Fault}")
+                .Select(item => item.LeftOut)
         ) + More(faults.Length);
 
     private static string More(int all) => all > MaxNamed ? $" and {all - MaxNamed} more" : "";

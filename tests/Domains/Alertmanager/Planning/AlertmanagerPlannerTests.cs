@@ -495,6 +495,19 @@ public sealed class AlertmanagerPlannerTests
         Assert.False(end.Approval.InForce);
     }
 
+    /// <summary>These values are hashed into approvals that users have committed, so they must never change.</summary>
+    [Theory]
+    [InlineData("replicas: 0", "silences in the pods: no replicas")]
+    [InlineData(Three + "\nclusterLabel: other", "silences in the pods: LABEL")]
+    public async Task Approval_digest_inputs_match_the_released_values(string after, string name)
+    {
+        var live = await (await ReachedAsync(Desired(Three))).SeenByAsync(Desired(after));
+
+        var loss = Assert.Single(new AlertmanagerComparison(Desired(after), live, AlertmanagerHashes.Rendered).Losses);
+
+        Assert.Equal((name, "kept"), (loss.Name, loss.Before));
+    }
+
     [Fact]
     public async Task An_approval_for_one_loss_is_none_for_another()
     {

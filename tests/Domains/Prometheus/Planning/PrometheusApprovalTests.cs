@@ -44,6 +44,23 @@ public sealed partial class PrometheusApprovalTests
         Assert.Equal(new(1, []), end.Approval);
     }
 
+    /// <summary>These values are hashed into approvals that users have committed, so they must never change.</summary>
+    [Theory]
+    [Tier(Tier.Test)]
+    [InlineData("", "retention: 5d", "retention 5d", "15d")]
+    [InlineData("", "retentionSize: 1GB", "retention 15d or 1GB", "15d")]
+    [InlineData(NoVolumes, NoVolumes + "\nreplicas: 1", "replicas of prometheus-main 1", "more")]
+    [InlineData(NoVolumes, "", "storage on volumes", "in the pods")]
+    [InlineData("", "version: v2.53.3", "version 2.53.3", "3.5.3")]
+    public async Task Approval_digest_inputs_match_the_released_values(string before, string after, string name, string formerState)
+    {
+        var live = await (await RunningAsync(Desired(before))).SeenByAsync(Desired(after));
+
+        var loss = Assert.Single(new PrometheusComparison(Desired(after), live, Hashes).Losses);
+
+        Assert.Equal((name, formerState), (loss.Name, loss.Before));
+    }
+
     [Theory]
     [InlineData("retention: 5d", 12, 3600, "prometheus-main-0 holds 12 d in 3.5 GiB now, of which 7 d and about 2.1 GiB go")]
     [InlineData("retention: 5d", 4, 3600, "prometheus-main-0 holds 4 d in 3.5 GiB now, of which nothing goes yet")]
