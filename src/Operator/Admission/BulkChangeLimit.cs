@@ -12,7 +12,7 @@ internal sealed class BulkChangeLimit(int limit)
 {
     public static readonly Rule Rule = new(
         "too-many-clusters-changed",
-        "One commit changes more clusters than the operator's configuration lets pass without an approval."
+        "A commit changes more clusters than the operator's configuration allows without an approval."
     );
 
     /// <summary>
@@ -40,10 +40,10 @@ internal sealed class BulkChangeLimit(int limit)
         }
 
         return new(
-            $"{Counted(changed.Count, left.Count)} at once, more than {limit}",
-            "(limits.clustersChangedAtOnce); none of them follows. If that is meant, "
-                + $"put the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" on one document of the repository; "
-                + "it is for just these changes"
+            $"{Counted(changed.Count, left.Count)} at the same time, which exceeds the limit of {limit} (limits.clustersChangedAtOnce)",
+            "The operator does not apply these changes without an approval. To approve them, "
+            + $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" to any manifest in the repository. "
+            + "The approval is valid only for these exact changes"
         );
     }
 
@@ -54,7 +54,9 @@ internal sealed class BulkChangeLimit(int limit)
             return $"{changed} clusters are changed";
         }
 
-        return changed == 0 ? $"{left} clusters are no longer defined" : $"{changed} clusters are changed and {left} no longer defined";
+        return changed == 0
+        ? $"{left} clusters are removed from Git"
+        : $"{changed + left} clusters are affected ({changed} changed, {left} removed from Git)";
     }
 
     private static string Digest(IEnumerable<ClusterDocument> changed, IEnumerable<ClusterKey> left) =>
@@ -71,5 +73,5 @@ internal sealed class BulkChangeLimit(int limit)
 /// <summary>Explains why a bulk change was rejected and how to approve it.</summary>
 internal sealed record BulkRefusal(string Reason, string Remediation)
 {
-    public override string ToString() => $"{Reason} {Remediation}";
+    public override string ToString() => $"{Reason}. {Remediation}";
 }

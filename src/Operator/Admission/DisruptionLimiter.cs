@@ -94,8 +94,8 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
                 return null;
             }
 
-            return $"its turn: of all clusters at most {limit} {(limit == 1 ? "is" : "are")} {(urgent ? "repaired" : "changed")} at once, "
-                + $"now {string.Join(", ", holders)}";
+            return $"its turn: only {limit} {(limit == 1 ? "cluster" : "clusters")} can be {(urgent ? "repaired" : "changed")} at a time"
+            + (holders.Count > 0 ? $" (in progress: {string.Join(", ", holders)})" : "");
         }
     }
 

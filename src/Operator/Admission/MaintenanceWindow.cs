@@ -24,7 +24,7 @@ internal sealed record MaintenanceWindow(Func<DateTimeOffset, DateTimeOffset?> N
     {
         if (!TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out var zone))
         {
-            throw new FormatException($"'{timeZone}' is no time zone; give a name of the IANA database, such as Europe/Berlin");
+            throw new FormatException($"unknown time zone '{timeZone}'. Specify an IANA time zone name, such as Europe/Berlin");
         }
 
         if (CronTimes.Words(cron).Length > CronTimes.Fields)
@@ -35,7 +35,7 @@ internal sealed record MaintenanceWindow(Func<DateTimeOffset, DateTimeOffset?> N
 
         if (!CronTimes.IsValid(cron))
         {
-            throw new FormatException($"cron: '{cron}' is no schedule; {CronTimes.Advice}");
+            throw new FormatException($"invalid cron schedule '{cron}': {CronTimes.Advice}");
         }
 
         var times = new CronTimes(CronTimes.Normalize(cron));

@@ -32,14 +32,14 @@ internal sealed class MaintenanceWindows(IEnumerable<MaintenanceWindow> windows,
         return next.Window is { } opens
             ? new(
                 AdmissionBlockers.MaintenanceWindow,
-                "nothing that serves is restarted, moved or removed before the maintenance window, "
+                "running members can be restarted, moved or removed only during the maintenance window, "
                     + $"which opens at {opens.Local(next.At!.Value)}",
-                "It resumes automatically then"
+                "The operator resumes automatically when the window opens"
             )
             : new(
                 AdmissionBlockers.MaintenanceWindow,
-                "no maintenance window of this cluster opens ever again",
-                "Have the operator's configuration name one that does (repositories.maintenanceWindows)"
+                "this cluster has no upcoming maintenance window",
+                "Add a future maintenance window to repositories.maintenanceWindows in the operator's configuration"
             );
     }
 }

@@ -35,8 +35,9 @@ internal sealed class ClusterOwners(
         return scopes.Find(origin, cluster) switch
         {
             null =>
-                $"{cluster} was made from {origin.Repository}, which this operator does not follow; if that is where this repository was "
-                    + $"before, or the cluster is to be taken over, add the URL to formerUrls of '{repository}' in the configuration",
+                $"{cluster} was created from {origin.Repository}, which is not one of this operator's repositories. "
+                + "If the repository has moved, or if you want to take over the cluster, "
+                + $"add that URL to formerUrls for repository '{repository}' in the operator's configuration",
             var owner when owner.Name == repository || known.IsCertain(owner.Name) => null,
             var owner => BelongsTo(cluster, owner.Name),
         };
@@ -69,6 +70,6 @@ internal sealed class ClusterOwners(
 
     /// <summary>Returns a message that names the owner of a cluster and explains how to transfer ownership.</summary>
     public static string BelongsTo(ClusterKey cluster, string owner) =>
-        $"{cluster} belongs to the repository '{owner}'; to hand it over, remove its document there, and this one is taken as soon as "
-        + $"'{owner}' has been read without it";
+        $"{cluster} belongs to repository '{owner}'. To transfer the cluster, remove its manifest from '{owner}'. "
+        + "The operator accepts the new manifest as soon as it detects the removal";
 }

@@ -167,16 +167,16 @@ internal sealed class ClusterSupervisor(
     /// <param name="source">The repository's URL and settings, which apply to all of its clusters.</param>
     public void KeepUnread(string repository, string error, IReadOnlySet<ClusterKey>? leftAlone, DocumentSource source)
     {
-        var reason = $"the repository '{repository}' could not be read since this operator was started: {error}";
+        var reason = $"the operator has not been able to read repository '{repository}' since startup: {error}";
         var kept = new Blocker(
             ReconcileBlockers.DocumentUnread,
             reason,
-            "Let the operator read the repository. Until then the cluster is looked after as it was last accepted"
+            "Restore the operator's access to the repository. Until then, the operator uses the cluster's last accepted manifest"
         );
         var untouched = new Blocker(
             ReconcileBlockers.DocumentUnread,
             reason,
-            "Let the operator read the repository. Until then nothing of the cluster is changed but certificates that expire"
+            "Restore the operator's access to the repository. Until then, the operator only renews the cluster's expiring certificates"
         );
         foreach (var cluster in RunningFrom(repository).Select(running => running.Key).ToList())
         {
@@ -252,7 +252,8 @@ internal sealed class ClusterSupervisor(
                     orphan,
                     ClusterEventKind.Orphaned,
                     nameof(ClusterPhase.Orphaned),
-                    "no document defines it any more: it keeps running and is not looked after. Put the document back to change that"
+                    "the manifest was removed from Git. The cluster keeps running but is no longer managed. "
+                    + "To manage the cluster again, restore the manifest"
                 )
             );
         }

@@ -70,6 +70,6 @@ internal sealed partial class OrphanRenewal(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Cluster} has no document, and its certificates could not be looked at: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Cluster}: cannot check the certificates of this orphaned cluster: {Reason}")]
     private partial void LogFailed(string cluster, string reason);
 }

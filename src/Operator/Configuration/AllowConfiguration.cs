@@ -82,22 +82,22 @@ public sealed class AllowConfiguration
         {
             if (allowed is not { Count: > 0 })
             {
-                yield return $"{where}.{name}: names nothing, so nothing could be defined; leave it out to allow everything";
+                yield return $"{where}.{name}: an empty list would reject every manifest. Omit the option to allow all values";
             }
             else if (allowed.Any(string.IsNullOrWhiteSpace))
             {
-                yield return $"{where}.{name}: holds an empty entry";
+                yield return $"{where}.{name}: the list contains an empty entry";
             }
         }
 
         if (ImportFrom?.Any(string.IsNullOrWhiteSpace) == true)
         {
-            yield return $"{where}.importFrom: holds an empty entry";
+            yield return $"{where}.importFrom: the list contains an empty entry";
         }
 
         foreach (var server in (ImportFrom ?? []).Where(server => server?.Contains('/', StringComparison.Ordinal) == true))
         {
-            yield return $"{where}.importFrom: '{server}' holds a /; name a host, with a port or without: old-client.shop.svc:2379";
+            yield return $"{where}.importFrom: '{server}' must not contain '/'. Use HOST or HOST:PORT, such as old-client.shop.svc:2379";
         }
 
         foreach (
@@ -106,17 +106,20 @@ public sealed class AllowConfiguration
             )
         )
         {
-            yield return $"{where}.kinds: '{kind}' is no kind; known are {string.Join(", ", kinds.Select(known => known.Name).Distinct())}";
+            yield return $"{where}.kinds: unknown kind '{kind}'. Valid kinds: "
+            + string.Join(", ", kinds.Select(known => known.Name).Distinct());
         }
 
         foreach (var privilege in (Privileges ?? []).Where(name => name != "*" && !PodPrivileges.Names.ContainsKey(name)))
         {
-            yield return $"{where}.privileges: '{privilege}' is none; known are {string.Join(", ", PodPrivileges.Names.Keys)}";
+            yield return $"{where}.privileges: unknown privilege '{privilege}'. Valid privileges: "
+            + string.Join(", ", PodPrivileges.Names.Keys);
         }
 
         foreach (var image in (Images ?? []).Where(image => image != "*" && image.Contains('*', StringComparison.Ordinal)))
         {
-            yield return $"{where}.images: '{image}' holds a *; name a registry or a path in it, and all that lies below is allowed";
+            yield return $"{where}.images: '{image}' must not contain '*'. "
+            + "Specify a registry or a registry path to allow all images under that prefix";
         }
     }
 }

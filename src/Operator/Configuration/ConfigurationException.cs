@@ -5,7 +5,7 @@ namespace GitOpsOperator.Operator.Configuration;
 /// <summary>Thrown when the configuration is invalid. <see cref="Errors"/> has one line for each validation error.</summary>
 public sealed class ConfigurationException(IReadOnlyList<string> errors)
     : CommandException(
-        "The configuration cannot be used:" + (errors is [var only] ? $" {only}" : string.Concat(errors.Select(error => $"\n  {error}")))
+        "Invalid configuration:" + (errors is [var only] ? $" {only}" : string.Concat(errors.Select(error => $"\n  {error}")))
     )
 {
     public IReadOnlyList<string> Errors { get; } = errors;

@@ -133,7 +133,7 @@ public static class ConfigurationReader
         {
             configuration.Shard = Shard.TryParse(text, out var shard)
                 ? new() { Index = shard.Index, Of = shard.Of }
-                : throw new ConfigurationException([$"GITOPS_OPERATOR_SHARD: '{text}' is not INDEX/OF, such as 0/3"]);
+                : throw new ConfigurationException([$"GITOPS_OPERATOR_SHARD: invalid value '{text}'. Use INDEX/OF, such as 0/3"]);
         }
 
         string? Read(string name) => EnvironmentSetting.NonEmpty(environment(name));
@@ -144,12 +144,12 @@ public static class ConfigurationReader
         var file = new FileInfo(path);
         if (!file.Exists)
         {
-            throw new ConfigurationException([$"{path} does not exist; name the configuration file with --config"]);
+            throw new ConfigurationException([$"{path} does not exist. Specify the configuration file with --config"]);
         }
 
         if (file.Length > MaxFile)
         {
-            throw new ConfigurationException([$"{path} has {file.Length} bytes; a configuration has {MaxFile} at most"]);
+            throw new ConfigurationException([$"{path} is too large ({file.Length} bytes). The limit is {MaxFile} bytes"]);
         }
 
         try

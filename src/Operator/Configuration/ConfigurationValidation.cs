@@ -22,7 +22,7 @@ internal static partial class ConfigurationValidation
     {
         if (!IsName(configuration.OperatorId))
         {
-            yield return $"operatorId: '{configuration.OperatorId}' is no name; allowed are lower-case letters, digits and '-', 63 at most";
+            yield return $"operatorId: invalid ID '{configuration.OperatorId}'. Use at most 63 lowercase letters, digits or hyphens";
         }
 
         if (configuration.Kubeconfig.Length > 0 && !File.Exists(configuration.Kubeconfig))
@@ -40,12 +40,12 @@ internal static partial class ConfigurationValidation
 
         if (configuration.Repositories.Count == 0)
         {
-            yield return "repositories: none is given; the operator needs at least one with a name and a url";
+            yield return "repositories: no repository is configured. Add at least one repository with a name and a url";
         }
 
         foreach (var name in configuration.Repositories.GroupBy(repository => repository.Name).Where(group => group.Count() > 1))
         {
-            yield return $"repositories: the name '{name.Key}' is given {name.Count()} times; each needs its own";
+            yield return $"repositories: the name '{name.Key}' is used {name.Count()} times. Repository names must be unique";
         }
 
         foreach (
@@ -55,19 +55,19 @@ internal static partial class ConfigurationValidation
                 .Where(group => group.Count() > 1)
         )
         {
-            yield return $"repositories: {string.Join(" and ", same.Select(repository => $"'{repository.Name}'"))} are of one repository "
-                + $"and would write the same branch {StatusBranch.Prefix}{same.Key.Item2}; give each its own statusBranch, such as "
-                + $"{StatusBranch.Prefix}{same.Last().Name}";
+            yield return $"repositories: {string.Join(" and ", same.Select(repository => $"'{repository.Name}'"))} refer to the same "
+            + $"Git repository and would write to the same branch, {StatusBranch.Prefix}{same.Key.Item2}. "
+            + $"Set a different statusBranch for each entry, such as {StatusBranch.Prefix}{same.Last().Name}";
         }
 
         foreach (var name in configuration.Namespaces.Where(name => !IsName(name ?? "")))
         {
-            yield return $"namespaces: '{name}' is no name of a namespace; allowed are lower-case letters, digits and '-', 63 at most";
+            yield return $"namespaces: invalid namespace name '{name}'. Use at most 63 lowercase letters, digits or hyphens";
         }
 
         foreach (var name in configuration.Namespaces.GroupBy(name => name).Where(group => group.Count() > 1))
         {
-            yield return $"namespaces: '{name.Key}' is given {name.Count()} times";
+            yield return $"namespaces: '{name.Key}' is listed {name.Count()} times";
         }
 
         foreach (
@@ -88,13 +88,13 @@ internal static partial class ConfigurationValidation
             )
         )
         {
-            yield return $"repositories: {repository.Name} follows the branch {repository.Ref}, to which the operator writes the status; "
-                + "follow another one";
+            yield return $"repositories: {repository.Name} tracks {repository.Ref}, which is the operator's status branch. "
+            + "Set ref to a different branch";
         }
 
         if (configuration.Http.Listen.Length > 0 && configuration.Http.Endpoint is null)
         {
-            yield return $"http.listen: '{configuration.Http.Listen}' is no address with a port; write for example 127.0.0.1:8080 "
+            yield return $"http.listen: invalid address '{configuration.Http.Listen}'. Specify an address and port, such as 127.0.0.1:8080 "
                 + "or *:8080";
         }
 
@@ -103,19 +103,19 @@ internal static partial class ConfigurationValidation
             && !(Uri.TryCreate(page, UriKind.Absolute, out var url) && url.Scheme is "https" or "http" && page == url.AbsoluteUri)
         )
         {
-            yield return $"http.pageUrl: '{page}' is no address of a page; write for example https://gitops.example.com/";
+            yield return $"http.pageUrl: invalid URL '{page}'. Specify the full URL of the web UI, such as https://gitops.example.com/";
         }
 
         if (configuration.Http is { Endpoint: { } endpoint, HealthEndpoint: null })
         {
-            yield return $"http.healthPort: {configuration.Http.HealthPort} is no port beside http.listen's {endpoint.Port}; give "
-                + "another one, such as 8081";
+            yield return $"http.healthPort: cannot use port {configuration.Http.HealthPort}. Specify a valid port that differs from "
+            + $"the http.listen port ({endpoint.Port}), such as 8081";
         }
 
         if (configuration.Http is { Listen: "", HealthPort: not 0 })
         {
-            yield return $"http.healthPort: {configuration.Http.HealthPort} is at the address of http.listen, and that is empty; give "
-                + "it, for example *:8080";
+            yield return $"http.healthPort: cannot serve port {configuration.Http.HealthPort}, because http.listen is empty. "
+            + "Set http.listen to an address such as *:8080";
         }
 
         foreach (
@@ -129,19 +129,19 @@ internal static partial class ConfigurationValidation
 
         if (configuration.Http.Address is { Length: > 0 } address && !IPAddress.TryParse(address, out _))
         {
-            yield return $"http.address: '{address}' is no IP address; give this replica's own, such as 10.0.0.7";
+            yield return $"http.address: invalid IP address '{address}'. Specify this replica's IP address, such as 10.0.0.7";
         }
 
         if (configuration.Limits.ClustersDisruptedAtOnce < 1)
         {
-            yield return $"limits.clustersDisruptedAtOnce: {configuration.Limits.ClustersDisruptedAtOnce} would let nothing be done; "
-                + "to stop the operator see docs/git/drift.md#emergency-stop";
+            yield return $"limits.clustersDisruptedAtOnce: must be at least 1, but is {configuration.Limits.ClustersDisruptedAtOnce}. "
+            + "To stop the operator, see docs/git/drift.md#emergency-stop";
         }
 
         if (configuration.Limits.ClustersChangedAtOnce < 0)
         {
-            yield return $"limits.clustersChangedAtOnce: {configuration.Limits.ClustersChangedAtOnce} is less than nothing; give a "
-                + "number of clusters, or 0 for any number";
+            yield return $"limits.clustersChangedAtOnce: {configuration.Limits.ClustersChangedAtOnce} is negative. Specify a "
+            + "number of clusters, or 0 for no limit";
         }
 
         foreach (
@@ -154,7 +154,7 @@ internal static partial class ConfigurationValidation
         {
             if (bytes is not (0 or (>= 1 << 20 and <= 1L << 60)))
             {
-                yield return $"limits.{option}: {bytes} is out of range; give bytes, at least 1048576, or 0 for what the pod has";
+                yield return $"limits.{option}: {bytes} is out of range. Specify at least 1048576 bytes, or 0 to use the pod's limit";
             }
         }
 
@@ -188,26 +188,26 @@ internal static partial class ConfigurationValidation
                 ? (string[])[]
                 :
                 [
-                    $"leaderElection.leaseDuration: {election.LeaseDuration.TotalSeconds} s leaves less than "
-                        + $"{LeaseTerms.LeastMargin.TotalSeconds} s after the "
-                        + $"renewDeadline of {election.RenewDeadline.TotalSeconds} s; a call that was sent at the last moment needs them",
+                    $"leaderElection.leaseDuration: {election.LeaseDuration.TotalSeconds} s is too short. The duration must be at least "
+                    + $"{LeaseTerms.LeastMargin.TotalSeconds} s longer than renewDeadline ({election.RenewDeadline.TotalSeconds} s), "
+                    + "so that in-flight requests can finish before the Lease expires",
                 ],
             .. election.RetryPeriod <= election.LongestRetryPeriod
                 ? (string[])[]
                 :
                 [
-                    $"leaderElection.retryPeriod: {election.RetryPeriod.TotalSeconds} s is more than half of the renewDeadline of "
-                        + $"{election.RenewDeadline.TotalSeconds} s",
+                    $"leaderElection.retryPeriod: {election.RetryPeriod.TotalSeconds} s is too long. The period must be at most half of "
+                    + $"renewDeadline ({election.RenewDeadline.TotalSeconds} s)",
                 ],
         ];
 
     private static IEnumerable<string> Name(string where, string value) =>
         value.Length == 0 || IsName(value)
             ? []
-            : [$"{where}: '{value}' is no name; allowed are lower-case letters, digits and '-', 63 at most"];
+            : [$"{where}: invalid name '{value}'. Use at most 63 lowercase letters, digits or hyphens"];
 
     internal static IEnumerable<string> AtLeast(string where, TimeSpan value, TimeSpan floor) =>
-        value >= floor ? [] : [$"{where}: {value.TotalSeconds} s is too short; at least {floor.TotalSeconds} s"];
+        value >= floor ? [] : [$"{where}: {value.TotalSeconds} s is too short. The minimum is {floor.TotalSeconds} s"];
 
     internal static bool IsName(string text) => NamePattern().IsMatch(text);
 

@@ -23,7 +23,7 @@ internal sealed class DurationConverter : IYamlTypeConverter
             : throw new YamlException(
                 scalar.Start,
                 scalar.End,
-                $"'{scalar.Value}' is no duration; write for example 500ms, 10s, 5m or 1h30m"
+                $"invalid duration '{scalar.Value}'. Use a value such as 500ms, 10s, 5m or 1h30m"
             );
     }
 

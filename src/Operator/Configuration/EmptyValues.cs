@@ -48,7 +48,7 @@ internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
     {
         if (entry is null)
         {
-            return [$"{where}: is empty; remove it, or say what it is"];
+            return [$"{where}: the list entry is empty. Remove the entry or specify a value"];
         }
 
         return IsSection(entry) ? InLists(entry, $"{where}.") : [];

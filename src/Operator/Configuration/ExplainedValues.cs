@@ -31,7 +31,7 @@ internal sealed class ExplainedValues(INodeDeserializer inner) : INodeDeserializ
         catch (Exception error)
             when (error is YamlException or ArgumentException or FormatException or InvalidCastException or OverflowException)
         {
-            throw new YamlException(scalar.Start, scalar.End, $"{Shown.Quoted(scalar.Value)} is not taken; {Allowed(expectedType)}");
+            throw new YamlException(scalar.Start, scalar.End, $"invalid value {Shown.Quoted(scalar.Value)}. {Allowed(expectedType)}");
         }
     }
 
@@ -61,7 +61,7 @@ internal sealed class ExplainedValues(INodeDeserializer inner) : INodeDeserializ
                 : throw new YamlException(
                     reader.Current!.Start,
                     reader.Current.End,
-                    $"is a {(reader.Current is SequenceStart ? "list" : "mapping")}; {Allowed(expectedType)}"
+                    $"unexpected {(reader.Current is SequenceStart ? "list" : "mapping")}. {Allowed(expectedType)}"
                 );
         }
     }
@@ -76,32 +76,32 @@ internal sealed class ExplainedValues(INodeDeserializer inner) : INodeDeserializ
         var type = Nullable.GetUnderlyingType(expected) ?? expected;
         if (type == typeof(bool))
         {
-            return "write true or false";
+            return "Specify true or false";
         }
 
         if (type.IsEnum)
         {
-            return $"give one of {string.Join(", ", Enum.GetNames(type).Select(CamelCaseNamingConvention.Instance.Apply))}";
+            return $"Valid values: {string.Join(", ", Enum.GetNames(type).Select(CamelCaseNamingConvention.Instance.Apply))}";
         }
 
         if (type.IsPrimitive)
         {
-            return "give a number";
+            return "Specify a number";
         }
 
         if (IsSingle(type))
         {
-            return "give a single value";
+            return "Specify a single value";
         }
 
         if (IsList(type))
         {
-            return "give a list";
+            return "Specify a list";
         }
 
         return type.IsAssignableTo(typeof(IEnumerable))
-            ? "give a mapping of names to values"
-            : $"give a mapping with {string.Join(", ", OptionsOf(type).Order(StringComparer.Ordinal))}";
+            ? "Specify a mapping of names to values"
+            : $"Specify a mapping with any of these keys: {string.Join(", ", OptionsOf(type).Order(StringComparer.Ordinal))}";
     }
 
     private static IEnumerable<string> OptionsOf(Type section) =>

@@ -40,12 +40,12 @@ public sealed class MaintenanceWindowConfiguration
 
         if (Duration > Longest)
         {
-            yield return $"{where}.duration: {Duration.TotalDays} days are too long; at most {Longest.TotalDays}";
+            yield return $"{where}.duration: {Duration.TotalDays} days is too long. The maximum is {Longest.TotalDays} days";
         }
 
         if (Clusters is not { Count: > 0 })
         {
-            yield return $"{where}.clusters: names nothing; leave it out to mean every cluster of the repository";
+            yield return $"{where}.clusters: the list is empty. Omit the option to select all clusters in the repository";
         }
 
         if (Malformed() is { } malformed)
@@ -58,7 +58,7 @@ public sealed class MaintenanceWindowConfiguration
     {
         try
         {
-            return Window.NextOpening(DateTimeOffset.UnixEpoch) is null ? $"cron: '{Cron}' never comes" : null;
+            return Window.NextOpening(DateTimeOffset.UnixEpoch) is null ? $"cron schedule '{Cron}' does not match any date" : null;
         }
         catch (FormatException error)
         {

@@ -39,8 +39,8 @@ internal sealed class OptionSuggestingInspector(ITypeInspector inner) : TypeInsp
         return known.Find(option => option.Name == name)
             ?? throw new SerializationException(
                 OfOthers.TryGetValue(name, out var here) && known.Exists(option => option.Name == here)
-                    ? $"'{name}' is no option here; it is {here}"
-                    : $"'{name}' is no option here; {NearestName.Hint(name, [.. known.Select(one => one.Name)])}"
+                    ? $"unknown option '{name}'. Use '{here}' instead"
+                    : $"unknown option '{name}': {NearestName.Hint(name, [.. known.Select(one => one.Name)])}"
             );
     }
 }

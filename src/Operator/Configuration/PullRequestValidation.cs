@@ -17,7 +17,8 @@ internal static class PullRequestValidation
     {
         if (KindOf(pulls, kinds) is not { } kind)
         {
-            yield return $"{where}.forge: '{pulls.Forge}' is not known; known: {string.Join(", ", kinds.Select(known => known.Name))}";
+            yield return $"{where}.forge: unknown Git provider '{pulls.Forge}'. Supported providers: "
+            + string.Join(", ", kinds.Select(known => known.Name));
 
             // The Git provider is invalid. Continue with the first supported provider, so that one run also reports the other errors.
             kind = kinds[0];
@@ -25,26 +26,27 @@ internal static class PullRequestValidation
 
         if (BranchOf(repository) is null)
         {
-            yield return $"{where}: pull requests are merged into a branch, and ref '{repository.Ref}' names none; give one such as "
-                + "refs/heads/main";
+            yield return $"{where}: pull requests need a target branch, but ref '{repository.Ref}' is not a branch. "
+            + "Specify a branch such as refs/heads/main";
         }
 
         if (Options(repository, pulls, kind) is not { } options)
         {
-            yield return $"{where}: url does not tell where the API of this {kind.Name} is; give api, such as {kind.ApiExample}, and "
-                + $"repository, as {kind.RepositoryForm}, or another forge, of {string.Join(", ", kinds.Select(known => known.Name))}";
+            yield return $"{where}: cannot derive the {kind.Name} API address from the repository URL. "
+            + $"Set 'api' (for example, {kind.ApiExample}) and 'repository' ({kind.RepositoryForm}). "
+            + $"If you use a different Git provider, set 'forge' to one of: {string.Join(", ", kinds.Select(known => known.Name))}";
         }
         else
         {
             if (!MayGetToken(options.Api))
             {
-                yield return $"{where}.api: '{pulls.Api}' is no API that a token may be sent to; give an https:// URL (http:// only "
-                    + "for this machine), without credentials or query";
+                yield return $"{where}.api: cannot safely send a token to '{pulls.Api}'. Specify an https:// URL without credentials "
+                + "or a query string. Plain http:// is allowed only for localhost";
             }
 
             if (!kind.IsRepository(options.Repository))
             {
-                yield return $"{where}.repository: '{options.Repository}' is not of the form {kind.RepositoryForm}";
+                yield return $"{where}.repository: invalid repository name '{options.Repository}'. Use {kind.RepositoryForm}";
             }
 
             if (options.App is { } app)
@@ -56,7 +58,8 @@ internal static class PullRequestValidation
             }
             else if (options.TokenFile.Length == 0)
             {
-                yield return $"{where}.tokenFile: missing; comments need a token, here or as the repository's tokenFile";
+                yield return $"{where}.tokenFile: missing token file. The operator needs a token to comment on pull requests. "
+                + "Set this option or the repository's tokenFile";
             }
             else if (!File.Exists(options.TokenFile))
             {
@@ -118,12 +121,12 @@ internal static class PullRequestValidation
     {
         if (repository.TokenFile.Length > 0)
         {
-            return "the repository has a tokenFile as well; leave one of them out";
+            return "cannot be combined with the repository's tokenFile. Remove one of the two options";
         }
 
         return Uri.TryCreate(repository.Url, UriKind.Absolute, out var url) && MayGetToken(url)
             ? null
-            : "an app's token is sent over https alone; give the repository's https:// URL";
+            : "app tokens can be sent only over HTTPS. Use an https:// URL for the repository";
     }
 
     private static bool MayGetToken(Uri api) =>

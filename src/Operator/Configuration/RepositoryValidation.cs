@@ -11,7 +11,7 @@ internal static class RepositoryValidation
     {
         if (!ConfigurationValidation.IsName(repository.Name))
         {
-            yield return $"{where}.name: '{repository.Name}' is no name; allowed are lower-case letters, digits and '-', 63 at most";
+            yield return $"{where}.name: invalid name '{repository.Name}'. Use at most 63 lowercase letters, digits or hyphens";
         }
 
         foreach (var error in repository.Remote.Validate())
@@ -27,8 +27,8 @@ internal static class RepositoryValidation
             )
         )
         {
-            yield return $"{where}.statusBranch: '{repository.StatusBranch}' is not of the form {StatusBranch.Prefix}NAME, where NAME has "
-                + "lower-case letters, digits and '-'";
+            yield return $"{where}.statusBranch: invalid branch name '{repository.StatusBranch}'. Use {StatusBranch.Prefix}NAME, "
+            + "where NAME consists of lowercase letters, digits and hyphens";
         }
 
         if (
@@ -40,12 +40,12 @@ internal static class RepositoryValidation
             )
         )
         {
-            yield return $"{where}.impersonate: '{repository.Impersonate}' is no service account; write NAMESPACE/NAME";
+            yield return $"{where}.impersonate: invalid service account '{repository.Impersonate}'. Use NAMESPACE/NAME";
         }
 
         foreach (var former in repository.FormerUrls.Where(former => former is not { Length: > 0 }))
         {
-            yield return $"{where}.formerUrls: '{former}' is no URL";
+            yield return $"{where}.formerUrls: invalid URL '{former}'";
         }
 
         if (repository.TokenFile.Length > 0 && !File.Exists(repository.TokenFile))
@@ -88,7 +88,7 @@ internal static class RepositoryValidation
         var groups = Modules.GroupsOfOthers(modules);
         foreach (var group in repository.AlsoRead.Where(group => !groups.Contains(group)))
         {
-            yield return $"{where}.alsoRead: documents of '{group}' cannot be read; known are {string.Join(", ", groups)}";
+            yield return $"{where}.alsoRead: unsupported API group '{group}'. Supported groups: {string.Join(", ", groups)}";
         }
 
         foreach (var error in repository.Waves.SelectMany((wave, index) => wave.Errors($"{where}.waves[{index}]")))
@@ -98,12 +98,12 @@ internal static class RepositoryValidation
 
         foreach (var same in repository.Waves.GroupBy(wave => wave.Name).Where(group => group.Count() > 1))
         {
-            yield return $"{where}.waves: the name '{same.Key}' is given {same.Count()} times; each needs its own";
+            yield return $"{where}.waves: the name '{same.Key}' is used {same.Count()} times. Wave names must be unique";
         }
 
         if (repository.StopAfterFailures < 1)
         {
-            yield return $"{where}.stopAfterFailures: {repository.StopAfterFailures} would let nothing begin; give 1 or more";
+            yield return $"{where}.stopAfterFailures: must be at least 1, but is {repository.StopAfterFailures}";
         }
 
         foreach (

@@ -81,8 +81,8 @@ internal static class SettingsTree
             if (known.Find(other => Says(other, repository, Name)) is { } namesake)
             {
                 differing.Add(
-                    $"{Repositories}.{Child(repository, Name)}.{Url} (taken for another repository, with nothing of the operator's "
-                        + $"settings; if it is the same one, name {Child(namesake, Url)} in its {FormerUrls})"
+                    $"{Repositories}.{Child(repository, Name)}.{Url} (treated as a different repository, so the operator's settings "
+                    + $"are not used. If it is the same repository, add {Child(namesake, Url)} to {FormerUrls})"
                 );
             }
 

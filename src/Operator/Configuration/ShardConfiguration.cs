@@ -17,24 +17,25 @@ public sealed class ShardConfiguration
     {
         if (Of is < 1 or > Shard.Most)
         {
-            yield return $"shard.of: {Of} is not between 1 and {Shard.Most}";
+            yield return $"shard.of: must be between 1 and {Shard.Most}, but is {Of}";
         }
         else if (Index < 0 || Index >= Of)
         {
-            yield return $"shard.index: {Index} is none of {Of}; they are counted from 0 to {Of - 1}";
+            yield return $"shard.index: {Index} is out of range. When shard.of is {Of}, the index must be between 0 and {Of - 1}";
         }
 
         if (Of > 1 && configuration.LeaderElection.Enabled == false)
         {
-            yield return "leaderElection.enabled: false would let two operators manage one cluster while shard.of changes; leave it out";
+            yield return "leaderElection.enabled: sharding requires leader election. Otherwise, two operators could manage the same "
+            + "cluster while shard.of changes. Remove this option";
         }
 
         for (var index = 0; Of > 1 && index < configuration.Repositories.Count; index++)
         {
             if (configuration.Repositories[index].Waves.Count > 0)
             {
-                yield return $"repositories[{index}].waves: an operator knows nothing of other shards' clusters, and cannot wait for them; "
-                    + "follow this repository by an operator of its own, with another operatorId";
+                yield return $"repositories[{index}].waves: cannot use waves with sharding, because a shard cannot wait for clusters "
+                + "in other shards. Use a separate operator with a different operatorId for this repository";
             }
         }
     }

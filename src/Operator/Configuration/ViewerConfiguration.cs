@@ -25,7 +25,7 @@ public sealed class ViewerConfiguration
     {
         if (TokenFile.Length == 0)
         {
-            yield return $"{where}.tokenFile: missing; without a token nobody could read the page by it";
+            yield return $"{where}.tokenFile: missing token file. Each viewer needs a token to access the web UI";
         }
         else if (!File.Exists(TokenFile))
         {
@@ -34,7 +34,8 @@ public sealed class ViewerConfiguration
 
         foreach (var unknown in (Repositories ?? []).Except(repositories))
         {
-            yield return $"{where}.repositories: '{unknown}' is no name of repositories[]; give one of them, or leave it out for all";
+            yield return $"{where}.repositories: unknown repository '{unknown}'. Specify the name of a configured repository, "
+            + "or omit the option to allow all repositories";
         }
     }
 }

@@ -39,23 +39,23 @@ public sealed class WaveConfiguration
     {
         if (string.IsNullOrWhiteSpace(Name) || Name == Waves.Rest || Name.Any(char.IsControl))
         {
-            yield return $"{where}.name: '{Name}' is no name of a wave; give one, such as canary"
-                + (Name == Waves.Rest ? $"; '{Waves.Rest}' is the wave of those that no other has" : "");
+            yield return $"{where}.name: invalid wave name '{Name}'. Specify a name such as canary"
+            + (Name == Waves.Rest ? $". The name '{Waves.Rest}' is reserved for clusters that do not match any wave" : "");
         }
 
         if (Clusters is not { Count: > 0 })
         {
-            yield return $"{where}.clusters: names nothing; leave it out to go by the selector alone";
+            yield return $"{where}.clusters: the list is empty. Omit the option to match clusters only by the label selector";
         }
 
         if (Soak < TimeSpan.Zero || Soak > LongestSoak)
         {
-            yield return $"{where}.soak: {Soak} is not between 0 and {LongestSoak.TotalDays} days";
+            yield return $"{where}.soak: must be between 0 and {LongestSoak.TotalDays} days, but is {Soak}";
         }
 
         if (AtOnce < 0)
         {
-            yield return $"{where}.atOnce: {AtOnce} is less than nothing; give a number of clusters, or 0 for any number";
+            yield return $"{where}.atOnce: {AtOnce} is negative. Specify a number of clusters, or 0 for no limit";
         }
 
         foreach (var error in Selector?.Errors($"{where}.selector") ?? [])
@@ -80,7 +80,7 @@ public sealed class LabelSelectorConfiguration
     {
         if (MatchLabels.Count + MatchExpressions.Count == 0)
         {
-            yield return $"{where}: names no label; leave it out to mean clusters with any labels";
+            yield return $"{where}: the selector is empty. Omit the selector to match clusters regardless of their labels";
         }
 
         foreach (var (condition, index) in MatchExpressions.Select((condition, index) => (condition, index)))
@@ -112,18 +112,19 @@ public sealed class LabelConditionConfiguration
     {
         if (Key.Length == 0)
         {
-            yield return $"{where}.key: names no label";
+            yield return $"{where}.key: missing label key";
         }
 
         if (!WithValues.Contains(Operator) && !WithoutValues.Contains(Operator))
         {
-            yield return $"{where}.operator: '{Operator}' is none of {string.Join(", ", WithValues.Concat(WithoutValues))}";
+            yield return $"{where}.operator: unknown selector operator '{Operator}'. Valid values: "
+            + string.Join(", ", WithValues.Concat(WithoutValues));
         }
         else if (WithValues.Contains(Operator) != Values.Count > 0)
         {
             yield return WithValues.Contains(Operator)
-                ? $"{where}.values: {Operator} needs some"
-                : $"{where}.values: {Operator} takes none; leave them out";
+                ? $"{where}.values: the '{Operator}' operator requires at least one value"
+                : $"{where}.values: the '{Operator}' operator does not accept values. Remove the values";
         }
     }
 }

@@ -31,13 +31,13 @@ public sealed class WebhookConfiguration
     {
         if (Forge.Length > 0 && Signature(null) is null)
         {
-            yield return $"{where}.forge: '{Forge}' is not known; known: "
+            yield return $"{where}.forge: unknown Git provider '{Forge}'. Supported providers: "
                 + string.Join(", ", WebhookSignature.All.Select(signature => signature.Forge));
         }
 
         if (SecretFile.Length == 0)
         {
-            yield return $"{where}.secretFile: missing; without a secret anybody could call";
+            yield return $"{where}.secretFile: missing secret file. The operator needs a secret to authenticate webhook requests";
         }
         else if (!File.Exists(SecretFile))
         {
@@ -46,7 +46,7 @@ public sealed class WebhookConfiguration
 
         if (http.Listen.Length == 0)
         {
-            yield return $"{where}: no forge can call, since http.listen is empty; give it, for example *:8080";
+            yield return $"{where}: cannot receive webhooks, because http.listen is empty. Set http.listen to an address such as *:8080";
         }
     }
 }

@@ -38,7 +38,7 @@ internal sealed class LeadershipSession : IAsyncDisposable
             cancellationToken.ThrowIfCancellationRequested();
             if (!acquired.All(taken => taken.IsCompletedSuccessfully))
             {
-                throw new IOException("A Lease was lost to another while the next one was waited for");
+                throw new IOException("Lost a Lease to another process while waiting to acquire the remaining Leases");
             }
 
             return new(elections, lost, stop);

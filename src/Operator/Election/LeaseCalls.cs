@@ -106,7 +106,7 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseTerms terms, TimeProvi
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"the API server did not answer within {terms.CallLimit.TotalSeconds:0.0} s", e);
+            throw new TimeoutException($"the API server did not respond within {terms.CallLimit.TotalSeconds:0.0} s", e);
         }
     }
 }

@@ -168,7 +168,7 @@ internal sealed partial class LeaseElection(
             }
         }
 
-        throw new IOException("the Lease is written by somebody else at the same time");
+        throw new IOException("another client is updating the Lease at the same time");
     }
 
     /// <summary>
@@ -190,24 +190,27 @@ internal sealed partial class LeaseElection(
             || time.GetElapsedTime(seenAt) >= (duration > terms.Duration ? duration : terms.Duration);
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "lease {Namespace}/{Name}: held by {Identity} from now on (before: '{Before}')")]
+    [LoggerMessage(
+    Level = LogLevel.Information,
+    Message = "lease {Namespace}/{Name}: acquired by {Identity} (previous holder: '{Before}')"
+    )]
     private partial void LogAcquired(string @namespace, string name, string identity, string before);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "lease {Namespace}/{Name}: {Holder} is active; this replica is on standby")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "lease {Namespace}/{Name}: held by {Holder}. This replica is on standby")]
     private partial void LogStandby(string @namespace, string name, string holder);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "lease {Namespace}/{Name}: cannot be read or taken: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "lease {Namespace}/{Name}: cannot read or acquire the Lease: {Reason}")]
     private partial void LogUnreachable(string @namespace, string name, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "lease {Namespace}/{Name}: not renewed (may still act: {Holds}): {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "lease {Namespace}/{Name}: renewal failed (still the leader: {Holds}): {Reason}")]
     private partial void LogNotRenewed(string @namespace, string name, bool holds, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "lease {Namespace}/{Name}: {Identity} has lost it")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "lease {Namespace}/{Name}: {Identity} lost leadership")]
     private partial void LogLost(string @namespace, string name, string identity);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "lease {Namespace}/{Name}: released by {Identity}")]
     private partial void LogReleased(string @namespace, string name, string identity);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "lease {Namespace}/{Name}: not released, so it expires: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "lease {Namespace}/{Name}: release failed, so the Lease will expire: {Reason}")]
     private partial void LogNotReleased(string @namespace, string name, string reason);
 }

@@ -45,9 +45,9 @@ internal static class ApiServerProbe
                 || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
             )
         {
-            var why = e is OperationCanceledException ? $"no answer within {timeout.TotalSeconds:0} s" : (e.InnerException ?? e).Message;
+            var why = e is OperationCanceledException ? $"timed out after {timeout.TotalSeconds:0} s" : (e.InnerException ?? e).Message;
             throw new IOException(
-                $"The Kubernetes API at {client.BaseUri} does not answer: {why.TrimEnd('.')}. Check the kubeconfig and the network",
+                $"Cannot reach the Kubernetes API at {client.BaseUri}: {why.TrimEnd('.')}. Check the kubeconfig and the network",
                 e
             );
         }

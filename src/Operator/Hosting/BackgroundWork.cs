@@ -75,8 +75,8 @@ internal sealed class BackgroundWork(
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new IOException(
-                $"The Kubernetes API at {connection.Client.BaseUri} has not answered with what is there within {timeout.TotalSeconds} s; "
-                    + "see the warnings above, and check --kubeconfig, the network, and what the account may list and watch"
+                $"Cannot load the live state from the Kubernetes API at {connection.Client.BaseUri} within {timeout.TotalSeconds} s. "
+                + "See the warnings above. Check --kubeconfig, the network, and your account's list and watch permissions"
             );
         }
     }
@@ -88,7 +88,7 @@ internal sealed class BackgroundWork(
         if (!_lifetime.IsCancellationRequested)
         {
             await ended;
-            throw new InvalidOperationException("A part of the operator that runs for ever has ended");
+            throw new InvalidOperationException("A background task of the operator stopped unexpectedly");
         }
     }
 

@@ -103,10 +103,14 @@ internal sealed partial class BudgetStart(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The operator's own pod cannot be read ({Error}), so stateDirectory is taken to have {Bytes} bytes; set limits.diskBytes"
+        Message = "Cannot read the operator's own pod ({Error}). Assuming that stateDirectory has a capacity of {Bytes} bytes. "
+        + "Set limits.diskBytes to the actual capacity"
     )]
     private partial void LogPodUnread(long bytes, string error);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "No memory is set aside for documents until their repository is read: {Error}")]
+    [LoggerMessage(
+    Level = LogLevel.Warning,
+    Message = "Cannot reserve memory for manifests until their repository has been read: {Error}"
+    )]
     private partial void LogSizesUnread(string error);
 }

@@ -33,7 +33,7 @@ internal static class KubernetesAccess
             IReadOnlyList<string> files = kubeconfig.Length > 0 ? [kubeconfig] : KubeconfigFiles.Existing;
             return files.Count > 0
                 ? KubernetesClientConfiguration.BuildConfigFromConfigObject(UserKubeconfig.Merge([.. files.Select(Read)]), context)
-                : throw new KubeConfigException("it does not exist");
+                : throw new KubeConfigException("the file does not exist");
         }
         catch (Exception e)
             when (e
@@ -48,7 +48,7 @@ internal static class KubernetesAccess
             var file = kubeconfig.Length > 0 ? kubeconfig : string.Join(Path.PathSeparator, KubeconfigFiles.Places);
             var where = e is YamlException { Start.Line: > 0 } at ? $":{at.Start.Line}" : "";
             throw new CommandException(
-                $"The kubeconfig {file}{where} cannot be used: {e.Message.TrimEnd('.')}. Name another by --kubeconfig"
+                $"Cannot load kubeconfig {file}{where}: {e.Message.TrimEnd('.')}. Specify a different file with --kubeconfig"
             );
         }
     }
@@ -67,7 +67,7 @@ internal static class KubernetesAccess
     {
         var read =
             new DeserializerBuilder().IgnoreUnmatchedProperties().Build().Deserialize<K8SConfiguration?>(File.ReadAllText(file))
-            ?? throw new KubeConfigException("it is empty");
+            ?? throw new KubeConfigException("the file is empty");
 
         // Relative paths in a kubeconfig are resolved against the file's directory.
         read.FileName = Path.GetFullPath(file);

@@ -34,7 +34,7 @@ internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<Kub
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {
-            throw new IOException($"the API server does not say which Kubernetes cluster this is: {e.Message}", e);
+            throw new IOException($"cannot read the ID of the Kubernetes cluster from the API server: {e.Message}", e);
         }
 
         return _uid;
@@ -42,7 +42,8 @@ internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<Kub
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "the namespace {Namespace} cannot be read ({Code}), so that a status branch is not kept from operators of other clusters"
+        Message = "cannot read namespace {Namespace} (HTTP {Code}) to identify this Kubernetes cluster. "
+        + "The status branch is not protected from operators in other Kubernetes clusters"
     )]
     private partial void LogUnknown(string @namespace, int code);
 }

@@ -121,9 +121,9 @@ internal sealed partial class OperatorService(
         );
     }
 
-    [LoggerMessage(Level = LogLevel.Critical, Message = "A part of the operator has broken; it stops")]
+    [LoggerMessage(Level = LogLevel.Critical, Message = "An internal component failed. The operator is shutting down")]
     private partial void LogBroken(Exception error);
 
-    [LoggerMessage(Level = LogLevel.Critical, Message = "Another replica has taken over; this one stops and changes nothing more")]
+    [LoggerMessage(Level = LogLevel.Critical, Message = "Another replica became the leader. This replica is shutting down")]
     private partial void LogSuperseded();
 }

@@ -33,7 +33,7 @@ internal sealed partial class StartReport(
     {
         LogProgram(PageRoutes.Version, configuration.OperatorId, configuration.File ?? "none");
         LogRepositories(string.Join(", ", configuration.Repositories.Select(one => $"{one.Name} ({one.Url} {one.Ref})")));
-        LogEndpoint(http.Address?.ToString() ?? "nowhere, as http.listen is empty");
+        LogEndpoint(http.Address?.ToString() ?? "disabled, because http.listen is empty");
         if (configuration.LeaderElection.Enabled == false && LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig))
         {
             LogUnelected();
@@ -64,25 +64,25 @@ internal sealed partial class StartReport(
     private Task<string> AskAsync(CancellationToken cancellationToken) =>
         ApiServerProbe.AskAsync(connection.Client, time, cancellationToken);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "gitops-operator {Version}, id {Id}, configuration {File}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "gitops-operator {Version}, ID {Id}, configuration {File}")]
     private partial void LogProgram(string version, string id, string file);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "repositories: {Repositories}")]
     private partial void LogRepositories(string repositories);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "page and metrics: {Address}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "web UI and metrics: {Address}")]
     private partial void LogEndpoint(string address);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "leaderElection.enabled is false: this replica acts without asking for a Lease. Run one replica alone, with the strategy "
-            + "Recreate, or leave the option out"
+        Message = "leaderElection.enabled is false, so this replica makes changes without holding a Lease. "
+        + "Run a single replica with the Recreate strategy, or remove the option"
     )]
     private partial void LogUnelected();
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Kubernetes API: {Address} {Version}")]
     private partial void LogApiServer(Uri address, string version);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Reason}. It is tried again until it answers")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Reason}. The operator retries automatically")]
     private partial void LogUnanswered(string reason);
 }

@@ -124,13 +124,14 @@ internal sealed partial class RepositoryRecords(
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {
-            throw new IOException($"what was written down of the repositories cannot be read or written: {e.Message}", e);
+            throw new IOException($"cannot access the ConfigMap that stores repository state: {e.Message}", e);
         }
     }
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "the ConfigMap {Namespace}/{Name} may not be used: after a restart a rewritten branch is followed, and waves begin anew"
+        Message = "missing permission to access ConfigMap {Namespace}/{Name}. After a restart, the operator will not detect "
+        + "rewritten Git history, and rollouts will restart from the first wave"
     )]
     private partial void LogRefused(string @namespace, string name);
 }

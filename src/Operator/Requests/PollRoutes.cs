@@ -35,7 +35,7 @@ internal sealed class PollRoutes(FreshPolls polls, OperatorState state, ViewerFi
     {
         if (!state.Leadership.IsLeader)
         {
-            return Text(StatusCodes.Status503ServiceUnavailable, "this replica stands by, and polls nothing");
+            return Text(StatusCodes.Status503ServiceUnavailable, "this replica is on standby and does not poll repositories");
         }
 
         var viewer = ViewerFilter.GetViewer(context);

@@ -52,7 +52,7 @@ internal sealed partial class ReconcileRequests(
                 request.Value,
                 [],
                 cluster is null
-                    ? $"no repository is called '{request.Target}'; there is {string.Join(", ", all)}"
+                    ? $"unknown repository '{request.Target}'. Configured repositories: {string.Join(", ", all)}"
                     : $"no repository defines {cluster}"
             );
         }
@@ -72,7 +72,7 @@ internal sealed partial class ReconcileRequests(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new(request.Value, repositories, $"it was begun, and has not ended within {Limit.TotalSeconds:0} s; it goes on")
+            return new(request.Value, repositories, $"the reconcile request is still running after {Limit.TotalSeconds:0} s")
             {
                 GoesOn = true,
             };
@@ -97,6 +97,6 @@ internal sealed partial class ReconcileRequests(
         return all.Contains(target) ? [target] : [];
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "asked to reconcile now: repositories {Repositories}; cluster {Cluster}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "reconcile requested (repositories: {Repositories}, cluster: {Cluster})")]
     private partial void LogRequested(string repositories, string cluster);
 }

@@ -69,13 +69,13 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
         {
             Cluster = cluster,
             Path = first.Location.Path,
-            Desired = "not known: its document is not accepted",
+            Desired = "unknown (manifest was refused)",
             Phase = ClusterPhase.Refused,
-            Summary = "never looked at",
+            Summary = "not observed yet",
             Blocker = new(
                 new(first.Rule),
                 first.Field.Length == 0 ? first.Message : $"{first.Field}: {first.Message}",
-                $"Correct {first.Location} in git"
+                $"Correct {first.Location} in Git"
             ),
             Findings = [.. findings.Select(finding => finding.ToString())],
         };

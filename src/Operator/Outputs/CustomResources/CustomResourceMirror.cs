@@ -289,13 +289,13 @@ internal sealed partial class CustomResourceMirror
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Kind}: objects that show clusters cannot be written; until they can, nothing more is reported of it: {Reason}"
+        Message = "cannot write {Kind} objects (further errors are not logged until a write succeeds): {Reason}"
     )]
     private partial void LogNotWritten(string kind, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Cluster}: there is a {Kind} of this name that another operator shows; it is left alone"
+        Message = "{Cluster}: skipping the {Kind} object with this name, because another operator owns it"
     )]
     private partial void LogForeign(ClusterKey cluster, string kind);
 }

@@ -29,13 +29,13 @@ internal sealed class HandMadeObjects(DocumentKind kind, ImmutableArray<(string 
             .Where(repository => repository.Policy.Allows(kind.Name, @namespace))
             .Select(entry => entry.Place)
             .ToList();
-        return "No cluster is made from this object: clusters are defined by documents in git, and objects of this kind only show them. "
+        return "The operator ignores this object. Clusters are defined by manifests in Git, and objects of this kind only display them. "
             + (
                 places.Count > 0
-                    ? $"To get this cluster, put a document of kind {kind.Name} with this name, namespace and spec into "
-                        + $"{string.Join(" or ", places)}. Otherwise delete this object"
-                    : $"No repository may define a {kind.Name} in this namespace (repositories[].allow in the operator's configuration). "
-                        + "Delete this object"
+                    ? $"To create this cluster, commit a manifest of kind {kind.Name} with the same name, namespace and spec to "
+                        + $"{string.Join(" or ", places)}. Otherwise, delete this object"
+                    : $"No repository is allowed to define {kind.Name} manifests in this namespace "
+                    + "(see repositories[].allow in the operator's configuration). Delete this object"
             );
     }
 }

@@ -135,8 +135,9 @@ internal sealed class MirroredObject(
                     cluster,
                     ClusterEventKind.Step,
                     "HandEditReverted",
-                    $"{edit.Target} {edit.Path}: {edit.Live ?? "removed"} reverted to {edit.Git ?? "nothing"}, "
-                        + $"changed by {edit.ChangedBy}: it shows what git says, and changing it changes no cluster"
+                    $"{edit.Target} {edit.Path}: reverted from {edit.Live ?? "(unset)"} to {edit.Git ?? "(unset)"} "
+                    + $"(changed by {edit.ChangedBy}). This object only displays the manifest in Git. "
+                    + "Editing the object does not change the cluster"
                 )
             );
         }

@@ -112,7 +112,7 @@ internal sealed partial class EventWriter(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Cluster}: an Event cannot be written; until one can, none is reported here: {Reason}"
+        Message = "{Cluster}: cannot write a Kubernetes Event (further errors are not logged until a write succeeds): {Reason}"
     )]
     private partial void LogDropped(ClusterKey cluster, string reason);
 }

@@ -30,7 +30,7 @@ internal static class ForwardedNames
                 context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
                 context.Response.ContentType = "text/plain; charset=utf-8";
                 await context.Response.WriteAsync(
-                    "the operator is not known by this name; ask localhost, or give the name in its configuration (http.pageUrl)\n",
+                    "unknown host name. Use localhost, or set http.pageUrl to this URL in the operator's configuration\n",
                     context.RequestAborted
                 );
             }

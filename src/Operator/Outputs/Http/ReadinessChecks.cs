@@ -10,7 +10,7 @@ internal sealed class LiveStateCheck(OperatorState state) : IHealthCheck
         Task.FromResult(
             state.IsLiveStateKnown
                 ? HealthCheckResult.Healthy()
-                : HealthCheckResult.Unhealthy("the API server has not answered yet with what is there")
+                : HealthCheckResult.Unhealthy("waiting to load the live state from the API server")
         );
 }
 
@@ -27,12 +27,12 @@ internal sealed class LeadershipCheck(OperatorState state) : IHealthCheck
     {
         if (state.Leadership.IsLeader)
         {
-            return HealthCheckResult.Healthy(state.StoppedBecause is { } stopped ? $"active, and changes nothing: {stopped}" : "active");
+            return HealthCheckResult.Healthy(state.StoppedBecause is { } stopped ? $"active, but not making changes: {stopped}" : "active");
         }
 
         return state.Leadership.WasAnySeen
             ? HealthCheckResult.Healthy("standby: another replica is active")
-            : HealthCheckResult.Unhealthy("no replica was seen to be active yet");
+            : HealthCheckResult.Unhealthy("waiting for a replica to become the leader");
     }
 }
 
@@ -53,7 +53,7 @@ internal sealed class RepositoryCheck(OperatorState state, string repository) : 
         }
 
         return state.Repositories[repository] is { IsPolled: true } polled
-            ? HealthCheckResult.Healthy(polled.Report.Error is null ? null : "cannot be followed now; the page and the log say why")
+            ? HealthCheckResult.Healthy(polled.Report.Error is null ? null : "sync failed. See the web UI or the log for the cause")
             : HealthCheckResult.Unhealthy("has not been polled yet");
     }
 }

@@ -13,7 +13,7 @@ internal sealed class KubernetesCallMetrics(TimeProvider time) : DelegatingHandl
     private static readonly Histogram<double> Calls = Meter.CreateHistogram<double>(
         "gitops_operator.kubernetes.call.duration",
         "s",
-        "Time that calls to the API server took, by verb, resource and status code (or none)"
+        "Duration of API server requests, by verb, resource and status code. The code is 'none' if there was no response"
     );
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -43,32 +43,32 @@ internal sealed class OperatorMetrics : IDisposable
         _time = time;
         (string, string)[] id = operatorId == "default" ? [] : [("operator_id", operatorId)];
         (string, string)[] part = shard.Count == 1 ? id : [.. id, ("shard", shard.Index.ToString(CultureInfo.InvariantCulture))];
-        _meter.CreateObservableGauge("gitops_operator.shards", () => Measure(shard.Count, id), null, "Operators that share the clusters");
+        _meter.CreateObservableGauge("gitops_operator.shards", () => Measure(shard.Count, id), null, "Number of operator shards");
         _meter.CreateObservableGauge(
             "gitops_operator.leader",
             () => Measure(state.Leadership.IsLeader ? 1 : 0, part),
             null,
-            "1 on the active replica"
+            "1 if this replica is the leader, otherwise 0"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.watch.staleness",
             () => domains.Select(domain => Measure(StalenessOf(domain), ("domain", domain.Domain))),
             "s",
-            "For how long live state has been too old to be decided on; 0 while it is fresh enough"
+            "Age of the cached live state when it is too stale for the operator to act on, otherwise 0"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cache.age",
             () => cache.Kinds.Where(kind => kind.Age is not null).Select(kind => Measure(kind.Age!.Age.TotalSeconds, ("kind", kind.Kind))),
             "s",
-            "How old what is known of the kind may be"
+            "Maximum age of the cached Kubernetes objects, by kind"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.sync.age",
             SyncAges,
             "s",
-            "Time since the repository was last polled without an error"
+            "Time since the last successful poll of the repository"
         );
-        _meter.CreateObservableGauge("gitops_operator.repository.error", Errors, null, "1 while the repository cannot be followed");
+        _meter.CreateObservableGauge("gitops_operator.repository.error", Errors, null, "1 if the repository fails to sync, otherwise 0");
         _meter.CreateObservableGauge("gitops_operator.repository.fault", Errors, null, "Alias of gitops_operator_repository_error");
         _meter.CreateObservableGauge(
             "gitops_operator.repository.status.error",
@@ -77,27 +77,27 @@ internal sealed class OperatorMetrics : IDisposable
                     Measure(state.NotWritten.ContainsKey(repository.Name) ? 1 : 0, ("repository", repository.Name))
                 ),
             null,
-            "1 while the status of the repository's clusters is not written back"
+            "1 if the operator cannot write to the repository's status branch, otherwise 0"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.repository.revision.info",
             Revisions,
             null,
-            "Always 1; the revision whose documents are followed"
+            "The revision that is currently applied from the repository. The value is always 1"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.repository.findings",
             Findings,
             null,
-            "What was found wrong in the repository's documents"
+            "Number of validation errors and warnings in the repository's manifests, by severity"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.rollout.clusters",
             Waves,
             null,
-            "Clusters that a commit changes in waves, by how far they are; none while no rollout is under way"
+            "Number of clusters in the current rollout, by wave and state. Absent if no rollout is in progress"
         );
-        _meter.CreateObservableGauge(PhaseName, Phases, null, "1 for the phase that the cluster is in, 0 for the others");
+        _meter.CreateObservableGauge(PhaseName, Phases, null, "1 for the cluster's current phase, 0 for all other phases");
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.phase.timestamp",
             () =>
@@ -105,47 +105,52 @@ internal sealed class OperatorMetrics : IDisposable
                 where cluster.Since is not null
                 select Measure(cluster.Since!.Value.ToUnixTimeSeconds(), cluster),
             "s",
-            "Since when the cluster is in its phase, in seconds since 1970"
+            "Unix time when the cluster entered its current phase"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.event.timestamp",
             Events,
             "s",
-            "When the cluster last had an event with that reason, in seconds since 1970; there for 15 minutes after it"
+            "Unix time of the cluster's most recent event, by reason. Exported for 15 minutes after the event"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.repository.mirror.size",
             MirrorSizes,
             "By",
-            "What the repository's mirror takes on disk"
+            "Disk space used by the local mirror of the repository"
         );
-        _meter.CreateObservableGauge("gitops_operator.cluster.members", Members, null, "Members of the cluster, by health");
-        _meter.CreateObservableGauge("gitops_operator.cluster.drifts", Drifts, null, "Differences from git that live state has now");
+        _meter.CreateObservableGauge("gitops_operator.cluster.members", Members, null, "Number of cluster members, by health");
+        _meter.CreateObservableGauge("gitops_operator.cluster.drifts", Drifts, null, "Number of live differences from Git");
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.certificate.expiry.timestamp",
             () => Certificates(certificate => certificate.Expires),
             "s",
-            "When the certificate ends, in seconds since 1970"
+            "Unix time when the certificate expires"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.certificate.renewal.timestamp",
             () => Certificates(certificate => certificate.Renews),
             "s",
-            "When the certificate is to be replaced, in seconds since 1970"
+            "Unix time when the certificate is due for renewal"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.backup.timestamp",
             () => Backups(backup => backup.Kept),
             "s",
-            "When the newest backup was begun, in seconds since 1970"
+            "Unix time when the most recent verified backup started"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.backup.due.timestamp",
             () => Backups(backup => backup.Due),
             "s",
-            "When the next backup is to be begun, in seconds since 1970"
+            "Unix time when the next backup is due"
         );
-        _meter.CreateObservableGauge("gitops_operator.cluster.blocked.info", Blockers, null, "Always 1; the rule that blocks the cluster");
+        _meter.CreateObservableGauge(
+        "gitops_operator.cluster.blocked.info",
+        Blockers,
+        null,
+        "The rule that blocks the cluster. The value is always 1"
+        );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.refusal.info",
             Blockers,

@@ -13,7 +13,7 @@ async function refresh() {
   try {
     if (!document.hidden) {
       const answer = await fetch(location.href, { signal: AbortSignal.timeout(20000) });
-      if (!answer.ok) throw new Error(answer.status === 404 ? "not there any more" : `answer ${answer.status}`);
+      if (!answer.ok) throw new Error(answer.status === 404 ? "this page no longer exists" : `HTTP ${answer.status}`);
       const fresh = new DOMParser().parseFromString(await answer.text(), "text/html");
       if (number !== asked) return;
       document.title = fresh.title;
@@ -24,7 +24,7 @@ async function refresh() {
   } catch (error) {
     if (number !== asked) return;
     const notice = document.getElementById("no-answer");
-    notice.textContent ||= `no answer since ${new Date(begun).toLocaleTimeString()} (${error.message})`;
+    notice.textContent ||= `refresh has been failing since ${new Date(begun).toLocaleTimeString()} (${error.message})`;
   }
   // Poll less often if the server responds slowly.
   timer = setTimeout(refresh, Math.max(pause, 10 * (Date.now() - begun)));

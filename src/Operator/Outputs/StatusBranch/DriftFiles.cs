@@ -49,8 +49,8 @@ internal static class DriftFiles
     public static string Suffix(ClusterReport report) =>
         report.Drifts.Count(entry => IsOpen(entry) && entry.Fact.Class != DriftClass.Intent) switch
         {
-            0 => report.Drifts.Any(entry => entry.CuredAt is not null) ? ", drift cured" : "",
-            var count => $", {count} {(count == 1 ? "difference" : "differences")} from git",
+            0 => report.Drifts.Any(entry => entry.CuredAt is not null) ? ", drift corrected" : "",
+            var count => $", {count} {(count == 1 ? "difference" : "differences")} from Git",
         };
 
     /// <summary>Returns whether the live value still differs from Git.</summary>
@@ -62,10 +62,10 @@ internal static class DriftFiles
         var text = new StringBuilder($"# Drift of {MarkdownText.Escape(cluster.ToString())}\n\n");
         if (drifts.IsEmpty)
         {
-            return text.Append(isConverged ? "Live state matches the desired state.\n" : "Nothing that somebody has changed.\n").ToString();
+            return text.Append(isConverged ? "Live state matches the desired state.\n" : "No changes were made outside Git.\n").ToString();
         }
 
-        text.Append("| what | class | git | live | changed by | what is done |\n|---|---|---|---|---|---|\n");
+        text.Append("| field | class | Git | live | changed by | action |\n|---|---|---|---|---|---|\n");
         foreach (var entry in Ordered(drifts))
         {
             var fact = entry.Fact;
@@ -85,16 +85,17 @@ internal static class DriftFiles
         text.Append(
             drifts.Count(IsOpen) switch
             {
-                0 when isConverged => "as desired\n",
-                0 => "nothing that somebody has changed\n",
-                1 => "1 difference from git\n",
-                var open => $"{open} differences from git\n",
+                0 when isConverged => "matches the desired state\n",
+                0 => "no changes were made outside Git\n",
+                1 => "1 difference from Git\n",
+                var open => $"{open} differences from Git\n",
             }
         );
         foreach (var entry in Ordered(drifts))
         {
             var fact = entry.Fact;
-            text.Append($"► {Printable(Where(fact))} ({Class(fact)})\n  - git:  {Printable(fact.Git)}\n  + live: {Printable(fact.Live)}\n")
+            text.Append($"► {Printable(Where(fact))} ({Class(fact)})\n")
+                .Append($"  - Git:  {Printable(fact.Git)}\n  + live: {Printable(fact.Live)}\n")
                 .Append($"  changed by {Printable(entry.ChangedBy)}\n  {Printable(Done(entry))}\n");
         }
 
@@ -136,11 +137,11 @@ internal static class DriftFiles
     public static string Summary(IReadOnlyCollection<string> rows)
     {
         var text = new StringBuilder(
-            "# Drift\n\nWritten by GitOps Operator; nothing is read back from here but since when a difference is there.\n\n"
+            "# Drift\n\nWritten by GitOps Operator. The operator reads back only the time when each difference was first seen.\n\n"
         );
         return rows.Count == 0
             ? text.Append("Every cluster matches the desired state.\n").ToString()
-            : text.Append("| cluster | open | cured | left alone |\n|---|---|---|---|\n").AppendJoin("", rows).ToString();
+            : text.Append("| cluster | open | corrected | ignored |\n|---|---|---|---|\n").AppendJoin("", rows).ToString();
     }
 
     private static IEnumerable<DriftEntry> Ordered(ImmutableArray<DriftEntry> drifts) =>
@@ -159,7 +160,7 @@ internal static class DriftFiles
     {
         if (entry.CuredAt is { } cured)
         {
-            return $"cured {DriftTime.Shown(cured)}";
+            return $"corrected at {DriftTime.Shown(cured)}";
         }
 
         return entry.When is { } when ? $"{entry.Action}, {when}" : entry.Action;

@@ -30,9 +30,9 @@ internal static class PartFiles
     private static string Markdown(ClusterReport report)
     {
         var atWork = report.Parts.Count(part => part.IsAtWork);
-        var text = new StringBuilder($"# Parts of {Escape(report.Cluster.ToString())}\n\n")
-            .Append($"{atWork} of {report.Parts.Length} are at work as their documents say.\n\n")
-            .Append("| part | state | document |\n|---|---|---|\n");
+        var text = new StringBuilder($"# Resources selected by {Escape(report.Cluster.ToString())}\n\n")
+            .Append($"Active and up to date with Git: {atWork} of {report.Parts.Length}.\n\n")
+            .Append("| resource | state | manifest |\n|---|---|---|\n");
         foreach (var part in report.Parts.OrderBy(part => part.IsAtWork).ThenBy(part => part.Name, StringComparer.Ordinal).Take(MaxRows))
         {
             text.Append($"| {Escape(part.Name)} | {Escape(part.State)} | {Escape(part.Place)} |\n");

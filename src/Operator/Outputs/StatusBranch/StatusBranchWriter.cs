@@ -183,7 +183,7 @@ internal sealed partial class StatusBranchWriter
             Files = ImmutableSortedDictionary<string, string>.Empty.Add(StatusFiles.SummaryPath, StatusFiles.WithBanner(summary, error)),
             SourceCommit = null,
             Time = _time.GetUtcNow(),
-            Subject = "status: the repository cannot be followed",
+            Subject = "status: cannot sync the repository",
         };
         await TryPushAsync(commit, cancellationToken);
     }
@@ -274,10 +274,10 @@ internal sealed partial class StatusBranchWriter
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "repository {Repository}: branch {Branch} was begun anew, since its tip could not be used: {Replaced}"
+        Message = "repository {Repository}: recreated branch {Branch}, because its latest commit was unusable: {Replaced}"
     )]
     private partial void LogReplaced(string repository, string branch, string replaced);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: status not written: {Error}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: cannot write the status branch: {Error}")]
     private partial void LogNotWritten(string repository, string error);
 }

@@ -18,7 +18,7 @@ public static class StatusFiles
 {
     public const string SummaryPath = "status/README.md";
 
-    private const string Banner = "**The repository cannot be followed:** ";
+    private const string Banner = "**Cannot sync the repository:** ";
 
     /// <summary>
     /// The maximum number of rejected monitors, rules and other selected resources that the summary lists. Git providers do not render
@@ -113,8 +113,8 @@ public static class StatusFiles
     public static string Summary(IReadOnlyCollection<string> rows, RepositoryReport repository, IReadOnlyCollection<string> leftOut)
     {
         var text = new StringBuilder(
-            "# Status\n\nWritten by GitOps Operator; nothing is read back from here but uid, nextMember, revision, phase, times and "
-                + "history of a cluster.\n\n"
+            "# Status\n\nWritten by GitOps Operator. The operator reads back only each cluster's uid, nextMember, revision, phase, "
+            + "timestamps and history.\n\n"
         );
         if (repository.Error is { } error)
         {
@@ -133,13 +133,13 @@ public static class StatusFiles
         }
         else
         {
-            text.Append("| cluster | phase | since | current | desired | doing |\n|---|---|---|---|---|---|\n").AppendJoin("", rows);
+            text.Append("| cluster | phase | since | current | desired | activity |\n|---|---|---|---|---|---|\n").AppendJoin("", rows);
         }
 
         List<string> findings = [.. repository.ListedFindings.Select(finding => finding.ToString()), .. leftOut.Take(MaxLeftOut)];
         if (leftOut.Count > MaxLeftOut)
         {
-            findings.Add($"and {leftOut.Count - MaxLeftOut} more, in the files of their clusters");
+            findings.Add($"and {leftOut.Count - MaxLeftOut} more (see each cluster's status file)");
         }
 
         if (findings.Count > 0)
@@ -158,9 +158,17 @@ public static class StatusFiles
     public static string WithBanner(string summary, string error)
     {
         const int TitleAndIntroduction = 2;
-        const string Outdated = "**What follows may be out of date:** it was written before the operator was last started.";
+        const string Outdated = "**The status below may be out of date.** It was written before the operator last restarted.";
+        
+        // Older releases wrote the same two paragraphs with this wording.
+        const string FormerBanner = "**The repository cannot be followed:** ";
+        const string FormerOutdated = "**What follows may be out of date:** it was written before the operator was last started.";
         var paragraphs = summary.Split("\n\n").ToList();
-        paragraphs.RemoveAll(paragraph => paragraph == Outdated || paragraph.StartsWith(Banner, StringComparison.Ordinal));
+        paragraphs.RemoveAll(paragraph =>
+        paragraph is Outdated or FormerOutdated
+        || paragraph.StartsWith(Banner, StringComparison.Ordinal)
+        || paragraph.StartsWith(FormerBanner, StringComparison.Ordinal)
+        );
         paragraphs.InsertRange(Math.Min(TitleAndIntroduction, paragraphs.Count), [Banner + Escape(error), Outdated]);
         return string.Join("\n\n", paragraphs);
     }

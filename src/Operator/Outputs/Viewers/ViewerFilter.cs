@@ -16,7 +16,7 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
 
     /// <summary>Returns the authenticated viewer. Only routes that use this filter may call this method.</summary>
     public static Viewer GetViewer(HttpContext context) =>
-        context.Features.Get<Viewer>() ?? throw new InvalidOperationException("The route is not behind the filter of viewers");
+        context.Features.Get<Viewer>() ?? throw new InvalidOperationException("The route does not use ViewerFilter");
 
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
@@ -26,7 +26,8 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
         {
             http.Response.Headers.WWWAuthenticate = "Basic realm=\"GitOps Operator\", charset=\"UTF-8\"";
             return Results.Text(
-                "A token is needed: as the password, with any user name, or as a bearer token. Who runs the operator has it.\n",
+                "A token is required. Enter the token as the password with any user name, or send it as a bearer token. "
+                + "To get a token, contact the operator's administrator.\n",
                 statusCode: StatusCodes.Status401Unauthorized
             );
         }
@@ -101,7 +102,7 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "http.viewers: nobody can read the page by the token file {File}, as it cannot be read: {Error}"
+        Message = "http.viewers: cannot read token file {File}, so its tokens cannot be used to access the web UI: {Error}"
     )]
     private partial void LogUnreadable(string file, string error);
 }
