@@ -55,8 +55,12 @@ internal static class AlertmanagerLosses
         var runs = pods.Select(replica => replica.Gossip()).FirstOrDefault(group => group != wanted);
         return runs is null
             ? []
-            : [Forgotten($"{Label(wanted.Label)}{(wanted.IsEncrypted ? ", encrypted" : "")}", OfAnotherGroup(context, runs, wanted))];
+            : [Forgotten(DigestKey(wanted.Label, wanted.IsEncrypted), OfAnotherGroup(context, runs, wanted))];
     }
+
+    /// <summary>The text is hashed into approvals, so it must not be shared with a message.</summary>
+    private static string DigestKey(string label, bool isEncrypted) =>
+        (label.Length == 0 ? "no cluster label" : $"cluster label '{label}'") + (isEncrypted ? ", encrypted" : "");
 
     private static DataEffect Forgotten(string by, string why) => new($"silences in the pods: {by}", "kept", why);
 

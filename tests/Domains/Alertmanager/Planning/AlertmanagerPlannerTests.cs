@@ -498,7 +498,7 @@ public sealed class AlertmanagerPlannerTests
     /// <summary>These values are hashed into approvals that users have committed, so they must never change.</summary>
     [Theory]
     [InlineData("replicas: 0", "silences in the pods: no replicas")]
-    [InlineData(Three + "\nclusterLabel: other", "silences in the pods: LABEL")]
+    [InlineData(Three + "\nclusterLabel: other", "silences in the pods: cluster label 'other'")]
     public async Task Approval_digest_inputs_match_the_released_values(string after, string name)
     {
         var live = await (await ReachedAsync(Desired(Three))).SeenByAsync(Desired(after));
