@@ -206,8 +206,13 @@ public sealed record DocumentPolicy
             .Select(named => (named.Field, named.Namespace, Effect: "No resources are selected from that namespace"));
         var scraped = document
             .ScrapedNamespaces.Where(named => !Matches(Namespaces, named.Namespace))
-            .Select(named => (named.Field, named.Namespace, Effect: "The allow settings do not prevent Prometheus from scraping "
-                + "targets in that namespace"));
+            .Select(named =>
+                (
+                    named.Field,
+                    named.Namespace,
+                    Effect: "The allow settings do not prevent Prometheus from scraping " + "targets in that namespace"
+                )
+            );
         return selected
             .Concat(scraped)
             .DistinctBy(named => named.Field)

@@ -246,14 +246,17 @@ public sealed class DocumentReader
         if (files.Length > _limits.Files)
         {
             return Error(
-                $"too many YAML files: found {files.Length}, but the limit is {_limits.Files}. "
-                + "Point the operator to a smaller folder", DocumentRules.TooManyFiles);
+                $"too many YAML files: found {files.Length}, but the limit is {_limits.Files}. " + "Point the operator to a smaller folder",
+                DocumentRules.TooManyFiles
+            );
         }
 
         var bytes = files.Sum(file => (long)file.Content.Length);
         return bytes > _limits.TotalBytes
-            ? Error($"the YAML files total {bytes} bytes, but the limit is {_limits.TotalBytes}. "
-                + "Point the operator to a smaller folder", DocumentRules.TooManyBytes)
+            ? Error(
+                $"the YAML files total {bytes} bytes, but the limit is {_limits.TotalBytes}. " + "Point the operator to a smaller folder",
+                DocumentRules.TooManyBytes
+            )
             : null;
 
         static Finding Error(string message, Rule rule) => new(FindingSeverity.Error, new(".", 1, 1), "", message, rule.Id);

@@ -104,8 +104,9 @@ public readonly partial record struct Quantity : IComparable<Quantity>
 public sealed class QuantityJsonConverter : JsonConverter<Quantity>
 {
     public override Quantity Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        Quantity.TryParse(reader.GetString(), out var quantity) ? quantity : throw new JsonException(
-            "Invalid quantity. Use a value such as 1Gi or 500m");
+        Quantity.TryParse(reader.GetString(), out var quantity)
+            ? quantity
+            : throw new JsonException("Invalid quantity. Use a value such as 1Gi or 500m");
 
     public override void Write(Utf8JsonWriter writer, Quantity value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.ToString());

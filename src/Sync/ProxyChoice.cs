@@ -56,7 +56,7 @@ public static class ProxyChoice
         return named is null || TryParse(named, out _)
             ? ""
             : " The proxy in HTTPS_PROXY or ALL_PROXY was ignored because it is not an http:// URL. "
-            + "Specify an http:// URL in that variable or in the proxy setting.";
+                + "Specify an http:// URL in that variable or in the proxy setting.";
     }
 
     /// <summary>

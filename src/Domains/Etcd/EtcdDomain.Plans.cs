@@ -45,6 +45,6 @@ public sealed partial class EtcdDomain
         await _nodes.ReadZoneAsync(node, cancellationToken)
         ?? throw new CommandException(
             $"Cannot determine the zone of node {node}. Make sure that the node has the label {NodeStates.ZoneLabel} and that this "
-            + "account has permission to get nodes"
+                + "account has permission to get nodes"
         );
 }

@@ -20,8 +20,8 @@ public sealed class ObjectsByName<T>
 
     public IEnumerable<T> Values => _entries.Select(entry => entry.Item!);
 
-    public T this[ObjectKey key] => TryGetValue(key, out var item) ? item : throw new KeyNotFoundException(
-        $"{key} was not found in the cache");
+    public T this[ObjectKey key] =>
+        TryGetValue(key, out var item) ? item : throw new KeyNotFoundException($"{key} was not found in the cache");
 
     public bool ContainsKey(ObjectKey key) => _entries.Contains(new(key, null));
 

@@ -168,10 +168,7 @@ public sealed partial class Reflector<T>(
 
         _resumeAt =
             version
-            ?? throw new ApiAnswerException(
-                HttpStatusCode.OK,
-                $"Cannot watch {collection}: the list response has no resourceVersion"
-            );
+            ?? throw new ApiAnswerException(HttpStatusCode.OK, $"Cannot watch {collection}: the list response has no resourceVersion");
         missing.ReportServed(collection.Resource);
         _served = true;
         _freshness.Listed();
@@ -249,8 +246,10 @@ public sealed partial class Reflector<T>(
     /// <param name="Version">The resource version of the last event, or null if the collection has never been listed.</param>
     public sealed record Copy(ImmutableDictionary<ObjectKey, T> Objects, string? Version);
 
-    [LoggerMessage(Level = LogLevel.Information, Message =
-        "{Collection}: watch expired at resource version {Version}. Listing the objects again")]
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "{Collection}: watch expired at resource version {Version}. Listing the objects again"
+    )]
     private partial void LogExpired(ApiCollection collection, string? version);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Collection}: watch failed ({Failures} in a row): {Reason}")]

@@ -92,7 +92,12 @@ public static class ObjectDrift
         var there = Fields(live);
         var differences = Differences(rendered, live, git, there)
             .Select(pair =>
-                pair.Fact.Class == DriftClass.Intent && sameDesired ? pair with { Fact = pair.Fact with { IsOlderRendering = true, Action = OlderRenderingAction } } : pair
+                pair.Fact.Class == DriftClass.Intent && sameDesired
+                    ? pair with
+                    {
+                        Fact = pair.Fact with { IsOlderRendering = true, Action = OlderRenderingAction },
+                    }
+                    : pair
             )
             .ToList();
 
@@ -250,7 +255,12 @@ public static class ObjectDrift
 
         if (CanRevertAlone(drift.Difference.Path) && !OwnHashes.Contains(drift.Fact.Path))
         {
-            return drift.Fact with { Reverts = true, RevertsByPatch = true, Action = "only this field is reverted. The rest of the object waits for a pending change" };
+            return drift.Fact with
+            {
+                Reverts = true,
+                RevertsByPatch = true,
+                Action = "only this field is reverted. The rest of the object waits for a pending change",
+            };
         }
 
         return drift.Fact with

@@ -42,8 +42,8 @@ internal sealed class BulkChangeLimit(int limit)
         return new(
             $"{Counted(changed.Count, left.Count)} at the same time, which exceeds the limit of {limit} (limits.clustersChangedAtOnce)",
             "The operator does not apply these changes without an approval. To approve them, "
-            + $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" to any manifest in the repository. "
-            + "The approval is valid only for these exact changes"
+                + $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" to any manifest in the repository. "
+                + "The approval is valid only for these exact changes"
         );
     }
 
@@ -55,8 +55,8 @@ internal sealed class BulkChangeLimit(int limit)
         }
 
         return changed == 0
-        ? $"{left} clusters are removed from Git"
-        : $"{changed + left} clusters are affected ({changed} changed, {left} removed from Git)";
+            ? $"{left} clusters are removed from Git"
+            : $"{changed + left} clusters are affected ({changed} changed, {left} removed from Git)";
     }
 
     private static string Digest(IEnumerable<ClusterDocument> changed, IEnumerable<ClusterKey> left) =>

@@ -95,7 +95,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
             }
 
             return $"its turn: only {limit} {(limit == 1 ? "cluster" : "clusters")} can be {(urgent ? "repaired" : "changed")} at a time"
-            + (holders.Count > 0 ? $" (in progress: {string.Join(", ", holders)})" : "");
+                + (holders.Count > 0 ? $" (in progress: {string.Join(", ", holders)})" : "");
         }
     }
 

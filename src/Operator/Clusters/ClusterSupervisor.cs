@@ -253,7 +253,7 @@ internal sealed class ClusterSupervisor(
                     ClusterEventKind.Orphaned,
                     nameof(ClusterPhase.Orphaned),
                     "the manifest was removed from Git. The cluster keeps running but is no longer managed. "
-                    + "To manage the cluster again, restore the manifest"
+                        + "To manage the cluster again, restore the manifest"
                 )
             );
         }

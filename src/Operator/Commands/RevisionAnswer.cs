@@ -56,7 +56,13 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
     private void PrintErrors(IEnumerable<Finding> findings)
     {
         var blocked = Review.Blocker is { By: var blocker } ? [$"{blocker.Reason}. {blocker.Remediation}"] : Array.Empty<string>();
-        foreach (var line in findings.Select(finding => finding.ToString()).Concat(blocked).Concat(Unplanned).Concat(Review.LeftOut.Select(resource => resource.Message)))
+        foreach (
+            var line in findings
+                .Select(finding => finding.ToString())
+                .Concat(blocked)
+                .Concat(Unplanned)
+                .Concat(Review.LeftOut.Select(resource => resource.Message))
+        )
         {
             Console.Error.WriteLine(line);
         }

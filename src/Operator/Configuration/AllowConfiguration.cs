@@ -107,19 +107,19 @@ public sealed class AllowConfiguration
         )
         {
             yield return $"{where}.kinds: unknown kind '{kind}'. Valid kinds: "
-            + string.Join(", ", kinds.Select(known => known.Name).Distinct());
+                + string.Join(", ", kinds.Select(known => known.Name).Distinct());
         }
 
         foreach (var privilege in (Privileges ?? []).Where(name => name != "*" && !PodPrivileges.Names.ContainsKey(name)))
         {
             yield return $"{where}.privileges: unknown privilege '{privilege}'. Valid privileges: "
-            + string.Join(", ", PodPrivileges.Names.Keys);
+                + string.Join(", ", PodPrivileges.Names.Keys);
         }
 
         foreach (var image in (Images ?? []).Where(image => image != "*" && image.Contains('*', StringComparison.Ordinal)))
         {
             yield return $"{where}.images: '{image}' must not contain '*'. "
-            + "Specify a registry or a registry path to allow all images under that prefix";
+                + "Specify a registry or a registry path to allow all images under that prefix";
         }
     }
 }

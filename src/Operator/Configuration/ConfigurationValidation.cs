@@ -51,8 +51,8 @@ internal static partial class ConfigurationValidation
         )
         {
             yield return $"repositories: {string.Join(" and ", same.Select(repository => $"'{repository.Name}'"))} refer to the same "
-            + $"Git repository and would write to the same branch, {StatusBranch.Prefix}{same.Key.Item2}. "
-            + $"Set a different statusBranch for each entry, such as {StatusBranch.Prefix}{same.Last().Name}";
+                + $"Git repository and would write to the same branch, {StatusBranch.Prefix}{same.Key.Item2}. "
+                + $"Set a different statusBranch for each entry, such as {StatusBranch.Prefix}{same.Last().Name}";
         }
 
         foreach (var name in configuration.Namespaces.Where(name => !IsName(name ?? "")))
@@ -84,7 +84,7 @@ internal static partial class ConfigurationValidation
         )
         {
             yield return $"repositories: {repository.Name} tracks {repository.Ref}, which is the operator's status branch. "
-            + "Set ref to a different branch";
+                + "Set ref to a different branch";
         }
 
         if (configuration.Http.Listen.Length > 0 && configuration.Http.Endpoint is null)
@@ -104,13 +104,13 @@ internal static partial class ConfigurationValidation
         if (configuration.Http is { Endpoint: { } endpoint, HealthEndpoint: null })
         {
             yield return $"http.healthPort: cannot use port {configuration.Http.HealthPort}. Specify a valid port that differs from "
-            + $"the http.listen port ({endpoint.Port}), such as 8081";
+                + $"the http.listen port ({endpoint.Port}), such as 8081";
         }
 
         if (configuration.Http is { Listen: "", HealthPort: not 0 })
         {
             yield return $"http.healthPort: cannot serve port {configuration.Http.HealthPort}, because http.listen is empty. "
-            + "Set http.listen to an address such as *:8080";
+                + "Set http.listen to an address such as *:8080";
         }
 
         foreach (
@@ -130,13 +130,13 @@ internal static partial class ConfigurationValidation
         if (configuration.Limits.ClustersDisruptedAtOnce < 1)
         {
             yield return $"limits.clustersDisruptedAtOnce: must be at least 1, but is {configuration.Limits.ClustersDisruptedAtOnce}. "
-            + "To stop the operator, see docs/git/drift.md#emergency-stop";
+                + "To stop the operator, see docs/git/drift.md#emergency-stop";
         }
 
         if (configuration.Limits.ClustersChangedAtOnce < 0)
         {
             yield return $"limits.clustersChangedAtOnce: {configuration.Limits.ClustersChangedAtOnce} is negative. Specify a "
-            + "number of clusters, or 0 for no limit";
+                + "number of clusters, or 0 for no limit";
         }
 
         foreach (
@@ -184,22 +184,20 @@ internal static partial class ConfigurationValidation
                 :
                 [
                     $"leaderElection.leaseDuration: {election.LeaseDuration.TotalSeconds} s is too short. The duration must be at least "
-                    + $"{LeaseTerms.LeastMargin.TotalSeconds} s longer than renewDeadline ({election.RenewDeadline.TotalSeconds} s), "
-                    + "so that in-flight requests can finish before the Lease expires",
+                        + $"{LeaseTerms.LeastMargin.TotalSeconds} s longer than renewDeadline ({election.RenewDeadline.TotalSeconds} s), "
+                        + "so that in-flight requests can finish before the Lease expires",
                 ],
             .. election.RetryPeriod <= election.LongestRetryPeriod
                 ? (string[])[]
                 :
                 [
                     $"leaderElection.retryPeriod: {election.RetryPeriod.TotalSeconds} s is too long. The period must be at most half of "
-                    + $"renewDeadline ({election.RenewDeadline.TotalSeconds} s)",
+                        + $"renewDeadline ({election.RenewDeadline.TotalSeconds} s)",
                 ],
         ];
 
     private static IEnumerable<string> Name(string where, string value) =>
-        value.Length == 0 || IsName(value)
-            ? []
-            : [$"{where}: invalid name '{value}'. Use at most 63 lowercase letters, digits or hyphens"];
+        value.Length == 0 || IsName(value) ? [] : [$"{where}: invalid name '{value}'. Use at most 63 lowercase letters, digits or hyphens"];
 
     internal static IEnumerable<string> AtLeast(string where, TimeSpan value, TimeSpan floor) =>
         value >= floor ? [] : [$"{where}: {value.TotalSeconds} s is too short. The minimum is {floor.TotalSeconds} s"];

@@ -18,7 +18,7 @@ internal static class PullRequestValidation
         if (KindOf(pulls, kinds) is not { } kind)
         {
             yield return $"{where}.forge: unknown Git provider '{pulls.Forge}'. Supported providers: "
-            + string.Join(", ", kinds.Select(known => known.Name));
+                + string.Join(", ", kinds.Select(known => known.Name));
 
             // The Git provider is invalid. Continue with the first supported provider, so that one run also reports the other errors.
             kind = kinds[0];
@@ -27,21 +27,21 @@ internal static class PullRequestValidation
         if (BranchOf(repository) is null)
         {
             yield return $"{where}: pull requests need a target branch, but ref '{repository.Ref}' is not a branch. "
-            + "Specify a branch such as refs/heads/main";
+                + "Specify a branch such as refs/heads/main";
         }
 
         if (Options(repository, pulls, kind) is not { } options)
         {
             yield return $"{where}: cannot derive the {kind.Name} API address from the repository URL. "
-            + $"Set 'api' (for example, {kind.ApiExample}) and 'repository' ({kind.RepositoryForm}). "
-            + $"If you use a different Git provider, set 'forge' to one of: {string.Join(", ", kinds.Select(known => known.Name))}";
+                + $"Set 'api' (for example, {kind.ApiExample}) and 'repository' ({kind.RepositoryForm}). "
+                + $"If you use a different Git provider, set 'forge' to one of: {string.Join(", ", kinds.Select(known => known.Name))}";
         }
         else
         {
             if (!MayGetToken(options.Api))
             {
                 yield return $"{where}.api: cannot safely send a token to '{pulls.Api}'. Specify an https:// URL without credentials "
-                + "or a query string. Plain http:// is allowed only for localhost";
+                    + "or a query string. Plain http:// is allowed only for localhost";
             }
 
             if (!kind.IsRepository(options.Repository))
@@ -59,7 +59,7 @@ internal static class PullRequestValidation
             else if (options.TokenFile.Length == 0)
             {
                 yield return $"{where}.tokenFile: missing token file. The operator needs a token to comment on pull requests. "
-                + "Set this option or the repository's tokenFile";
+                    + "Set this option or the repository's tokenFile";
             }
         }
 

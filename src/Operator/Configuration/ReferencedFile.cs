@@ -15,7 +15,9 @@ internal sealed record ReferencedFile(string Option, string Path)
         [
             new("kubeconfig", configuration.Kubeconfig),
             .. configuration.Repositories.SelectMany((repository, index) => List(repository, $"repositories[{index}]")),
-            .. configuration.Http.Viewers.Select((viewer, index) => new ReferencedFile($"http.viewers[{index}].tokenFile", viewer.TokenFile)),
+            .. configuration.Http.Viewers.Select(
+                (viewer, index) => new ReferencedFile($"http.viewers[{index}].tokenFile", viewer.TokenFile)
+            ),
         ];
         return files.Where(file => file.Path.Length > 0 && !File.Exists(file.Path));
     }

@@ -28,7 +28,7 @@ internal static class RepositoryValidation
         )
         {
             yield return $"{where}.statusBranch: invalid branch name '{repository.StatusBranch}'. Use {StatusBranch.Prefix}NAME, "
-            + "where NAME consists of lowercase letters, digits and hyphens";
+                + "where NAME consists of lowercase letters, digits and hyphens";
         }
 
         if (

@@ -82,7 +82,7 @@ internal static class SettingsTree
             {
                 differing.Add(
                     $"{Repositories}.{Child(repository, Name)}.{Url} (treated as a different repository, so the operator's settings "
-                    + $"are not used. If it is the same repository, add {Child(namesake, Url)} to {FormerUrls})"
+                        + $"are not used. If it is the same repository, add {Child(namesake, Url)} to {FormerUrls})"
                 );
             }
 

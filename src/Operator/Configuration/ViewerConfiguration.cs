@@ -31,7 +31,7 @@ public sealed class ViewerConfiguration
         foreach (var unknown in (Repositories ?? []).Except(repositories))
         {
             yield return $"{where}.repositories: unknown repository '{unknown}'. Specify the name of a configured repository, "
-            + "or omit the option to allow all repositories";
+                + "or omit the option to allow all repositories";
         }
     }
 }

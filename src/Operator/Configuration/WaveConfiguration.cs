@@ -40,7 +40,7 @@ public sealed class WaveConfiguration
         if (string.IsNullOrWhiteSpace(Name) || Name == Waves.Rest || Name.Any(char.IsControl))
         {
             yield return $"{where}.name: invalid wave name '{Name}'. Specify a name such as canary"
-            + (Name == Waves.Rest ? $". The name '{Waves.Rest}' is reserved for clusters that do not match any wave" : "");
+                + (Name == Waves.Rest ? $". The name '{Waves.Rest}' is reserved for clusters that do not match any wave" : "");
         }
 
         if (Clusters is not { Count: > 0 })
@@ -118,7 +118,7 @@ public sealed class LabelConditionConfiguration
         if (!WithValues.Contains(Operator) && !WithoutValues.Contains(Operator))
         {
             yield return $"{where}.operator: unknown selector operator '{Operator}'. Valid values: "
-            + string.Join(", ", WithValues.Concat(WithoutValues));
+                + string.Join(", ", WithValues.Concat(WithoutValues));
         }
         else if (WithValues.Contains(Operator) != Values.Count > 0)
         {

@@ -191,8 +191,8 @@ internal sealed partial class LeaseElection(
     }
 
     [LoggerMessage(
-    Level = LogLevel.Information,
-    Message = "lease {Namespace}/{Name}: acquired by {Identity} (previous holder: '{Before}')"
+        Level = LogLevel.Information,
+        Message = "lease {Namespace}/{Name}: acquired by {Identity} (previous holder: '{Before}')"
     )]
     private partial void LogAcquired(string @namespace, string name, string identity, string before);
 

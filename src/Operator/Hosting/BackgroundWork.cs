@@ -76,7 +76,7 @@ internal sealed class BackgroundWork(
         {
             throw new IOException(
                 $"Cannot load the live state from the Kubernetes API at {connection.Client.BaseUri} within {timeout.TotalSeconds} s. "
-                + "See the warnings above. Check --kubeconfig, the network, and your account's list and watch permissions"
+                    + "See the warnings above. Check --kubeconfig, the network, and your account's list and watch permissions"
             );
         }
     }

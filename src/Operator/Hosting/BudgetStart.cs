@@ -104,13 +104,10 @@ internal sealed partial class BudgetStart(
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "Cannot read the operator's own pod ({Error}). Assuming that stateDirectory has a capacity of {Bytes} bytes. "
-        + "Set limits.diskBytes to the actual capacity"
+            + "Set limits.diskBytes to the actual capacity"
     )]
     private partial void LogPodUnread(long bytes, string error);
 
-    [LoggerMessage(
-    Level = LogLevel.Warning,
-    Message = "Cannot reserve memory for manifests until their repository has been read: {Error}"
-    )]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot reserve memory for manifests until their repository has been read: {Error}")]
     private partial void LogSizesUnread(string error);
 }

@@ -43,7 +43,7 @@ internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<Kub
     [LoggerMessage(
         Level = LogLevel.Information,
         Message = "cannot read namespace {Namespace} (HTTP {Code}) to identify this Kubernetes cluster. "
-        + "The status branch is not protected from operators in other Kubernetes clusters"
+            + "The status branch is not protected from operators in other Kubernetes clusters"
     )]
     private partial void LogUnknown(string @namespace, int code);
 }

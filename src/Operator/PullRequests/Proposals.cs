@@ -267,7 +267,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     private static bool IsError(Finding finding) => finding.Severity == FindingSeverity.Error;
 
     private static ReviewBlocker TooLarge(string message) =>
-    new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Reduce the size of the pull request", []);
+        new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Reduce the size of the pull request", []);
 
     private DesiredState Target(string revision) => Targets.Read(revision).State;
 }

@@ -36,9 +36,9 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
             if (error is { Kind: SyncErrorKind.TooLarge })
             {
                 return Proposal.Unusable(
-                target,
-                head,
-                new(ProposalBlockers.TooLarge, error.Message.TrimEnd('.'), "Reduce the size of the pull request", [])
+                    target,
+                    head,
+                    new(ProposalBlockers.TooLarge, error.Message.TrimEnd('.'), "Reduce the size of the pull request", [])
                 );
             }
 

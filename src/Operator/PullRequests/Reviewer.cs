@@ -80,7 +80,7 @@ internal sealed partial class Reviewer(
         return
         [
             $"repository ownership of clusters on other shards ({names}). "
-            + "After the merge, their plans are also not compared with this review",
+                + "After the merge, their plans are also not compared with this review",
         ];
     }
 

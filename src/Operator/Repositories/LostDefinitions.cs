@@ -116,7 +116,7 @@ internal static class LostDefinitions
             new(cause.Location.Path, 1, 1),
             "",
             $"cannot find the manifest of {cluster}, but it might be in this unreadable file. "
-            + $"The cluster keeps its last accepted manifest. Correct the error at {cause.Location}: {cause.Message}",
+                + $"The cluster keeps its last accepted manifest. Correct the error at {cause.Location}: {cause.Message}",
             RepositoryRules.NothingDefined.Id,
             cluster
         );
@@ -127,7 +127,7 @@ internal static class LostDefinitions
             new(file, 1, 1),
             "",
             $"this file used to define {cluster}, but no longer defines any cluster. The cluster keeps its last accepted manifest. "
-            + "Restore the manifest, or delete the file to stop managing the cluster",
+                + "Restore the manifest, or delete the file to stop managing the cluster",
             RepositoryRules.NothingDefined.Id,
             cluster
         );
@@ -160,7 +160,7 @@ internal static class LostDefinitions
             new(file, 1, 1),
             "",
             $"the file that defines {cluster} is outside the configured path '{folder}'. The cluster keeps its last accepted manifest. "
-            + "Correct the configured path or move the file. To stop managing the cluster, delete the file",
+                + "Correct the configured path or move the file. To stop managing the cluster, delete the file",
             RepositoryRules.OutsidePath.Id,
             cluster
         );

@@ -47,7 +47,7 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
         {
             throw new OverBudgetException(
                 $"{what} takes more than {MaxTime.Value.TotalSeconds:0.##} s of CPU time to read, so no changes are applied. "
-                + "Reduce the number or complexity of the manifests, or raise limits.maxReadSeconds."
+                    + "Reduce the number or complexity of the manifests, or raise limits.maxReadSeconds."
             );
         }
 
@@ -74,7 +74,7 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
     public static OverBudgetException Refusal(string what, BudgetAccount account, long room) =>
         new(
             $"{what} is too large: {account.Describe(room)}. No changes are applied. "
-            + "Reduce the number or size of the manifests and open pull requests, or increase the operator's memory."
+                + "Reduce the number or size of the manifests and open pull requests, or increase the operator's memory."
         );
 
     private static TimeSpan ProcessorTimeOfThread() =>

@@ -38,10 +38,7 @@ internal sealed partial class RepositoryUpkeep(string name, GitMirror mirror, St
         }
     }
 
-    [LoggerMessage(
-        Level = LogLevel.Information,
-        Message = "repository {Repository}: pruned the {What} from {Before} to {After} bytes"
-    )]
+    [LoggerMessage(Level = LogLevel.Information, Message = "repository {Repository}: pruned the {What} from {Before} to {After} bytes")]
     private partial void LogPruned(string repository, string what, long before, long after);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: cannot prune the {What}: {Error}")]

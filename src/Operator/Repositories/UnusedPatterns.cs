@@ -41,8 +41,8 @@ internal static class UnusedPatterns
             if (unused.Count == 0 && !mayHaveOthers && !documents.Any(document => waves!.All[waves.IndexOf(document)] == wave))
             {
                 yield return Warn(
-                "waves",
-                $"wave '{wave.Name}' is empty: either no cluster matches its labels, or all matching clusters are in earlier waves"
+                    "waves",
+                    $"wave '{wave.Name}' is empty: either no cluster matches its labels, or all matching clusters are in earlier waves"
                 );
             }
         }

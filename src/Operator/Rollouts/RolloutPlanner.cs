@@ -228,7 +228,7 @@ internal static class RolloutPlanner
             AdmissionBlockers.RolloutStopped,
             $"the rollout stopped because {names} failed after being updated",
             $"Revert {PlanText.ShortCommit(revision)} or commit a fix. Failed clusters receive new commits immediately. "
-            + $"The rollout resumes automatically when the failed {(isOne ? "cluster recovers" : "clusters recover")}"
+                + $"The rollout resumes automatically when the failed {(isOne ? "cluster recovers" : "clusters recover")}"
         );
     }
 

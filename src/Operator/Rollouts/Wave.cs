@@ -72,9 +72,7 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
                     + (part.Wave.AtOnce > 0 && part.Wave.AtOnce < part.Clusters.Count ? $", {part.Wave.AtOnce} at a time" : "")
                     + (index == parts.Count - 1 ? "" : DescribeWait(part.Wave))
             ),
-            stopAfterFailures == 1
-                ? "the rollout stops if any cluster fails"
-                : $"the rollout stops if {stopAfterFailures} clusters fail",
+            stopAfterFailures == 1 ? "the rollout stops if any cluster fails" : $"the rollout stops if {stopAfterFailures} clusters fail",
         ];
     }
 

@@ -62,7 +62,7 @@ public static class ReconcileBlockers
     /// </summary>
     public const string ForeignObjectsRemediation =
         "Do not delete running workloads. If you changed operatorId, restore its previous value in the operator's configuration. "
-            + "If another operator manages the objects, remove this manifest from Git. Otherwise, choose a different metadata.name";
+        + "If another operator manages the objects, remove this manifest from Git. Otherwise, choose a different metadata.name";
 
     /// <summary>Another operator still manages StatefulSets with this cluster's name.</summary>
     /// <remarks>
@@ -128,7 +128,8 @@ public static class ReconcileBlockers
             : "the operator cannot repair or create any objects for this cluster";
         return held with
         {
-            Remediation = $"{held.Remediation}. The repository's allow settings forbid {violation.Field} in the last accepted "
+            Remediation =
+                $"{held.Remediation}. The repository's allow settings forbid {violation.Field} in the last accepted "
                 + $"manifest, so {effect}",
         };
     }

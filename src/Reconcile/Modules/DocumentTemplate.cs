@@ -11,8 +11,8 @@ public sealed record DocumentTemplate(string Domain, string Name, Func<string> T
     public static string Resource(Type ofDomain, string name)
     {
         using var stream =
-            ofDomain.Assembly.GetManifestResourceStream(name) ?? throw new ArgumentException(
-                $"Missing embedded resource {name}", nameof(name));
+            ofDomain.Assembly.GetManifestResourceStream(name)
+            ?? throw new ArgumentException($"Missing embedded resource {name}", nameof(name));
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }

@@ -101,7 +101,7 @@ public static class Forecast
         );
 
         static Blocker Waiting(string expected) =>
-        new(ReconcileBlockers.Waiting, $"waiting for {expected}", "The operator resumes automatically");
+            new(ReconcileBlockers.Waiting, $"waiting for {expected}", "The operator resumes automatically");
 
         Forecast<TLive, TStep> End(PlanVerdict verdict, Blocker? stop) =>
             new(steps.ToImmutable(), actions.ToImmutable(), live, verdict, stop);

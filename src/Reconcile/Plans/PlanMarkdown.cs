@@ -46,7 +46,7 @@ public static class PlanMarkdown
         {
             text.Append(
                 $"\n**{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waiting")}** `{stop.Rule}`: {Escape(stop.Reason)}.\n"
-                + $"Remediation: {Escape(stop.Remediation)}.\n"
+                    + $"Remediation: {Escape(stop.Remediation)}.\n"
             );
         }
 

@@ -48,7 +48,7 @@ public static class PlanText
         {
             text.Append(
                 $"\n{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waiting")} [{stop.Rule}]: {Printable(stop.Reason)}.\n"
-                + $"  Remediation: {Printable(stop.Remediation)}.\n"
+                    + $"  Remediation: {Printable(stop.Remediation)}.\n"
             );
         }
 

@@ -126,13 +126,21 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
             }
             else if (OfUpstream.Contains(name))
             {
-                spec.Findings.Warn(at.Location, path,
-                    $"has no effect, because the pod has no {name} container. Remove this entry", withoutEffect);
+                spec.Findings.Warn(
+                    at.Location,
+                    path,
+                    $"has no effect, because the pod has no {name} container. Remove this entry",
+                    withoutEffect
+                );
             }
             else
             {
-                spec.Findings.Error(at.Location, $"{path}.image",
-                    "missing required field. Specify the container image", DocumentRules.MissingField);
+                spec.Findings.Error(
+                    at.Location,
+                    $"{path}.image",
+                    "missing required field. Specify the container image",
+                    DocumentRules.MissingField
+                );
             }
         }
     }

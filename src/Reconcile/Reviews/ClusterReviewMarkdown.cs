@@ -292,9 +292,8 @@ internal static class ClusterReviewMarkdown
                 $"Do not merge this change in its current form. {Escape(stop.Remediation)}.",
             { Plan: { Verdict: PlanVerdict.Waits, Stop: { } stop } } =>
                 $"If you merge now, the operator runs only the steps shown and then waits. {Escape(stop.Remediation)}.",
-            { CannotBeUndone: true } =>
-                "Review the irreversible steps, because merging approves them. After the merge, "
-                    + "the operator recomputes the plan from the live state and runs one step at a time.",
+            { CannotBeUndone: true } => "Review the irreversible steps, because merging approves them. After the merge, "
+                + "the operator recomputes the plan from the live state and runs one step at a time.",
             { Plan.Verdict: PlanVerdict.NothingToDo } => "You can merge. The cluster needs no changes.",
             _ => "Merge to apply the change. The operator then recomputes the plan from the live state and runs one step at a time.",
         };

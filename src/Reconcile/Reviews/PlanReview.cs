@@ -45,16 +45,22 @@ public static class PlanReview
 
         (bool IsWorse, string Text)[] differences =
         [
-            (reviewed.Completes && !now.Completes,
-                $"the change would stop before completion: {plan.Stop?.Reason ?? "no further step is possible"}"),
+            (
+                reviewed.Completes && !now.Completes,
+                $"the change would stop before completion: {plan.Stop?.Reason ?? "no further step is possible"}"
+            ),
             (!reviewed.LosesData && now.LosesData, "data would be permanently deleted"),
-            (now.Tolerates < reviewed.Tolerates,
-                $"the number of tolerated member failures would drop to {now.Tolerates} instead of {reviewed.Tolerates}"),
+            (
+                now.Tolerates < reviewed.Tolerates,
+                $"the number of tolerated member failures would drop to {now.Tolerates} instead of {reviewed.Tolerates}"
+            ),
             (now.Remove > reviewed.Remove, $"{now.Remove} to remove instead of {reviewed.Remove}"),
             (now.Replace > reviewed.Replace, $"{now.Replace} to replace instead of {reviewed.Replace}"),
             (now.Restart > reviewed.Restart, $"{now.Restart} to restart instead of {reviewed.Restart}"),
-            (now.Irreversible > reviewed.Irreversible,
-                $"{ReviewMessages.Count(now.Irreversible, "irreversible step")} instead of {reviewed.Irreversible}"),
+            (
+                now.Irreversible > reviewed.Irreversible,
+                $"{ReviewMessages.Count(now.Irreversible, "irreversible step")} instead of {reviewed.Irreversible}"
+            ),
         ];
         var worse = differences.Where(difference => difference.IsWorse).Select(difference => difference.Text).ToArray();
         return worse.Length == 0 ? null : string.Join("; ", worse);

@@ -51,8 +51,10 @@ public static class ReviewMarkdown
         WriteClusters(text, review, longest, links);
         if (review.AsOf is { } seen && review.Clusters.Any(cluster => cluster.Plan is not null))
         {
-            text.Append(CultureInfo.InvariantCulture,
-                $"\n{AsOf}{seen.UtcDateTime:yyyy-MM-dd HH:mm} UTC. This comment is updated when the plan changes.")
+            text.Append(
+                    CultureInfo.InvariantCulture,
+                    $"\n{AsOf}{seen.UtcDateTime:yyyy-MM-dd HH:mm} UTC. This comment is updated when the plan changes."
+                )
                 .Append(links.Page is { } page ? $" [Current status of all clusters]({page})\n" : "\n");
         }
 

@@ -39,5 +39,6 @@ public sealed class KubernetesCallException(string what, HttpOperationException 
 public sealed class ForeignObjectException(string kind, ObjectKey key)
     : Exception(
         $"{kind}/{key} exists and is not managed by this operator, so the operator does "
-            + "not modify it. " + ReconcileBlockers.ForeignObjectsRemediation
+            + "not modify it. "
+            + ReconcileBlockers.ForeignObjectsRemediation
     );

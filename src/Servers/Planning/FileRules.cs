@@ -164,7 +164,7 @@ internal static class FileRules
             ? new(
                 context.Words.ConfigurationRejected,
                 $"{context.Words.Name} rejected the configuration from Git: {context.Live.Rejected!.Error}. The operator restored the "
-                + "last known good configuration",
+                    + "last known good configuration",
                 $"Correct {context.Words.ToFix} named in the error"
             )
             : null;

@@ -91,9 +91,9 @@ internal static class StorageRules
             ? new Blocked(
                 ReconcileBlockers.StorageChange,
                 $"cannot expand the volume of {context.Live.PodOf(shard.Index, claim.Ordinal)} from {claim.Capacity} to {desired.Size}: "
-                + fault,
+                    + fault,
                 "Restore the previous size in spec.storage, or configure the storage class to allow larger volumes. "
-                + "The operator retries automatically"
+                    + "The operator retries automatically"
             )
             : new Progress(growth);
     }

@@ -51,7 +51,7 @@ internal static class SuspectRules
                 known.With(suspects),
                 error is null
                     ? $"hold back {held.Count} changed {(held.Count == 1 ? "resource" : "resources")} to find the cause of this error: "
-                    + rejected.Error
+                        + rejected.Error
                     : $"record that {held[0].Key} was rejected: {error}"
             )
         );

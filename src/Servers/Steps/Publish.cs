@@ -61,8 +61,7 @@ public abstract partial record ServerStep
                 PublishReason.RollBack => "restore the last known good configuration",
                 PublishReason.NewShards => $"write the configuration of {string.Join(", ", Shards.Select(before.Names.Shard))}",
                 PublishReason.Change => $"write configuration {Files.Digest}",
-                PublishReason.EditLoaded =>
-                    $"rewrite configuration {Files.Digest}, because a replica loaded a manually edited copy",
+                PublishReason.EditLoaded => $"rewrite configuration {Files.Digest}, because a replica loaded a manually edited copy",
                 _ => throw new InvalidOperationException($"Unknown publish reason: {Reason}"),
             };
     }

@@ -22,15 +22,13 @@ internal static partial class KubernetesText
     [
         new("address", IsAddress, "specify an IP address such as 10.0.0.1 or 2001:db8::1") { TakesEmpty = false },
         new("image", text => !text.Any(char.IsWhiteSpace), "specify an image name without spaces"),
-        new("range", text => TryReadRange(text, out _, out _),
-            "specify a CIDR range such as 10.0.0.0/8 or 2001:db8::/32") { TakesEmpty = false },
+        new("range", text => TryReadRange(text, out _, out _), "specify a CIDR range such as 10.0.0.0/8 or 2001:db8::/32")
+        {
+            TakesEmpty = false,
+        },
         new("host", IsHost, HostAllowed),
         new("object", IsHost, HostAllowed) { TakesEmpty = false },
-        new(
-            "key",
-            text => text.Length <= LongestKey && Key().IsMatch(text),
-            $"use at most {LongestKey} letters, digits, '-', '_' and '.'"
-        ),
+        new("key", text => text.Length <= LongestKey && Key().IsMatch(text), $"use at most {LongestKey} letters, digits, '-', '_' and '.'"),
         new("namespace", IsDnsLabel, "specify a valid namespace name") { TakesEmpty = false },
         new("label", IsLabelKey, "specify a label key, such as disk or example.com/disk"),
         new("search", IsSearchDomain, "specify a domain such as svc.cluster.local") { TakesEmpty = false },

@@ -50,8 +50,11 @@ internal static class SchedulingFaults
             && values.Count == 1
             && condition["key"].TextOf() == "metadata.name"
                 ? default(StructureFault?)
-                : StructureFault.Value(condition, "key",
-                    "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value"),
+                : StructureFault.Value(
+                    condition,
+                    "key",
+                    "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value"
+                ),
             "In" or "NotIn" when values.Count == 0 => StructureFault.Value(
                 condition,
                 "values",
@@ -173,8 +176,11 @@ internal static class SchedulingFaults
 
         if (comparison == "Exists" && value.Length > 0)
         {
-            yield return StructureFault.Value(toleration, "value",
-                "must be empty if operator is Exists. To match a value, set operator: Equal");
+            yield return StructureFault.Value(
+                toleration,
+                "value",
+                "must be empty if operator is Exists. To match a value, set operator: Equal"
+            );
         }
 
         if (!KubernetesText.IsLabelValue(value))

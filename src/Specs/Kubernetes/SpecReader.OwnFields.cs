@@ -166,8 +166,11 @@ public sealed partial class SpecReader
             return items;
         }
 
-        fields.Error(field.Name,
-            $"must be a list of at most {most} {(ofMappings ? "mappings" : "names")}. {Shown.AsSentence(field.Advice)}", rule);
+        fields.Error(
+            field.Name,
+            $"must be a list of at most {most} {(ofMappings ? "mappings" : "names")}. {Shown.AsSentence(field.Advice)}",
+            rule
+        );
         return [];
 
         bool Fits(YamlNode item) => !ofMappings || item is YamlMapping or YamlRefused;

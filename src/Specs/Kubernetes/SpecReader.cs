@@ -88,12 +88,7 @@ public sealed partial class SpecReader(
             }
             else if (field.IsRequired && mapping[field.Name] is not YamlRefused)
             {
-                findings.Error(
-                    mapping.Location,
-                    FindingList.Below(path, field.Name),
-                    "missing required field",
-                    DocumentRules.MissingField
-                );
+                findings.Error(mapping.Location, FindingList.Below(path, field.Name), "missing required field", DocumentRules.MissingField);
             }
         }
 
@@ -301,8 +296,13 @@ public sealed partial class SpecReader(
 
     private void Wrong(Utf8JsonWriter json, YamlNode node, string path, string allowed)
     {
-        findings.ErrorOf(node, node.Location, path,
-            $"wrong type: found {node.Description}. {Shown.AsSentence(allowed)}", DocumentRules.WrongType);
+        findings.ErrorOf(
+            node,
+            node.Location,
+            path,
+            $"wrong type: found {node.Description}. {Shown.AsSentence(allowed)}",
+            DocumentRules.WrongType
+        );
         json.WriteNullValue();
     }
 

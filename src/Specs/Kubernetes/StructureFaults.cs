@@ -117,16 +117,22 @@ internal static class StructureFaults
     {
         if (container["image"].TextOf() is null or "")
         {
-            yield return StructureFault.Missing(container, "image",
-                "specify an image, because the operator has no container with this name to patch");
+            yield return StructureFault.Missing(
+                container,
+                "image",
+                "specify an image, because the operator has no container with this name to patch"
+            );
         }
 
         foreach (var probe in (string[])["livenessProbe", "readinessProbe", "startupProbe", "lifecycle"])
         {
             if (container[probe] is YamlMapping && container["restartPolicy"].TextOf() != "Always")
             {
-                yield return StructureFault.Value(container, probe,
-                    "is allowed only for an init container that keeps running. Set restartPolicy: Always");
+                yield return StructureFault.Value(
+                    container,
+                    probe,
+                    "is allowed only for an init container that keeps running. Set restartPolicy: Always"
+                );
             }
         }
     }

@@ -79,8 +79,10 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         var kind = TextOf(root, "kind");
         if (_related.FirstOrDefault(related => related.Group == group && related.Kinds.Contains(kind)) is { } related)
         {
-            return ($"this operator ignores {kind} resources, which belong to {related.Project}. "
-                + $"{Shown.AsSentence(related.WayOver)}", DocumentRules.OtherOperator);
+            return (
+                $"this operator ignores {kind} resources, which belong to {related.Project}. " + $"{Shown.AsSentence(related.WayOver)}",
+                DocumentRules.OtherOperator
+            );
         }
 
         if (kinds.FirstOrDefault(known => known.ApiGroup == group && !known.KindsOfGroup.IsEmpty) is { } one)

@@ -183,8 +183,12 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
             case null or YamlRefused:
                 return null;
             case YamlScalar empty:
-                findings.Error(LocationOf(name), PathOf(name),
-                    $"missing value. {Shown.AsSentence(allowed)}. Alternatively, remove the line", DocumentRules.WrongType);
+                findings.Error(
+                    LocationOf(name),
+                    PathOf(name),
+                    $"missing value. {Shown.AsSentence(allowed)}. Alternatively, remove the line",
+                    DocumentRules.WrongType
+                );
                 return null;
             case var other:
                 WrongType(other, PathOf(name), allowed);
@@ -193,8 +197,13 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
     }
 
     private void WrongType(YamlNode node, string field, string allowed) =>
-        findings.ErrorOf(node, node.Location, field,
-            $"wrong type: found {node.Description}. {Shown.AsSentence(allowed)}", DocumentRules.WrongType);
+        findings.ErrorOf(
+            node,
+            node.Location,
+            field,
+            $"wrong type: found {node.Description}. {Shown.AsSentence(allowed)}",
+            DocumentRules.WrongType
+        );
 
     private void Ambiguous(YamlScalar scalar, string field, string allowed) =>
         findings.Error(

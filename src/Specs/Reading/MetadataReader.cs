@@ -13,8 +13,7 @@ public static partial class MetadataReader
     private const int MaxNamespaceLength = 63;
     private const int AnnotationBytes = 256 * 1024;
     private const string ReservedPrefix = "gitops-operator.dev/";
-    private const string NamespaceAllowed =
-        "Use 1 to 63 lowercase letters, digits and hyphens, and start and end with a letter or digit";
+    private const string NamespaceAllowed = "Use 1 to 63 lowercase letters, digits and hyphens, and start and end with a letter or digit";
 
     /// <summary>
     /// Returns the cluster that the manifest refers to, or null if the cluster is uncertain. After a null result, callers must not assume
@@ -59,8 +58,11 @@ public static partial class MetadataReader
         var name = metadata.Text("name", style.NameAllowed);
         if (name is not null && !style.IsName(name))
         {
-            metadata.Error("name",
-                $"invalid {style.Noun} name {Shown.Quoted(name)}. {Shown.AsSentence(style.NameAllowed)}", DocumentRules.Name);
+            metadata.Error(
+                "name",
+                $"invalid {style.Noun} name {Shown.Quoted(name)}. {Shown.AsSentence(style.NameAllowed)}",
+                DocumentRules.Name
+            );
         }
         else if (metadata.Mapping["name"] is null)
         {
@@ -78,8 +80,11 @@ public static partial class MetadataReader
         var size = annotations.Sum(pair => Encoding.UTF8.GetByteCount(pair.Key) + Encoding.UTF8.GetByteCount(pair.Value));
         if (size > AnnotationBytes)
         {
-            metadata.Error("annotations",
-                $"the annotations total {size} bytes, but the limit is {AnnotationBytes}", DocumentRules.Annotation);
+            metadata.Error(
+                "annotations",
+                $"the annotations total {size} bytes, but the limit is {AnnotationBytes}",
+                DocumentRules.Annotation
+            );
         }
 
         metadata.Ignore(style.IgnoredFields);
@@ -159,8 +164,11 @@ public static partial class MetadataReader
             case ClusterDocument.RolloutPolicyAnnotation:
                 if (value is not (nameof(RolloutPolicy.OnChange) or nameof(RolloutPolicy.Always)))
                 {
-                    annotations.Error(key.Text,
-                        $"invalid rollout policy {Shown.Quoted(value)}. Use OnChange or Always", DocumentRules.Annotation);
+                    annotations.Error(
+                        key.Text,
+                        $"invalid rollout policy {Shown.Quoted(value)}. Use OnChange or Always",
+                        DocumentRules.Annotation
+                    );
                 }
 
                 break;

@@ -20,8 +20,10 @@ internal static class QuantityFault
 
         if (quantity < default(Quantity) || (!zeroAllowed && !quantity.IsPositive))
         {
-            return ($"{text} is too small. The value must be "
-                + $"{(zeroAllowed ? "zero or greater" : "greater than zero")}", DocumentRules.QuantityRange);
+            return (
+                $"{text} is too small. The value must be " + $"{(zeroAllowed ? "zero or greater" : "greater than zero")}",
+                DocumentRules.QuantityRange
+            );
         }
 
         if (quantity.Units > long.MaxValue)
@@ -50,7 +52,9 @@ internal static class QuantityFault
     /// <returns>The validation error, or null if the request does not exceed the limit.</returns>
     public static (string Message, Rule Rule)? OfRequest(string resource, Quantity request, Quantity limit) =>
         request > limit
-            ? ($"the {resource} request of {request} exceeds the limit of {limit}, "
-                + "so Kubernetes would reject the pod", DocumentRules.RequestAboveLimit)
+            ? (
+                $"the {resource} request of {request} exceeds the limit of {limit}, " + "so Kubernetes would reject the pod",
+                DocumentRules.RequestAboveLimit
+            )
             : null;
 }

@@ -200,11 +200,7 @@ public sealed class YamlDocument
             default:
                 // YamlDotNet accepts some invalid input, such as ": a: b" or "x"*y, and then pairs the following keys and values
                 // incorrectly.
-                throw new SyntaxErrorException(
-                    current.Start,
-                    current.End,
-                    "a key, value or separator is missing before this position"
-                );
+                throw new SyntaxErrorException(current.Start, current.End, "a key, value or separator is missing before this position");
         }
     }
 
@@ -234,8 +230,11 @@ public sealed class YamlDocument
         _deepest = Math.Max(_deepest, depth);
         if (_nodes > _limits.NodesPerDocument)
         {
-            Stop(location,
-                $"the manifest has more than {_limits.NodesPerDocument} keys and values. Split the manifest", DocumentRules.TooManyNodes);
+            Stop(
+                location,
+                $"the manifest has more than {_limits.NodesPerDocument} keys and values. Split the manifest",
+                DocumentRules.TooManyNodes
+            );
         }
         else if (depth > _limits.Depth)
         {
@@ -337,8 +336,11 @@ public sealed class YamlDocument
             }
             else if (source is not YamlRefused)
             {
-                Error(source.Location,
-                    $"invalid value for the merge key <<: expected a mapping, but found {source.Description}", DocumentRules.YamlAlias);
+                Error(
+                    source.Location,
+                    $"invalid value for the merge key <<: expected a mapping, but found {source.Description}",
+                    DocumentRules.YamlAlias
+                );
             }
         }
     }

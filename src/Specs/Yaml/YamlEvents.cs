@@ -31,8 +31,12 @@ public sealed class YamlEvents(string text)
         {
             // YamlDotNet's scanner throws other exception types for some invalid input, such as a block key inside an open bracket. These
             // exceptions also indicate a syntax error, but their messages are not useful.
-            throw new YamlException(_last, _last,
-                "unclosed bracket, brace or quote, or invalid escape sequence, after this position", slip);
+            throw new YamlException(
+                _last,
+                _last,
+                "unclosed bracket, brace or quote, or invalid escape sequence, after this position",
+                slip
+            );
         }
         finally
         {

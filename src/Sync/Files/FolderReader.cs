@@ -79,7 +79,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         return _files.Count == 0 && _refused.Count == 0
             ? new RevisionFiles.Empty(
                 $"No YAML files were found under '{(path.Length == 0 ? "/" : path)}' in {name}, so no changes are applied. "
-                + "To stop managing the last cluster, remove its manifest and add a placeholder YAML file with only a comment.",
+                    + "To stop managing the last cluster, remove its manifest and add a placeholder YAML file with only a comment.",
                 _findings.ToImmutable()
             )
             : new RevisionFiles.Read(_files.ToImmutable(), _findings.ToImmutable(), _refused.ToImmutable());
@@ -202,7 +202,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             {
                 throw new DamagedCopyException(
                     $"The local Git mirror in {repository.Info.Path} is corrupt: the content of {Redaction.Printable(path)} is missing. "
-                    + "The operator rebuilds the mirror automatically."
+                        + "The operator rebuilds the mirror automatically."
                 );
             }
 

@@ -133,7 +133,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
             throw new ForgeException(
                 ForgeErrorKind.BadResponse,
                 $"Cannot follow a redirect from {options.Api.Host} to another host, because that would expose the token. "
-                + "If the Git provider has moved, correct pullRequests.api."
+                    + "If the Git provider has moved, correct pullRequests.api."
             );
         }
     }
@@ -148,7 +148,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     {
         var pause = ForgePause.Unanswered(
             $"Cannot reach {options.Api.Host} ({why.TrimEnd('.')}). The operator retries automatically. Check pullRequests.api, "
-            + "DNS and the network. If the server uses a private CA, check caFile."
+                + "DNS and the network. If the server uses a private CA, check caFile."
                 + ProxyChoice.NoteOnIgnored(options.Api, options.Proxy, Environment.GetEnvironmentVariable),
             failures,
             time.GetUtcNow()

@@ -61,7 +61,7 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
                 AfterRefusedToken,
                 ForgeErrorKind.Auth,
                 $"{host} rejected the token as invalid, expired or revoked. Write a valid token to the token file. "
-                + "The operator does not need a restart"
+                    + "The operator does not need a restart"
             ),
             (>= 500, { } asked) => For(asked, ForgeErrorKind.Server, Failed()),
             (>= 500, null) => For(Delay.After(failures), ForgeErrorKind.Server, Failed(), failures),

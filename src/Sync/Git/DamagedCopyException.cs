@@ -19,7 +19,7 @@ internal sealed class DamagedCopyException(string message, Exception? inner = nu
             )
             : new DamagedCopyException(
                 $"The local Git mirror in {directory} is corrupt: {Redaction.Printable(e.Message).TrimEnd('.')}. "
-                + "The operator rebuilds the mirror automatically.",
+                    + "The operator rebuilds the mirror automatically.",
                 e
             );
 }

@@ -104,7 +104,7 @@ public sealed record RepositoryOptions
         {
             errors.Add(
                 $"ref '{Redaction.Printable(Ref)}' is invalid. Specify a branch (main), a tag (refs/tags/v1) or a 40-digit commit ID. "
-                + "Names can contain letters, digits and these characters: . _ / + = @ # ( ) , ! % -"
+                    + "Names can contain letters, digits and these characters: . _ / + = @ # ( ) , ! % -"
             );
         }
 
@@ -151,7 +151,7 @@ public sealed record RepositoryOptions
         }
 
         return SshCommand.IsUsable(file)
-        ? []
-        : [$"{option} '{Redaction.Printable(file)}' must be an absolute path without spaces or special characters"];
+            ? []
+            : [$"{option} '{Redaction.Printable(file)}' must be an absolute path without spaces or special characters"];
     }
 }

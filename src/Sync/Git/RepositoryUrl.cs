@@ -98,7 +98,7 @@ public static partial class RepositoryUrl
             return SshForm().IsMatch(url)
                 ? null
                 : "url is not a valid SSH URL. Use ssh://USER@HOST/PATH or ssh://USER@HOST:PORT/PATH, without a password "
-                + "or special characters";
+                    + "or special characters";
         }
 
         if (
@@ -108,7 +108,7 @@ public static partial class RepositoryUrl
         )
         {
             return "url has an unsupported scheme. Specify an https://, ssh://, http:// or file:// URL, an absolute path, "
-            + "or USER@HOST:PATH for SSH";
+                + "or USER@HOST:PATH for SSH";
         }
 
         if (parsed.UserInfo.Length > 0)

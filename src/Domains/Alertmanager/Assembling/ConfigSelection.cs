@@ -37,8 +37,8 @@ internal static class ConfigSelection
         return (
             true,
             byLabels.IsBlank
-            ? "alertmanagerConfigSelector is empty, so it selects all resources"
-            : "the resource's labels match alertmanagerConfigSelector"
+                ? "alertmanagerConfigSelector is empty, so it selects all resources"
+                : "the resource's labels match alertmanagerConfigSelector"
         );
     }
 
@@ -61,7 +61,7 @@ internal static class ConfigSelection
             return @namespace == alertmanager.Key.Namespace
                 ? null
                 : $"the resource is in namespace {@namespace}. Without alertmanagerConfigNamespaceSelector, only resources in "
-                + $"namespace {alertmanager.Key.Namespace} are selected";
+                    + $"namespace {alertmanager.Key.Namespace} are selected";
         }
 
         if (byNamespace.IsBlank)

@@ -162,7 +162,7 @@ internal sealed class ConfigurationAssembly(
         return ConfigurationSize.ExcessOf(files) > 0
             ? Refuse(
                 $"the base configuration and its files exceed the Secret size limit of {FormerConfigs.MaxSize}. "
-                + "Reduce the size of the configuration or the files"
+                    + "Reduce the size of the configuration or the files"
             )
             : new(files, null, configs.Verdicts, [.. configs.Notes]) { MissingBase = @base.Missing };
 
@@ -191,7 +191,7 @@ internal sealed class ConfigurationAssembly(
         {
             configs.Note(
                 "alertmanagerConfigNamespaceSelector matches no namespaces, because the operator cannot read namespace labels when "
-                + "its namespaces setting is used. Select by kubernetes.io/metadata.name instead"
+                    + "its namespaces setting is used. Select by kubernetes.io/metadata.name instead"
             );
         }
 

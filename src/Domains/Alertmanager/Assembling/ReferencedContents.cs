@@ -64,7 +64,9 @@ internal sealed class ReferencedContents(IReferencedObjects referenced)
         catch (KubernetesCallException refused)
         {
             _refusals[item] =
-                refused.StatusCode == HttpStatusCode.Forbidden ? DeniedRead.Describe(item, "gitops-operator-alertmanager") : refused.Message;
+                refused.StatusCode == HttpStatusCode.Forbidden
+                    ? DeniedRead.Describe(item, "gitops-operator-alertmanager")
+                    : refused.Message;
             return null;
         }
     }

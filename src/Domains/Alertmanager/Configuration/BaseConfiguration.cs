@@ -71,8 +71,8 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         if (string.IsNullOrWhiteSpace(text))
         {
             var missing = entries is null
-            ? $"Secret {secret} is missing"
-            : $"key {ConfigurationFiles.ConfigurationKey} in Secret {secret} is missing or empty";
+                ? $"Secret {secret} is missing"
+                : $"key {ConfigurationFiles.ConfigurationKey} in Secret {secret} is missing or empty";
             if (isNamed)
             {
                 throw new InvalidDataException($"spec.configSecret: {missing}");

@@ -64,8 +64,8 @@ internal sealed partial record ConfigRendering(
             entries.Needed,
             entries.Missing,
             [
-            .. parts.Notes,
-            .. silent.Select(name => $"receiver {name} has no supported integrations, so the parent route's receiver is used instead"),
+                .. parts.Notes,
+                .. silent.Select(name => $"receiver {name} has no supported integrations, so the parent route's receiver is used instead"),
             ]
         )
         {

@@ -15,12 +15,12 @@ internal static class WebAdvice
         if (desired.ListensLocally && asked.Count > 0)
         {
             yield return "after the restart, each replica listens only on localhost. Alerts must be sent through a proxy "
-            + "in spec.containers";
+                + "in spec.containers";
         }
         else if (asked.Exists(address => encrypts != (address.CertificateFile is not null)))
         {
             yield return $"after the restart, each replica serves only {(encrypts ? "HTTPS" : "plain HTTP")}. Update all clients that "
-            + $"send alerts. For a Prometheus, set scheme: {(encrypts ? "https" : "http")} in spec.alerting.alertmanagers";
+                + $"send alerts. For a Prometheus, set scheme: {(encrypts ? "https" : "http")} in spec.alerting.alertmanagers";
         }
     }
 }

@@ -94,7 +94,7 @@ public static class AlertmanagerReport
                 Status: null,
                 "NotConfirmable",
                 "The operator cannot verify the loaded configuration, because the replicas listen only on localhost (spec.listenLocal). "
-                + "Each replica reloads automatically. Reload errors appear only in the pod's log"
+                    + "Each replica reloads automatically. Reload errors appear only in the pod's log"
             )
             : new("Confirmed", confirmed, confirmed ? "AtWork" : "NotYet", DescribeConfirmation(confirmed, s.Live.Confirmed is not null));
         var refused = decision as Decision<ServerStep>.Refused;

@@ -86,7 +86,7 @@ public sealed class AlertmanagerKind : DocumentKind
             spec.Error(
                 "version",
                 $"unsupported Alertmanager version {Shown.Quoted(text)}. Use {AlertmanagerVersion.Oldest} or later, "
-                + $"such as v{AlertmanagerVersion.Default}",
+                    + $"such as v{AlertmanagerVersion.Default}",
                 AlertmanagerRules.Version
             );
         }

@@ -11,10 +11,7 @@ public static class AlertmanagerRules
         "The field is defined by prometheus-operator, but this operator ignores it."
     );
 
-    public static readonly Rule Version = new(
-        "alertmanager-version",
-        "The Alertmanager version must be 0.22 or later, such as v0.28.0."
-    );
+    public static readonly Rule Version = new("alertmanager-version", "The Alertmanager version must be 0.22 or later, such as v0.28.0.");
 
     public static readonly Rule RefusedByAlertmanager = new(
         "alertmanager-refuses",

@@ -25,8 +25,7 @@ internal static partial class FieldsWithoutEffect
         Harmless.Contains(Index().Replace(path, "[]"))
             ? new(
                 AlertmanagerRules.WithoutEffect,
-                ImageParts.Advise(path)
-                    ?? "this field is defined by prometheus-operator but has no effect here. Remove it if possible"
+                ImageParts.Advise(path) ?? "this field is defined by prometheus-operator but has no effect here. Remove it if possible"
             )
             : null;
 

@@ -95,7 +95,7 @@ internal static class ServingFaults
                 client.Location,
                 "spec.clusterTLS.client.serverName",
                 "missing required field. Replicas connect to each other by pod IP address, so certificate verification would fail. "
-                + "Specify a name that is listed in the clusterTLS.server certificate",
+                    + "Specify a name that is listed in the clusterTLS.server certificate",
                 program.Rule
             );
         }

@@ -23,7 +23,7 @@ internal static class AlertmanagerLosses
             AlertmanagerBlockers.SilencesInPod,
             string.Join(". ", losses.Select(loss => loss.Loss)),
             $"Export the silences (amtool silence query -o json) and delete StatefulSet {context.Names.Set}. When the new pods are "
-            + $"ready, import the silences (amtool silence import). Alternatively, revert the change. {approval.Remediation}"
+                + $"ready, import the silences (amtool silence import). Alternatively, revert the change. {approval.Remediation}"
         )
         {
             Approval = digest,
@@ -53,9 +53,7 @@ internal static class AlertmanagerLosses
         // for a different change does not cover this loss.
         var wanted = GossipGroup.FromArguments(context.Arguments);
         var runs = pods.Select(replica => replica.Gossip()).FirstOrDefault(group => group != wanted);
-        return runs is null
-            ? []
-            : [Forgotten(DigestKey(wanted.Label, wanted.IsEncrypted), OfAnotherGroup(context, runs, wanted))];
+        return runs is null ? [] : [Forgotten(DigestKey(wanted.Label, wanted.IsEncrypted), OfAnotherGroup(context, runs, wanted))];
     }
 
     /// <summary>The text is hashed into approvals, so it must not be shared with a message.</summary>
@@ -80,7 +78,7 @@ internal static class AlertmanagerLosses
                 ? $"spec.clusterTLS is being {(wanted.IsEncrypted ? "enabled" : "disabled")}"
                 : $"the replicas change from {Label(runs.Label)} to {Label(wanted.Label)}";
         return $"{why}, so restarted replicas cannot synchronize with the old replicas. The replicas have no persistent volumes, "
-        + "so silences and the notification log would be lost";
+            + "so silences and the notification log would be lost";
     }
 
     /// <summary>
@@ -103,7 +101,7 @@ internal static class AlertmanagerLosses
             Forgotten(
                 "first volume",
                 $"adding a persistent volume restarts the only replica, {context.Names.Pod(0)}, so silences and the notification log "
-                + "would be lost. To keep them, first set replicas: 2 in a separate commit"
+                    + "would be lost. To keep them, first set replicas: 2 in a separate commit"
             ),
         ];
     }

@@ -107,7 +107,8 @@ internal static class CertificateAuthority
         return issuer.GetRSAPrivateKey() is { } rsa
             ? X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1)
             : throw new CryptographicException(
-                $"Cannot sign with a key of type {issuer.PublicKey.Oid.FriendlyName}. Use an ECDSA or RSA key");
+                $"Cannot sign with a key of type {issuer.PublicKey.Oid.FriendlyName}. Use an ECDSA or RSA key"
+            );
     }
 
     /// <summary>Returns the reason why the certificate cannot be used as a CA, or null if it is usable.</summary>

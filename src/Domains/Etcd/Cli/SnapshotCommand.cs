@@ -18,13 +18,15 @@ internal static class SnapshotCommand
 {
     public static Command Create(ProgramAccess program)
     {
-        var cluster = new Argument<string>("cluster") { Description =
-            "Cluster to snapshot, as etcd/NAME or etcd/NAMESPACE/NAME. Example: etcd/orders" };
+        var cluster = new Argument<string>("cluster")
+        {
+            Description = "Cluster to snapshot, as etcd/NAME or etcd/NAMESPACE/NAME. Example: etcd/orders",
+        };
         var kubeconfig = new Option<string?>("--kubeconfig")
         {
             Description =
                 "Path to the kubeconfig file. Defaults to KUBECONFIG, then ~/.kube/config, then the pod's service account. "
-                    + "Environment variable: GITOPS_OPERATOR_KUBECONFIG",
+                + "Environment variable: GITOPS_OPERATOR_KUBECONFIG",
         };
         var context = new Option<string?>("--context") { Description = "Kubeconfig context to use. Defaults to the current context" };
         var @namespace = new Option<string?>("--namespace", "-n") { Description = "Namespace of the cluster" };
@@ -61,7 +63,8 @@ internal static class SnapshotCommand
                 var key =
                     KeyOf(named, parsed.GetValue(@namespace))
                     ?? throw new CommandException(
-                        $"invalid etcd cluster name '{named}'. Use a name such as etcd/orders or etcd/shop/orders");
+                        $"invalid etcd cluster name '{named}'. Use a name such as etcd/orders or etcd/shop/orders"
+                    );
                 using var connection = program.Connect(parsed.GetValue(kubeconfig), parsed.GetValue(context));
                 using var loggers = program.Loggers();
                 await TakeAsync(
@@ -96,7 +99,8 @@ internal static class SnapshotCommand
         var record =
             await ReadAsync(client, cluster.Namespace, names.Record, cancellationToken)
             ?? throw new CommandException(
-                $"Cluster {cluster} not found: ConfigMap {names.Record} does not exist in namespace {cluster.Namespace}");
+                $"Cluster {cluster} not found: ConfigMap {names.Record} does not exist in namespace {cluster.Namespace}"
+            );
         var file = string.Create(CultureInfo.InvariantCulture, $"by-hand-{time.GetUtcNow():yyyyMMdd-HHmmss}.db");
         var answer =
             await AskAndWaitAsync(connection, cluster, record, file, timeout, time, loggers, cancellationToken)

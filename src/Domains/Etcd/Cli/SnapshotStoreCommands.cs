@@ -20,8 +20,11 @@ internal static class SnapshotStoreCommands
         var name = new Argument<string>("name");
         var path = new Argument<string>("file");
         var store = new Option<string>("--store") { Required = true };
-        var command = new OperatorCommand("fetch-snapshot",
-            "Download a snapshot from an object store.", OperatorCommand.Exit(ExitCode.Success, "the snapshot was downloaded"))
+        var command = new OperatorCommand(
+            "fetch-snapshot",
+            "Download a snapshot from an object store.",
+            OperatorCommand.Exit(ExitCode.Success, "the snapshot was downloaded")
+        )
         {
             name,
             path,

@@ -63,9 +63,11 @@ public static class EtcdRecordJson
 
             if (number != CurrentVersion)
             {
-                return (null,
+                return (
+                    null,
                     $"a different operator release wrote format version {number}, but this release supports only version "
-                    + $"{CurrentVersion}");
+                        + $"{CurrentVersion}"
+                );
             }
 
             if (document.Deserialize<Envelope>(Options)?.Record is not { } record)

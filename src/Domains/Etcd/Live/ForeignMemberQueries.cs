@@ -183,7 +183,7 @@ internal sealed class ForeignMemberQueries(
 
     private static string NotAllowed(string url) =>
         $"this repository is not allowed to import from {url}. To allow the URL, add it to repositories.allow.importFrom in "
-            + "the operator's configuration";
+        + "the operator's configuration";
 
     private (ImportLive Import, ImmutableArray<MembershipLive?> Lists) Unasked(IEnumerable<ForeignMember> members, string? fault) =>
         (new([.. members.Select(Unasked)]) { Fault = fault }, []);

@@ -85,8 +85,7 @@ public static class MemberHealth
                     null => "it has no StatefulSet",
                     { Terminating: true } => "its StatefulSet is being deleted",
                     { PodRefusal: { } refusal } => refusal,
-                    _ =>
-                        "the StatefulSet controller has not created its pod (check resource quotas, admission policies and "
+                    _ => "the StatefulSet controller has not created its pod (check resource quotas, admission policies and "
                         + "kube-controller-manager)",
                 },
                 _ => null,

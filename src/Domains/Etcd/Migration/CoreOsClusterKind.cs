@@ -125,9 +125,12 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
 
         foreach (var name in (string[])["dataSource", "dataSourceRef", "selector", "volumeMode", "volumeName"])
         {
-            Refuse(claim, name,
+            Refuse(
+                claim,
+                name,
                 "not supported. Remove this field. The operator supports only a volume's size and storage class (spec.storage: "
-                + "{size: …, storageClassName: …})");
+                    + "{size: …, storageClassName: …})"
+            );
         }
     }
 
@@ -154,9 +157,12 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             var reader = CreateReader(pod.Findings);
             var variable = reader.Open(new(mapping, path, pod.Findings), "CoreOsVariable");
             var value = variable["value"].Text;
-            Refuse(variable, "valueFrom",
+            Refuse(
+                variable,
+                "valueFrom",
                 "not supported for ETCD_ variables, because etcd flags must be set directly in the manifest. Use value instead of "
-                + "valueFrom");
+                    + "valueFrom"
+            );
             reader.Close(variable);
 #pragma warning disable CA1308 // Flags are in lower case.
             var flag = name["ETCD_".Length..].Replace('_', '-').ToLowerInvariant();

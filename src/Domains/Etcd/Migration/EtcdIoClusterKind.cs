@@ -83,8 +83,11 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         PassOver(storage, "volumeSizeLimit", "ignored, because only the storage request determines the size of a PVC");
         if (storage["accessModes"].Text == "ReadWriteMany")
         {
-            Refuse(storage, "accessModes",
-                "shared volumes are not supported, because each member has its own PVC. Use ReadWriteOnce and remove pvcName");
+            Refuse(
+                storage,
+                "accessModes",
+                "shared volumes are not supported, because each member has its own PVC. Use ReadWriteOnce and remove pvcName"
+            );
         }
     }
 

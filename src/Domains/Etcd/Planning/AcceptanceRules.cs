@@ -249,7 +249,7 @@ internal static class AcceptanceRules
                 DowngradedFrom = DowngradeRules.From(context),
             },
             $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} is "
-            + $"{(isWhole ? "" : "partially ")}accepted{Changes(context)}"
+                + $"{(isWhole ? "" : "partially ")}accepted{Changes(context)}"
         );
     }
 

@@ -47,12 +47,7 @@ internal static class AdditionRules
     private static Decision<EtcdStep> Join(EtcdPlanningContext context, MemberLive learner, MemberEntry entry) =>
         learner switch
         {
-            _ when MemberHealth.IsWiped(learner) => GiveUpJoining(
-                context,
-                learner,
-                RemovalReason.Wiped,
-                "lost its data while joining"
-            ),
+            _ when MemberHealth.IsWiped(learner) => GiveUpJoining(context, learner, RemovalReason.Wiped, "lost its data while joining"),
             _ when context.Voters.FirstOrDefault(AlarmRules.IsCorrupt) is { } corrupt => GiveUpJoining(
                 context,
                 learner,
@@ -108,8 +103,8 @@ internal static class AdditionRules
                 MemberHealth.NodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
                 $"cannot start new member {context.Name(learner.Index)}: {reason}",
                 $"Check the events of {MemberCircumstances.Evented(context, learner)} and fix the reported problem "
-                + "(image, registry, storage, quota or node capacity). The operator then resumes automatically. "
-                + "If you correct the manifest instead, the operator removes this member and applies the correction"
+                    + "(image, registry, storage, quota or node capacity). The operator then resumes automatically. "
+                    + "If you correct the manifest instead, the operator removes this member and applies the correction"
             );
 
     private static bool MustMakeWay(EtcdPlanningContext context, MemberLive learner) =>

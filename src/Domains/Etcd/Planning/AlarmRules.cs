@@ -165,10 +165,10 @@ internal static class AlarmRules
         return new(
             EtcdBlockers.NoSpace,
             $"etcd is rejecting writes because the database of {context.NamesOf(full)} has reached the {QuotaOf(context) >> 20}Mi quota. "
-            + "Compaction and defragmentation cannot free enough space"
-            + (context.Live.MostKeys is { } most ? $". Of the stored keys, {most}" : ""),
+                + "Compaction and defragmentation cannot free enough space"
+                + (context.Live.MostKeys is { } most ? $". Of the stored keys, {most}" : ""),
             "If the volume has enough space, increase options.quotaBackendBytes in Git. This restarts the members one at a time. "
-            + "Alternatively, delete keys (etcd still accepts deletes). The operator then reclaims the space and disarms the alarm"
+                + "Alternatively, delete keys (etcd still accepts deletes). The operator then reclaims the space and disarms the alarm"
         );
     }
 
@@ -193,10 +193,10 @@ internal static class AlarmRules
         return new(
             EtcdBlockers.QuotaTooSmall,
             $"cannot reduce the quota from {QuotaOf(context) >> 20}Mi to {quota >> 20}Mi: {context.Name(largest.Index)} already stores "
-            + $"{status.DbSizeBytes >> 20}Mi, so etcd would soon reject writes. No changes from this commit are applied",
+                + $"{status.DbSizeBytes >> 20}Mi, so etcd would soon reject writes. No changes from this commit are applied",
             $"Set options.quotaBackendBytes back to {QuotaOf(context) >> 20}Mi. Alternatively, delete keys, then run etcdctl compaction "
-            + "and etcdctl defrag --cluster. The operator resumes automatically when each member stores less than "
-            + $"{(long)(quota * FreeAgain) >> 20}Mi"
+                + "and etcdctl defrag --cluster. The operator resumes automatically when each member stores less than "
+                + $"{(long)(quota * FreeAgain) >> 20}Mi"
         );
     }
 
@@ -233,8 +233,8 @@ internal static class AlarmRules
             EtcdBlockers.Corrupt,
             $"etcd is rejecting writes because it detected {finding}. {why}",
             "Save a snapshot of each member and decide which data is correct. Remove any corrupt members one at a time with "
-            + "etcdctl member remove. Do not delete a member's pod, StatefulSet or PVC first, because the cluster could lose quorum. "
-            + "Finally, run etcdctl alarm disarm, even if no member was corrupt. The operator then replaces the removed members"
+                + "etcdctl member remove. Do not delete a member's pod, StatefulSet or PVC first, because the cluster could lose quorum. "
+                + "Finally, run etcdctl alarm disarm, even if no member was corrupt. The operator then replaces the removed members"
         );
     }
 }

@@ -132,9 +132,9 @@ internal static class AuthenticationRules
             return new(
                 EtcdBlockers.ClientsCutOff,
                 "cannot enable spec.auth while applications use certificates from spec.tls.certificates. These certificates do not "
-                + "identify etcd users, so the applications would lose access. No changes from this commit are applied",
+                    + "identify etcd users, so the applications would lose access. No changes from this commit are applied",
                 "First remove spec.tls.certificates and switch the applications to the certificate that the operator issues in Secret "
-                + $"{context.Names.ClientCertificate}. Then add spec.auth"
+                    + $"{context.Names.ClientCertificate}. Then add spec.auth"
             );
         }
 
@@ -142,9 +142,9 @@ internal static class AuthenticationRules
             ? new(
                 EtcdBlockers.ClientsCutOff,
                 $"spec.auth grants no permissions to the user \"{EtcdAuth.Client}\", so applications that connect with Secret "
-                + $"{context.Names.ClientCertificate} would lose access. No changes from this commit are applied",
+                    + $"{context.Names.ClientCertificate} would lose access. No changes from this commit are applied",
                 $"Add {{name: {EtcdAuth.Client}, roles: [{EtcdAuth.Root}]}} to spec.auth.users. You can remove this user once "
-                + "every application has its own user"
+                    + "every application has its own user"
             )
             : null;
     }

@@ -108,18 +108,18 @@ internal static class AuthorityRules
         {
             { Certificates: { } given } =>
                 $"Make sure that Secrets {given.MemberSecret} and {given.ClientSecret} each contain a certificate (tls.crt), "
-                + "its private key (tls.key) and the trusted CAs (ca.crt)",
+                    + "its private key (tls.key) and the trusted CAs (ca.crt)",
             { Issuer: { } issuer } => $"Store a CA certificate and its private key in Secret {issuer}. Use the original CA if possible",
             _ => $"Restore Secret {context.Names.Authority}, including its labels. If the CA's private key is permanently lost, set "
-            + "spec.tls.rotate to a new value to create a new CA",
+                + "spec.tls.rotate to a new value to create a new CA",
         };
 
     private static string Reason(EtcdPlanningContext context, AuthorityLive authority) =>
         authority.Fault
         ?? "some members do not trust the current CA, and the private key of the previous CA is missing"
-        + (
-        context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
-        ? ". Members with ephemeral storage cannot be restarted to load the current CA"
-        : ""
-        );
+            + (
+                context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
+                    ? ". Members with ephemeral storage cannot be restarted to load the current CA"
+                    : ""
+            );
 }

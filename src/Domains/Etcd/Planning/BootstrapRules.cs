@@ -128,7 +128,7 @@ internal static class BootstrapRules
         seed switch
         {
             { StatefulSet.Terminating: true } => new Progress(
-            $"StatefulSet {context.Name(seed.Index)} to be deleted so that it can be recreated"
+                $"StatefulSet {context.Name(seed.Index)} to be deleted so that it can be recreated"
             ),
             { StatefulSet: null, Claim: null or { Terminating: true } } when founding.IsRestored => Write(
                 context,
@@ -146,9 +146,9 @@ internal static class BootstrapRules
                 $"{context.Name(seed.Index)} did not respond within the grace period{MemberCircumstances.Circumstances([seed])}",
                 HasBegun(seed, founding)
                     ? "Allow the operator to reach the member (check network policies and routes). If labels or settings in the manifest "
-                    + "block access, correct them in Git. The operator then restarts the member and keeps its volume"
+                        + "block access, correct them in Git. The operator then restarts the member and keeps its volume"
                     : $"{MemberCircumstances.Cure(seed)}. The cluster has no data yet, so the operator recreates the member as soon as "
-                    + "you commit a corrected manifest"
+                        + "you commit a corrected manifest"
             ),
             _ when MemberHealth.Status(seed) is { LinearizableRead: true, ClusterId: not 0 } status
                     && context.Live.Membership is { Entries.Length: 1 } => Write(
@@ -217,7 +217,7 @@ internal static class BootstrapRules
                         Intent = founding with { EmptyClaim = null, HasRun = true },
                     },
                     $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} is accepted while the first member "
-                    + "is still unreachable"
+                        + "is still unreachable"
                 )
                 : null;
         }
@@ -296,9 +296,7 @@ internal static class BootstrapRules
     /// recreated with its existing volume.
     /// </summary>
     private static Decision<EtcdStep>? RestartSeed(EtcdPlanningContext context, MemberLive seed) =>
-        IsShut(seed) && context.IsOutdated(seed)
-            ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "must be restarted")
-            : null;
+        IsShut(seed) && context.IsOutdated(seed) ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "must be restarted") : null;
 
     /// <summary>
     /// Deletes the cluster's first member and its empty volume if they were created from an older manifest. The old settings or the volume

@@ -208,9 +208,9 @@ internal static class CertificateRules
         return new(
             EtcdBlockers.AuthorityUnusable,
             $"the certificate in Secret {needed.From} does not cover all DNS names of {context.Name(index)} "
-            + $"(missing: {string.Join(", ", missing)})",
+                + $"(missing: {string.Join(", ", missing)})",
             "Reissue the certificate with the missing names. The wildcard "
-            + $"*.{context.Names.PeerService}.{context.Live.Cluster.Namespace}.svc covers all members"
+                + $"*.{context.Names.PeerService}.{context.Live.Cluster.Namespace}.svc covers all members"
         );
     }
 }

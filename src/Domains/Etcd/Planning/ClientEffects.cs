@@ -85,10 +85,7 @@ internal static class ClientEffects
 
         if (HasLoadBalancer(was) && was.Annotations != becomes.Annotations)
         {
-            return CutOff(
-                step,
-                "clients that use the load balancer may lose access if the provider recreates it with a new address"
-            );
+            return CutOff(step, "clients that use the load balancer may lose access if the provider recreates it with a new address");
         }
 
         return !HasNodePorts(was) && HasNodePorts(becomes)

@@ -83,8 +83,8 @@ internal static class ConnectionRules
             context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
                 ? ""
                 : $". If the network is working, delete pod {context.Names.Pod(Followers(context, pairs)[0].Index)}. "
-                + "The member restarts with its data and reconnects"
-                + (context.Voters.Length <= 2 ? ". The cluster cannot accept writes during the restart" : "")
+                    + "The member restarts with its data and reconnects"
+                    + (context.Voters.Length <= 2 ? ". The cluster cannot accept writes during the restart" : "")
         );
 
     /// <summary>Returns the followers, starting with the follower that has the most missing connections.</summary>

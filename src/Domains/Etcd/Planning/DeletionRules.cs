@@ -35,10 +35,10 @@ internal static class DeletionRules
             return new Blocked(
                 EtcdBlockers.TombstoneOfAnotherUid,
                 $"cannot delete the cluster: the annotation {ClusterDocument.TombstoneAnnotation} is {Shown(tombstone)}, "
-                + $"but the cluster's UID is {context.Record.Incarnation}",
+                    + $"but the cluster's UID is {context.Record.Incarnation}",
                 $"To delete this cluster {(context.Desired.Spec.DeleteVolumes ? "and its volumes" : "but keep its volumes")}, set "
-                + $"{new Cure.DeleteCluster(context.Record.Incarnation)} in {context.Desired.Source.Path}. "
-                + $"To keep the cluster, remove the annotation"
+                    + $"{new Cure.DeleteCluster(context.Record.Incarnation)} in {context.Desired.Source.Path}. "
+                    + $"To keep the cluster, remove the annotation"
             );
         }
 
@@ -67,7 +67,7 @@ internal static class DeletionRules
                     ),
                 },
                 $"the tombstone annotation in {context.Desired.Source.Path} requests the deletion of this "
-                + $"cluster{(volumes.Length > 0 ? " and its volumes" : ", but not its volumes")}"
+                    + $"cluster{(volumes.Length > 0 ? " and its volumes" : ", but not its volumes")}"
             );
         }
 

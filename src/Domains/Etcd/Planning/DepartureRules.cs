@@ -95,11 +95,11 @@ internal static class DepartureRules
         return new Blocked(
             EtcdBlockers.DepartureUnconfirmed,
             $"{name} is no longer in the etcd member list, but the removal is confirmed by only {witnesses} of {all} known members "
-            + $"({quorum} required). The other members may have a different Raft history that still includes {name}, "
-            + "so the operator does not delete its resources"
+                + $"({quorum} required). The other members may have a different Raft history that still includes {name}, "
+                + "so the operator does not delete its resources"
                 + Behind(context),
             "Recover the other members. "
-            + Remedy.Join(". ", new[] { RemovedOnPurpose(context, gone), ForcedToBeAlone(context, silent) }.OfType<Remedy>())
+                + Remedy.Join(". ", new[] { RemovedOnPurpose(context, gone), ForcedToBeAlone(context, silent) }.OfType<Remedy>())
         );
     }
 
@@ -123,8 +123,8 @@ internal static class DepartureRules
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $". The responding members are at Raft index {Furthest(context)!.Index}, "
-                + $"but the operator previously recorded index {context.Record.Reached!.Index}"
-                ) + ", so their data is outdated or has diverged"
+                    + $"but the operator previously recorded index {context.Record.Reached!.Index}"
+            ) + ", so their data is outdated or has diverged"
             : "";
 
     private static Remedy? RemovedOnPurpose(EtcdPlanningContext context, MemberLive gone)
@@ -134,9 +134,12 @@ internal static class DepartureRules
             return null;
         }
 
-        var approve = new Cure.Approve(context.Digests.DeleteUnlistedMember(context.Record.Incarnation, gone)) { Members = [context.Name(gone.Index)] };
+        var approve = new Cure.Approve(context.Digests.DeleteUnlistedMember(context.Record.Incarnation, gone))
+        {
+            Members = [context.Name(gone.Index)],
+        };
         return $"If {context.Name(gone.Index)} was removed intentionally, add the annotation {approve} to the manifest in "
-        + $"{context.Desired.Source.Path}. This approves deleting the member's remaining resources, including its volume";
+            + $"{context.Desired.Source.Path}. This approves deleting the member's remaining resources, including its volume";
     }
 
     private static Remedy? ForcedToBeAlone(EtcdPlanningContext context, HistoryChoice.Side silent)
@@ -147,7 +150,7 @@ internal static class DepartureRules
         }
 
         return $"If the responding members were started with --force-new-cluster or from outdated volumes, add the annotation "
-        + $"{HistoryRules.Annotation(context, silent)} to the manifest in {context.Desired.Source.Path}. This keeps the history of "
+            + $"{HistoryRules.Annotation(context, silent)} to the manifest in {context.Desired.Source.Path}. This keeps the history of "
             + $"{context.NamesOf(silent.Followers)}{HistoryRules.Loss(context, silent)}";
     }
 

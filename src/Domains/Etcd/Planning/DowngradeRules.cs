@@ -127,7 +127,7 @@ internal static class DowngradeRules
             return new(
                 EtcdBlockers.VersionDowngrade,
                 $"cannot downgrade to {to} during bootstrap: the data is from etcd {running.Min()}, "
-                + "and only running members can migrate it",
+                    + "and only running members can migrate it",
                 $"Revert spec.version to {running.Max()}. Once the cluster is running, downgrade to {to} in a separate commit"
             );
         }
@@ -137,7 +137,7 @@ internal static class DowngradeRules
             return new(
                 EtcdBlockers.VersionDowngrade,
                 "cannot downgrade a cluster with ephemeral storage: its members must be replaced, and a new member running "
-                + $"etcd {to} cannot join a {running.Min().MinorRelease} cluster",
+                    + $"etcd {to} cannot join a {running.Min().MinorRelease} cluster",
                 $"Revert spec.version to {running.Max()}. To use etcd {to.MinorRelease}, create a separate cluster"
             );
         }
@@ -147,7 +147,7 @@ internal static class DowngradeRules
             return new(
                 EtcdBlockers.VersionDowngrade,
                 $"cannot downgrade to {to}: all members were upgraded to {running.Min().MinorRelease} outside of Git, "
-                + "and their data has not been migrated back",
+                    + "and their data has not been migrated back",
                 $"Set spec.version to {running.Max()}. Once the operator accepts that commit, downgrade to {to} in a separate commit"
             );
         }

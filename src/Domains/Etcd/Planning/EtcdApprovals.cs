@@ -50,12 +50,17 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
     public string ReplaceLostCluster(string uid) => Compute([uid], ("found a new cluster", "lost"));
 
     public string StartWithoutRecord(MemberLive[] members) =>
-        Compute(members.Select(VolumeId), members.Select(member => ($"start {Names.Member(member.Index)} with what its volume holds", "record lost")));
+        Compute(
+            members.Select(VolumeId),
+            members.Select(member => ($"start {Names.Member(member.Index)} with what its volume holds", "record lost"))
+        );
 
     public string RebuildRecord(string incarnation, MemberLive[] members) =>
         Compute(
             [incarnation, .. members.Select(VolumeId)],
-            members.Select(member => ($"write the record of {Names.Member(member.Index)} anew", member.Entry is null ? "not listed" : "listed"))
+            members.Select(member =>
+                ($"write the record of {Names.Member(member.Index)} anew", member.Entry is null ? "not listed" : "listed")
+            )
         );
 
     /// <summary>The digest changes if another member responds or the survivor's applied index changes.</summary>

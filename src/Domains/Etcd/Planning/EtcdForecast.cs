@@ -173,7 +173,7 @@ public static class EtcdForecast
                 ? new[]
                 {
                     "the original and new members can reach each other at the addresses in the etcd member list, and the tool that "
-                    + "managed the original cluster has been stopped",
+                        + "managed the original cluster has been stopped",
                     "clients can reach the new members before the original members are removed",
                 }
                 : [],
@@ -181,7 +181,7 @@ public static class EtcdForecast
                 ? new[]
                 {
                     $"clients switch to the new CA within {AgeText.Format(overlap)}. After that, the operator restarts each member again "
-                    + "to stop trusting the previous CA",
+                        + "to stop trusting the previous CA",
                 }
                 : [],
             .. Version(start, actions),

@@ -44,7 +44,7 @@ public static class EtcdVersionRules
             return new(
                 EtcdBlockers.VersionFloor,
                 $"cannot upgrade from {behind.Min()} to {desired.MinorRelease}: all members must first run {release.Floor} or later "
-                + $"({release.Source})",
+                    + $"({release.Source})",
                 $"Upgrade in this order, with one commit per version: {string.Join(" -> ", Hops(lowest, desired))}"
             );
         }
@@ -59,7 +59,7 @@ public static class EtcdVersionRules
             ? new(
                 EtcdBlockers.VersionDowngrade,
                 $"etcd {desired.MinorRelease} cannot use data from etcd {of.MinorRelease}. "
-                + "The cluster would either fail to start or be impossible to upgrade later",
+                    + "The cluster would either fail to start or be impossible to upgrade later",
                 $"Set spec.version to {of}, or use a snapshot that was taken before the upgrade to {of.MinorRelease}"
             )
             : Check([of], desired);
@@ -94,7 +94,7 @@ public static class EtcdVersionRules
             return new(
                 EtcdBlockers.VersionJump,
                 $"cannot downgrade from {from} to {to}, because this skips {Skipped(to, from)}. "
-                + "etcd can only be downgraded one minor version at a time",
+                    + "etcd can only be downgraded one minor version at a time",
                 $"Downgrade in this order, with one commit per version: {string.Join(" -> ", HopsBack(from, to, left))}"
             );
         }
@@ -104,7 +104,7 @@ public static class EtcdVersionRules
             return new(
                 EtcdBlockers.VersionFloor,
                 $"cannot downgrade to {to}: etcd {from.MinorRelease} requires all members to run {left[0].Floor} or later "
-                + $"({left[0].Source}). With {to}, you would be unable to cancel the downgrade partway or to upgrade again",
+                    + $"({left[0].Source}). With {to}, you would be unable to cancel the downgrade partway or to upgrade again",
                 $"Use {left[0].Floor} or a later {to.MinorRelease} patch release"
             );
         }
@@ -149,7 +149,7 @@ public static class EtcdVersionRules
         new(
             EtcdBlockers.VersionUnknown,
             $"unsupported version change from {string.Join(", ", running.Distinct().Order())} to {desired}. The operator supports etcd "
-            + string.Join(", ", EtcdReleases.Known.Select(r => $"{r.Major}.{r.Minor}")),
+                + string.Join(", ", EtcdReleases.Known.Select(r => $"{r.Major}.{r.Minor}")),
             "Use a supported etcd version, or install an operator release that supports your version"
         );
 
@@ -158,16 +158,16 @@ public static class EtcdVersionRules
         new(
             EtcdBlockers.VersionDowngrade,
             $"cannot downgrade to {to}: all members already run {without.Major}.{without.Minor} or later, and etcd {to} cannot start "
-            + "with their data. Only etcd 3.6 and later can migrate data to the previous minor version",
+                + "with their data. Only etcd 3.6 and later can migrate data to the previous minor version",
             $"Revert spec.version to {from}. To return to {to.MinorRelease}, restore a snapshot that was taken with {to.MinorRelease}. "
-            + "All writes made after that snapshot will be lost"
+                + "All writes made after that snapshot will be lost"
         );
 
     private static Blocker Jump(EtcdVersion lowest, EtcdVersion desired) =>
         new(
             EtcdBlockers.VersionJump,
             $"cannot upgrade from {lowest} to {desired}, because this skips {Skipped(lowest, desired)}. "
-            + "etcd can only be upgraded one minor version at a time",
+                + "etcd can only be upgraded one minor version at a time",
             $"Upgrade in this order, with one commit per version: {string.Join(" -> ", Hops(lowest, desired))}"
         );
 

@@ -112,13 +112,13 @@ internal static class FailedRestartRules
         var isAwaited = MemberHealth.NodeNotReadyReason(member) is not null || member is { Pod: { Phase: PodPhase.Pending, Fault: null } };
         var remedy = isAwaited
             ? "Check the pod's events for the cause. The operator resumes automatically when the pod is running. If the manifest is the "
-            + "cause, correct it in Git. The operator then restarts the member"
+                + "cause, correct it in Git. The operator then restarts the member"
             : "Revert or correct the change in Git. The operator then restarts the member. If the operator rejects the revert, "
-            + "delete the member's StatefulSet and PVC so that the member is replaced";
+                + "delete the member's StatefulSet and PVC so that the member is replaced";
         return new(
             EtcdBlockers.UpdateFailed,
             $"{context.Name(member.Index)} failed to restart with etcd {context.Accepted.Spec.Version}: "
-            + $"{Why(member)}. The rollout to the other members is paused"
+                + $"{Why(member)}. The rollout to the other members is paused"
                 + AcceptanceRules.Waiting(context),
             // The member may be needed for quorum and may be permanently lost, so also offer the recovery options.
             remedy + (context.Live.Membership is null ? LostQuorumRules.Further(context) : Remedy.None)

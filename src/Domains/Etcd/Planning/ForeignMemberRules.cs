@@ -46,7 +46,7 @@ internal static class ForeignMemberRules
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
                 $"cannot read the etcd member list during the import from {import.From.Endpoint}: "
-                + $"{string.Join(", ", silent)} did not respond within the grace period{MemberCircumstances.Circumstances(own)}",
+                    + $"{string.Join(", ", silent)} did not respond within the grace period{MemberCircumstances.Circumstances(own)}",
                 "Recover enough original or new members to restore quorum. The operator then resumes automatically"
             );
         }
@@ -55,7 +55,7 @@ internal static class ForeignMemberRules
             EtcdBlockers.ImportUnreachable,
             $"cannot continue the import from {import.From.Endpoint}: the original and new members report conflicting member lists",
             "Run etcdctl member list against each member to find the member that has diverged, and remove it. "
-            + "A member diverges if it is started with --force-new-cluster or from an outdated volume"
+                + "A member diverges if it is started with --force-new-cluster or from an outdated volume"
         );
     }
 
@@ -90,9 +90,9 @@ internal static class ForeignMemberRules
                 ? new Blocked(
                     EtcdBlockers.DepartureUnconfirmed,
                     $"the etcd member list no longer includes {names}, but the removal is confirmed by only {confirming} of {known} "
-                    + $"known members ({quorum} required). The other members may have a different Raft history",
+                        + $"known members ({quorum} required). The other members may have a different Raft history",
                     $"Recover the other members. If the removal of {names} was intentional, add the annotation "
-                    + $"{new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
+                        + $"{new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
                 )
                 : new Progress($"a quorum of the known members to confirm the removal of {names}");
         }

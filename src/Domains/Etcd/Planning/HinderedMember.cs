@@ -36,8 +36,8 @@ internal static class HinderedMember
         return new(
             isNode ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
             $"{names} {(one ? "is" : "are")} not running: {reasons}. The operator does not replace "
-            + (one ? "this member, because its data " : "these members, because their data ")
-            + (isNode ? "will be available again when the node recovers" : "has not been lost")
+                + (one ? "this member, because its data " : "these members, because their data ")
+                + (isNode ? "will be available again when the node recovers" : "has not been lost")
                 + AcceptanceRules.Waiting(context),
             isNode ? BringNodeBack(context, held) : FixStart(context, held)
         );
@@ -48,13 +48,13 @@ internal static class HinderedMember
         if (held.All(member => member.Pod is { Node: null }))
         {
             return "If the manifest makes the pod unschedulable (nodeSelector, affinity, tolerations or resources), correct it in Git. "
-            + "The operator then restarts the member. Replacing the member would not help in that case. If the member's volume is "
-            + "on an unavailable node, recover the node. As a last resort, if the node is permanently lost, "
+                + "The operator then restarts the member. Replacing the member would not help in that case. If the member's volume is "
+                + "on an unavailable node, recover the node. As a last resort, if the node is permanently lost, "
                 + Approve(context, held);
         }
 
         return "Recover the node, or allow the pod to run on another node, for example by changing nodeSelector, tolerations or "
-        + "resources in Git. If the node is permanently lost, "
+            + "resources in Git. If the node is permanently lost, "
             + Approve(context, held);
     }
 
@@ -62,8 +62,8 @@ internal static class HinderedMember
     {
         var events = string.Join(", ", held.Select(member => MemberCircumstances.Evented(context, member)));
         return $"Check the events of {events} and fix the reported problem (image, registry, volume or quota). The operator then resumes "
-        + $"automatically. If you correct the manifest instead, the operator restarts the affected members. "
-        + $"As a last resort, {Approve(context, held)}";
+            + $"automatically. If you correct the manifest instead, the operator restarts the affected members. "
+            + $"As a last resort, {Approve(context, held)}";
     }
 
     /// <summary>
@@ -76,13 +76,13 @@ internal static class HinderedMember
         if (held.Select(NodeDigest).Distinct().ToArray() is [{ } node])
         {
             return $"add the annotation {new Cure.Approve(node) { Members = names }} to the manifest in {context.Desired.Source.Path} "
-            + $"or to any other manifest in the repository. This approves replacing all members on node {held[0].Pod!.Node}, "
-            + $"including members of other clusters, and deleting their volumes";
+                + $"or to any other manifest in the repository. This approves replacing all members on node {held[0].Pod!.Node}, "
+                + $"including members of other clusters, and deleting their volumes";
         }
 
         var digests = string.Join(", ", held.Select(member => context.Digests.ReplaceMember(context.Record.Incarnation, member)));
         return $"add the annotation {new Cure.Approve(digests) { Members = names }} to the manifest in {context.Desired.Source.Path}. "
-        + $"This approves replacing {context.NamesOf(held)} and deleting {(held.Length == 1 ? "its volume" : "their volumes")}";
+            + $"This approves replacing {context.NamesOf(held)} and deleting {(held.Length == 1 ? "its volume" : "their volumes")}";
     }
 
     /// <summary>

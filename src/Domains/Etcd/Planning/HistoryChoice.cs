@@ -42,7 +42,10 @@ internal static class HistoryChoice
     /// </summary>
     public static DiscardedHistory? InForce(EtcdDesired desired, EtcdRecord? record) =>
         record?.Discarded is { } discarded
-        && (!desired.IsFromGit || desired.Approvals.Contains(new EtcdApprovals(desired.Cluster).DiscardHistory(record.Incarnation, discarded)))
+        && (
+            !desired.IsFromGit
+            || desired.Approvals.Contains(new EtcdApprovals(desired.Cluster).DiscardHistory(record.Incarnation, discarded))
+        )
             ? discarded
             : null;
 

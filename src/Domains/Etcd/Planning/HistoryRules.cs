@@ -55,7 +55,7 @@ internal static class HistoryRules
             : new Blocked(
                 EtcdBlockers.TwoHistories,
                 "the members report conflicting member lists, so the cluster has split into two Raft histories. "
-                + "The operator will not change or delete any resources. "
+                    + "The operator will not change or delete any resources. "
                     + string.Join(
                         "; ",
                         context.Live.Members.Where(m => !MemberHealth.IsSilent(m)).Select(m => Testimony(context, m, membership))
@@ -186,14 +186,7 @@ internal static class HistoryRules
 
         if (context.Desired.Approvals.Contains(digest))
         {
-            return Write(
-                context,
-                context.Record with
-                {
-                    Reached = now,
-                },
-                "a user approved continuing with older data"
-            );
+            return Write(context, context.Record with { Reached = now }, "a user approved continuing with older data");
         }
 
         return new Blocked(
@@ -201,11 +194,11 @@ internal static class HistoryRules
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"the data on {context.NamesOf(context.Voters)} is at Raft index {now.Index} (term {now.Term}), "
-                + $"but the operator previously recorded index {reached.Index} (term {reached.Term}). "
-                )
+                    + $"but the operator previously recorded index {reached.Index} (term {reached.Term}). "
+            )
                 + "These values never decrease, so the cluster is running on an older copy of its data, and recent writes are missing. "
                 + "The operator will not change or delete any resources",
-                $"Restore the newer volumes. If they are lost and you want to continue with the older data, add the annotation "
+            $"Restore the newer volumes. If they are lost and you want to continue with the older data, add the annotation "
                 + $"{new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
         );
     }

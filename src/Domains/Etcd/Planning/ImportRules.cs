@@ -33,7 +33,7 @@ internal static class ImportRules
                 EtcdBlockers.ImportUnreachable,
                 $"cannot query the source cluster at {from.Endpoint} for the import: {fault}",
                 "In spec.importFrom, set an endpoint that the operator can reach. If the source cluster uses TLS, also set clientSecret. "
-                + "To create an empty cluster instead, remove spec.importFrom"
+                    + "To create an empty cluster instead, remove spec.importFrom"
             );
         }
 
@@ -46,7 +46,7 @@ internal static class ImportRules
                     $"cannot import the cluster at {from.Endpoint}: no response from {NamesOf(silent)} at "
                         + string.Join(", ", silent.Select(m => m.Member.ClientUrls)),
                     "Make sure that every source member is running and advertises a client URL that the operator can reach "
-                    + "(--advertise-client-urls)"
+                        + "(--advertise-client-urls)"
                 )
                 : new Progress($"all members of the source cluster at {from.Endpoint} to respond");
         }
@@ -181,9 +181,9 @@ internal static class ImportRules
         return new(
             EtcdBlockers.ImportNotAsked,
             $"the operator's record (ConfigMap) shows an unfinished import from {from.Endpoint}, but {git}. The operator makes no "
-            + "changes, and the members of both clusters keep running",
+                + "changes, and the members of both clusters keep running",
             $"Keep spec.importFrom with the endpoint {from.Endpoint} in the manifest until the import is complete. If this import was "
-            + $"never requested, remove the import field from ConfigMap {context.Names.Record}"
+                + $"never requested, remove the import field from ConfigMap {context.Names.Record}"
         );
     }
 

@@ -36,8 +36,8 @@ internal static class LossRules
             uid,
             EtcdBlockers.ClusterLost,
             $"cannot find the members, volumes or record (ConfigMap {context.Names.Record}) of the cluster with UID {uid}. Either the "
-            + "namespace was deleted, or the operator is connected to a different Kubernetes cluster. The operator does not create "
-            + "an empty replacement without approval",
+                + "namespace was deleted, or the operator is connected to a different Kubernetes cluster. The operator does not create "
+                + "an empty replacement without approval",
             "Restore the namespace and its volumes, or connect the operator to the correct Kubernetes cluster"
         );
     }
@@ -49,7 +49,7 @@ internal static class LossRules
             context.Record.Incarnation,
             EtcdBlockers.NothingLeft,
             $"all members and volumes of cluster {context.Record.ClusterId:x} are missing. "
-            + $"Only the operator's record (ConfigMap {context.Names.Record}) remains",
+                + $"Only the operator's record (ConfigMap {context.Names.Record}) remains",
             "Restore the cluster's volumes"
         );
 
@@ -96,9 +96,9 @@ internal static class LossRules
             return new Blocked(
                 EtcdBlockers.EphemeralDataGone,
                 $"the {voters}-member cluster cannot regain quorum: storage is ephemeral, so {context.NamesOf(wiped)} "
-                + "lost all data when the pods stopped",
+                    + "lost all data when the pods stopped",
                 $"To continue without the data, {approve}. This also deletes the data of the remaining members. If you need that data, "
-                + $"run etcdctl snapshot save against a remaining member first"
+                    + $"run etcdctl snapshot save against a remaining member first"
             );
         }
 
@@ -107,14 +107,15 @@ internal static class LossRules
                 EtcdBlockers.NothingLeft,
                 $"no member of cluster {context.Record.ClusterId:x} has any data left: "
                     + $"the volumes of {context.NamesOf(members)} are missing or empty",
-                    $"Restore the volumes.{LostQuorumRules.Ways(context)} If you do not need the data, {approve}"
+                $"Restore the volumes.{LostQuorumRules.Ways(context)} If you do not need the data, {approve}"
             );
     }
 
     /// <summary>
     /// Returns whether the manifest approves discarding all data of the cluster. The cluster record is not sufficient proof of approval.
     /// </summary>
-    public static bool MayBeginAnew(EtcdPlanningContext context) => context.Desired.Approvals.Contains(context.Digests.DiscardAllData(context.Record.Incarnation));
+    public static bool MayBeginAnew(EtcdPlanningContext context) =>
+        context.Desired.Approvals.Contains(context.Digests.DiscardAllData(context.Record.Incarnation));
 
     /// <param name="bringBack">The instructions for recovering the cluster, as a sentence without a final period.</param>
     private static Decision<EtcdStep> Lost(EtcdPlanningContext context, string uid, BlockerRule rule, string reason, string bringBack)

@@ -54,8 +54,8 @@ internal static class LostQuorumRules
         }
 
         return $"If the members are permanently lost, approve a recovery in {context.Desired.Source.Path}. "
-        + $"{Remedy.Join(". ", ways)}. Any writes that are missing from the recovered data will be lost. "
-        + $"The remaining volumes are kept";
+            + $"{Remedy.Join(". ", ways)}. Any writes that are missing from the recovered data will be lost. "
+            + $"The remaining volumes are kept";
 
         static Remedy By(string with, string digest) => $"To recover from {with}, add {RestoreRequest.Annotation(digest)}";
     }
@@ -107,7 +107,7 @@ internal static class LostQuorumRules
         }
 
         return $"If the members are permanently lost, restore the newest snapshot, which was taken with etcd {newer.Of}. "
-        + $"Set spec.version to {newer.Of} and spec.restore to {{file: {newer.File}}}";
+            + $"Set spec.version to {newer.Of} and spec.restore to {{file: {newer.File}}}";
     }
 
     /// <summary>
@@ -150,7 +150,12 @@ internal static class LostQuorumRules
     }
 
     private static string DigestWith(EtcdPlanningContext context, MemberLive survivor) =>
-        context.Digests.RecoverFromMember(context.Record.Incarnation, survivor.Index, MemberHealth.Status(survivor)!.AppliedIndex, context.Live.Members.Where(member => MemberHealth.Status(member) is null).Select(member => member.Index));
+        context.Digests.RecoverFromMember(
+            context.Record.Incarnation,
+            survivor.Index,
+            MemberHealth.Status(survivor)!.AppliedIndex,
+            context.Live.Members.Where(member => MemberHealth.Status(member) is null).Select(member => member.Index)
+        );
 
     private static string DigestWith(EtcdPlanningContext context, string name, KeptSnapshot kept) =>
         context.Digests.RecoverFromSnapshot(context.Record.Incarnation, name, kept);

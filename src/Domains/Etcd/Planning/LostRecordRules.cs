@@ -48,15 +48,18 @@ internal static class LostRecordRules
             return new Progress($"access to the status branch, to look up the cluster's previous members: {unread}");
         }
 
-        if (Doubt(context, left, membership) is { } doubt && !context.Desired.Approvals.Contains(context.Digests.RebuildRecord(incarnation, left)))
+        if (
+            Doubt(context, left, membership) is { } doubt
+            && !context.Desired.Approvals.Contains(context.Digests.RebuildRecord(incarnation, left))
+        )
         {
             return new Blocked(
                 EtcdBlockers.RecordLost,
                 $"the operator's record (ConfigMap {context.Names.Record}) is missing and cannot be rebuilt safely: {doubt}. "
-                + "The operator makes no changes without the record",
+                    + "The operator makes no changes without the record",
                 $"Restore the ConfigMap. To rebuild the record from the etcd member list and the manifest in Git instead, add the "
-                + $"annotation {new Cure.Approve(context.Digests.RebuildRecord(incarnation, left))} to the manifest in "
-                + $"{context.Desired.Source.Path}. The volumes of unlisted members are deleted once a quorum confirms the list"
+                    + $"annotation {new Cure.Approve(context.Digests.RebuildRecord(incarnation, left))} to the manifest in "
+                    + $"{context.Desired.Source.Path}. The volumes of unlisted members are deleted once a quorum confirms the list"
             );
         }
 
@@ -65,8 +68,8 @@ internal static class LostRecordRules
             return new Blocked(
                 EtcdBlockers.RecordLost,
                 $"the operator's record (ConfigMap {context.Names.Record}) is missing and cannot be rebuilt safely. TLS is required on "
-                + $"{context.NamesOf(left)}, but {context.Desired.Source.Path} specifies plain text, which would disconnect all "
-                + "clients. The operator makes no changes",
+                    + $"{context.NamesOf(left)}, but {context.Desired.Source.Path} specifies plain text, which would disconnect all "
+                    + "clients. The operator makes no changes",
                 "Restore the ConfigMap, or set spec.tls to match the running members so that the operator can rebuild the record"
             );
         }
@@ -121,7 +124,7 @@ internal static class LostRecordRules
         return new Refused(
             EtcdBlockers.LeftoversWithoutRecord,
             $"the operator's record (ConfigMap {context.Names.Record}) is missing, but Kubernetes objects of {context.NamesOf(left)} "
-            + "still exist. The volumes may contain data from this cluster or from an earlier cluster with the same name",
+                + "still exist. The volumes may contain data from this cluster or from an earlier cluster with the same name",
             AreStopped(context, left) ? WithStart(context, digest) : $"{BringRecordBack}"
         );
     }
@@ -141,7 +144,7 @@ internal static class LostRecordRules
     private static Remedy WithStart(EtcdPlanningContext context, string digest)
     {
         return $"{BringRecordBack}. All members are currently stopped. To start them with their existing data and the etcd version in "
-        + $"{context.Desired.Source.Path}, add the annotation {new Cure.Approve(digest)} to that manifest";
+            + $"{context.Desired.Source.Path}, add the annotation {new Cure.Approve(digest)} to that manifest";
     }
 
     /// <summary>

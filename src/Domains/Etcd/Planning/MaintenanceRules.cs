@@ -69,10 +69,10 @@ internal static class MaintenanceRules
         return new(
             EtcdBlockers.NoSpace,
             "etcd has reached its storage quota and rejects writes. "
-            + $"Defragmentation would free space, but it failed on {context.NamesOf(kept)}: "
+                + $"Defragmentation would free space, but it failed on {context.NamesOf(kept)}: "
                 + kept[0].DefragmentationFault,
             "If the volume is too small for a second copy of the data, increase spec.storage.size, which triggers an immediate retry. "
-            + "Otherwise, the operator retries automatically at increasing intervals"
+                + "Otherwise, the operator retries automatically at increasing intervals"
         );
     }
 

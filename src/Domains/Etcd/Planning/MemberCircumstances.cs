@@ -12,13 +12,12 @@ internal static class MemberCircumstances
     /// empty string if no reason is known.
     /// </summary>
     public static string Circumstances(IReadOnlyList<MemberLive> members) =>
-    InParentheses([.. members.Select(MemberHealth.Hindrance).OfType<string>().Distinct().Take(3), .. LastLogMessage(members)]);
+        InParentheses([.. members.Select(MemberHealth.Hindrance).OfType<string>().Distinct().Take(3), .. LastLogMessage(members)]);
 
     /// <summary>
     /// Returns a message suffix that explains why a member currently cannot start, or an empty string if no reason is known.
     /// </summary>
-    public static string Trouble(MemberLive member) =>
-        DescribeTrouble(member) is { } trouble ? $": {trouble}" : "";
+    public static string Trouble(MemberLive member) => DescribeTrouble(member) is { } trouble ? $": {trouble}" : "";
 
     /// <summary>Explains why a member currently cannot start. Returns null if no reason is known.</summary>
     public static string? DescribeTrouble(MemberLive member) =>

@@ -154,7 +154,7 @@ internal static class ObjectRules
             { Pod.StuckOn: { } node } => new Blocked(
                 EtcdBlockers.PodDoesNotEnd,
                 $"pod {context.Names.Pod(member.Index)} is stuck terminating, because node {node} is down or unreachable. "
-                + "The pod may still be running on that node",
+                    + "The pod may still be running on that node",
                 $"Recover the node. If the node is permanently lost, force-delete the pod: "
                     + $"{new Cure.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index), IsForced: true)}"
             ),

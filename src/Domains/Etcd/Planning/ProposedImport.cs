@@ -40,7 +40,7 @@ internal static class ProposedImport
             Warnings =
             [
                 $"cannot check whether the cluster at {from.Endpoint} can be imported, because the operator contacts it only after the "
-                + "merge. To check before the merge, add the address to repositories.allow.importFrom in the operator's configuration",
+                    + "merge. To check before the merge, add the address to repositories.allow.importFrom in the operator's configuration",
             ],
         };
 }

@@ -40,8 +40,7 @@ internal static class QuorumGateChecks
             ? Ok(EtcdBlockers.OneClusterId, $"all responding members report cluster ID {ids[0]:x}")
             : Stops(
                 EtcdBlockers.OneClusterId,
-                "cluster ID mismatch: members report "
-                + string.Join(", ", ids.Select(id => id.ToString("x", CultureInfo.InvariantCulture)))
+                "cluster ID mismatch: members report " + string.Join(", ", ids.Select(id => id.ToString("x", CultureInfo.InvariantCulture)))
             );
     }
 
@@ -112,7 +111,7 @@ internal static class QuorumGateChecks
                 false,
                 !silent.Any(MemberHealth.IsSilentForLong) && !foreign.Any(m => m.IsSilentForLong),
                 $"no {(did == "added" ? "new" : "healthy")} member can be {did} while {context.NamesOfSilent} "
-                + $"{(silent.Length + foreign.Length == 1 ? "is" : "are")} unresponsive"
+                    + $"{(silent.Length + foreign.Length == 1 ? "is" : "are")} unresponsive"
             );
     }
 

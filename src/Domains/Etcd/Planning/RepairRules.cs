@@ -118,8 +118,8 @@ internal static class RepairRules
         new(
             EtcdBlockers.MemberOutOfReach,
             $"cannot reach {context.NamesOf(cut)}, although the kubelet reports the {(cut.Length == 1 ? "pod" : "pods")} as ready. "
-            + "This indicates a network problem, so the operator does not replace any member",
+                + "This indicates a network problem, so the operator does not replace any member",
             $"Allow the operator to reach port 2379 of {string.Join(", ", cut.Select(m => $"pod {context.Names.Pod(m.Index)}"))} (check "
-            + "network policies and routes). If a member has actually failed, delete its pod"
+                + "network policies and routes). If a member has actually failed, delete its pod"
         );
 }

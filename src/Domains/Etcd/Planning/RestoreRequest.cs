@@ -46,10 +46,10 @@ internal static class RestoreRequest
             new Blocker(
                 ReconcileBlockers.NeedsApproval,
                 $"spec.restore would replace all data in this cluster with {Described(context, from)}. All later writes would be "
-                + $"lost{Unlisted(context, from)}. No changes from this commit are applied",
+                    + $"lost{Unlisted(context, from)}. No changes from this commit are applied",
                 $"To approve the restore, add {Annotation(Digest(context, from))} to the manifest in {context.Desired.Source.Path}. The "
-                + $"operator then restores the snapshot, stops the cluster and restarts it with the restored data. The current "
-                + $"volumes are kept. To cancel the restore, remove spec.restore"
+                    + $"operator then restores the snapshot, stops the cluster and restarts it with the restored data. The current "
+                    + $"volumes are kept. To cancel the restore, remove spec.restore"
             )
             {
                 Approval = Digest(context, from),
@@ -70,7 +70,7 @@ internal static class RestoreRequest
 
         var files = KeptSnapshot.AllOf(context.Record).Where(kept => kept.IsOn(context.Live.SnapshotClaim)).Select(kept => kept.File);
         return $". The operator has no record of {from.File} on that PVC "
-        + $"(known snapshots: {string.Join(", ", files.DefaultIfEmpty("none"))})";
+            + $"(known snapshots: {string.Join(", ", files.DefaultIfEmpty("none"))})";
     }
 
     public static bool IsOnOwnClaim(EtcdPlanningContext context, EtcdRestore from) =>
@@ -98,7 +98,7 @@ internal static class RestoreRequest
             return new(
                 EtcdBlockers.RestoreFailed,
                 $"cannot combine spec.restore with a change to {(was.Tls != desired.Tls ? "spec.tls" : "spec.networkPolicy")}. That change "
-                + "is rolled out one member at a time, but a restore stops all members. No changes from this commit are applied",
+                    + "is rolled out one member at a time, but a restore stops all members. No changes from this commit are applied",
                 "Split the change into two commits. Merge the second commit after the first has been applied"
             );
         }

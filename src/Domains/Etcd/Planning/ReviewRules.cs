@@ -57,7 +57,7 @@ internal static class ReviewRules
                 Held = new(context.Desired.Spec, Reviewed(context)!) { Commit = context.Desired.Source.Commit },
             },
             $"postponing commit {PlanText.ShortCommit(context.Desired.Source.Commit)} because its current plan is riskier than the "
-            + $"reviewed plan: {worse}"
+                + $"reviewed plan: {worse}"
         );
     }
 }

@@ -157,7 +157,7 @@ internal static class RollingRestartRules
         new(
             EtcdBlockers.AnotherVersionAnswers,
             $"{context.Name(member.Index)} runs {member.Pod?.Image ?? "an unknown image"} and reports etcd "
-            + $"{MemberHealth.Status(member)!.Version}, but spec.version is {context.Accepted.Spec.Version}",
+                + $"{MemberHealth.Status(member)!.Version}, but spec.version is {context.Accepted.Spec.Version}",
             "Set spec.version to the etcd version in the image, or use an image that matches spec.version"
         );
 

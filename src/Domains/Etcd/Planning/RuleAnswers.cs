@@ -54,9 +54,9 @@ internal static class RuleAnswers
         new(
             EtcdBlockers.ApprovalUnread,
             $"{what}. The operator cannot confirm the approval, because {context.Desired.Source.Path} has been unreadable or invalid "
-            + "since the operator started. Data deletion is paused",
+                + "since the operator started. Data deletion is paused",
             "Correct the manifest in Git. If the manifest still has the approval, the deletion continues. Otherwise, the remaining data "
-            + "is kept"
+                + "is kept"
         );
 
     /// <summary>

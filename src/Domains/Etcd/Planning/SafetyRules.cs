@@ -33,11 +33,11 @@ internal static class SafetyRules
         return new(
             EtcdBlockers.ClusterOfOtherOperator,
             $"the manifest was written for {project}, and {namesake} exists, which indicates that the other operator already runs this "
-            + "cluster. GitOps Operator does not adopt the cluster or create a duplicate",
+                + "cluster. GitOps Operator does not adopt the cluster or create a duplicate",
             "To leave the cluster with the other operator, remove the manifest's API group from repositories.alsoRead in the GitOps "
-            + "Operator configuration. To migrate the cluster, run gitops-operator convert, choose a different metadata.name, and set "
-            + "restore: {endpoint: URL} to copy the data (docs/etcd/migration.md). If you do not need the data, delete the cluster "
-            + "through the other operator"
+                + "Operator configuration. To migrate the cluster, run gitops-operator convert, choose a different metadata.name, and set "
+                + "restore: {endpoint: URL} to copy the data (docs/etcd/migration.md). If you do not need the data, delete the cluster "
+                + "through the other operator"
         );
     }
 
@@ -52,8 +52,8 @@ internal static class SafetyRules
             ReconcileBlockers.ForeignObjects,
             $"objects with the same names already exist and have a different owner: {string.Join(", ", context.Live.Foreign)}",
             $"{ReconcileBlockers.ForeignObjectsRemediation}. If one of this cluster's objects was relabeled, restore the labels "
-            + $"{ObjectLabels.Owner}: {context.Desired.Owner.Label} and {ObjectLabels.Cluster}: {context.Desired.Cluster.Name}. "
-            + "To migrate a cluster that another tool created, import or copy it into a new cluster (docs/etcd/migration.md)"
+                + $"{ObjectLabels.Owner}: {context.Desired.Owner.Label} and {ObjectLabels.Cluster}: {context.Desired.Cluster.Name}. "
+                + "To migrate a cluster that another tool created, import or copy it into a new cluster (docs/etcd/migration.md)"
         );
     }
 
@@ -68,7 +68,7 @@ internal static class SafetyRules
             EtcdBlockers.RecordUnreadable,
             $"cannot read the operator's record (ConfigMap {context.Names.Record}): {fault}",
             "Restore the last valid version of the ConfigMap. The operator does not guess which change was in progress, because a wrong "
-            + "guess could repeat a member removal"
+                + "guess could repeat a member removal"
         );
     }
 
@@ -82,7 +82,7 @@ internal static class SafetyRules
         return new(
             EtcdBlockers.ForeignOwner,
             $"the cluster's record (ConfigMap {context.Names.Record}) belongs to operator '{record.OwnerId}', "
-            + $"but this operator's ID is '{context.Desired.Owner.Value}'",
+                + $"but this operator's ID is '{context.Desired.Owner.Value}'",
             "Let the other operator manage the cluster, or stop the other operator and assign its ID to this operator"
         );
     }
@@ -111,8 +111,8 @@ internal static class SafetyRules
         return new Blocked(
             EtcdBlockers.OtherOperator,
             $"another operator ({other.Name}) also writes this cluster's record (ConfigMap). Both operators have the ID "
-            + $"'{context.Desired.Owner.Value}' but use different Leases, so they undo each other's changes"
-            + (context.Live.Record?.Accepted is { } accepted ? $". Last accepted manifest: {accepted.Path} at {accepted.Commit}" : ""),
+                + $"'{context.Desired.Owner.Value}' but use different Leases, so they undo each other's changes"
+                + (context.Live.Record?.Accepted is { } accepted ? $". Last accepted manifest: {accepted.Path} at {accepted.Commit}" : ""),
             "Stop one operator, or change its ID. This operator resumes automatically when the other operator has made no writes for "
                 + $"{RecordWriters.Quiet.TotalMinutes:0} minutes"
         );
@@ -153,7 +153,7 @@ internal static class SafetyRules
         return new(
             EtcdBlockers.IndexAheadOfRecord,
             $"the operator's record (ConfigMap) is out of date: it shows {context.Record.NextIndex} as the next unused member index, "
-            + $"but the cluster already has {context.NamesOf(ahead)}",
+                + $"but the cluster already has {context.NamesOf(ahead)}",
             $"Restore the newest version of ConfigMap {context.Names.Record}"
         );
     }
@@ -174,9 +174,9 @@ internal static class SafetyRules
         return new(
             EtcdBlockers.OtherClusterId,
             $"cluster ID mismatch: the operator's record (ConfigMap) has ID {latched:x}, "
-            + $"but {(strays.Length == 0 ? "the etcd member list" : context.NamesOf(strays))} reported a different ID",
+                + $"but {(strays.Length == 0 ? "the etcd member list" : context.NamesOf(strays))} reported a different ID",
             "Find the source of the other cluster ID, such as a restored or copied volume or a second writer. The operator makes no "
-            + "changes until the IDs match"
+                + "changes until the IDs match"
         );
     }
 
@@ -236,9 +236,9 @@ internal static class SafetyRules
             ? new(
                 EtcdBlockers.AuthenticationEnabled,
                 "cannot add, remove or restart members: etcd authentication is enabled, and the operator has no etcd user. "
-                + "The members continue to serve clients",
+                    + "The members continue to serve clients",
                 "Run etcdctl auth disable as the etcd root user. To enable authentication again, configure TLS and set spec.auth. "
-                + "The operator then connects as root"
+                    + "The operator then connects as root"
             )
             : null;
 
@@ -278,7 +278,7 @@ internal static class SafetyRules
                 ?? new Blocked(
                     EtcdBlockers.QuorumLost,
                     $"cannot read the member list: {context.NamesOf(context.Live.Members)} cannot form a quorum, and the other members "
-                    + "have no pods or volumes left",
+                        + "have no pods or volumes left",
                     BringThemBack + LostQuorumRules.Further(context)
                 );
         }
@@ -297,7 +297,7 @@ internal static class SafetyRules
             ?? new Blocked(
                 EtcdBlockers.QuorumLost,
                 $"cannot read the member list: {context.NamesOf(silent)} {(silent.Length == 1 ? "has" : "have")} not responded "
-                + $"within the grace period{MemberCircumstances.Circumstances(silent)}{AcceptanceRules.Waiting(context)}",
+                    + $"within the grace period{MemberCircumstances.Circumstances(silent)}{AcceptanceRules.Waiting(context)}",
                 BringThemBack + LostQuorumRules.Further(context)
             );
     }

@@ -116,7 +116,7 @@ internal static class SnapshotRules
                 EtcdBlockers.VersionDoesNotStart,
                 $"{asked.Image} failed to start on a copy of the cluster's data: "
                     + $"{MemberCircumstances.FatalLine(taken.Fault) ?? taken.WaitingReason ?? "etcd exited"}. The members are not affected",
-                    "Correct the version, image or options.extraFlags, or revert spec.version. If the cause is elsewhere, fix it "
+                "Correct the version, image or options.extraFlags, or revert spec.version. If the cause is elsewhere, fix it "
                     + $"and delete pod {context.Names.SnapshotPod} to retry"
             );
         }

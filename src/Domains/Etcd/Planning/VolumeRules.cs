@@ -101,7 +101,7 @@ internal static class VolumeRules
             EtcdBlockers.VolumeNotEnlarged,
             $"cannot expand the volume of {context.Name(member.Index)} to {wanted}: {member.Claim!.GrowthFault!.Reason}",
             "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage class "
-            + "replaces the members. The operator retries the expansion automatically at increasing intervals"
+                + "replaces the members. The operator retries the expansion automatically at increasing intervals"
         );
 
     /// <summary>
@@ -123,8 +123,8 @@ internal static class VolumeRules
 
         var large = context.Voters.FirstOrDefault(m => MemberHealth.Status(m)?.DbSizeBytes + EtcdVolumeSizing.Log > (long)size.Units);
         return large is null
-        ? null
-        : Refuse($"{change}: the volume would be too small for the data of {context.Name(large.Index)} and the write-ahead log");
+            ? null
+            : Refuse($"{change}: the volume would be too small for the data of {context.Name(large.Index)} and the write-ahead log");
     }
 
     /// <summary>Returns whether no voter has a volume yet, so that a switch to persistent storage can still be reverted.</summary>

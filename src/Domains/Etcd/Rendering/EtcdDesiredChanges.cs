@@ -27,10 +27,7 @@ internal static class EtcdDesiredChanges
                 return [];
             }
 
-            return
-            [
-                new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, @new, old, null, false, "applied as planned"),
-            ];
+            return [new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, @new, old, null, false, "applied as planned")];
         }
     }
 

@@ -55,9 +55,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
     }
 
     private ImmutableArray<DriftFact> NetworkPolicy(EtcdDesired inForce) =>
-        view.NetworkPolicies is { } policies
-            ? ObjectDrift.DetectDrift(EtcdRendering.NetworkPolicy(inForce), policies, "reapplied")
-            : [];
+        view.NetworkPolicies is { } policies ? ObjectDrift.DetectDrift(EtcdRendering.NetworkPolicy(inForce), policies, "reapplied") : [];
 
     private IEnumerable<DriftFact> Member(
         EtcdDesired inForce,

@@ -36,7 +36,7 @@ public static partial class EtcdRendering
                 ? names.Member(known)
                 : throw new InvalidOperationException(
                     $"{desired.Cluster}: cannot build the initial cluster list. The member at {member.PeerUrl} has no name, because it "
-                    + "has never started and is not managed by the operator"
+                        + "has never started and is not managed by the operator"
                 );
         }
     }

@@ -79,7 +79,7 @@ internal static class EtcdStateDrift
                 null,
                 false,
                 "after a quorum of known members confirms the removal, the operator deletes the member's remaining objects and adds a "
-                + "replacement with a new index"
+                    + "replacement with a new index"
             );
         }
 

@@ -85,7 +85,7 @@ internal static class EtcdConditions
                 true,
                 "Overlap",
                 $"Certificates from the previous CA are accepted until {RestoreRequest.Shown(end)}. Each member then restarts to stop "
-                + "trusting that CA. To end the overlap now, set spec.tls.overlap to 0s"
+                    + "trusting that CA. To end the overlap now, set spec.tls.overlap to 0s"
             ),
         ];
     }
@@ -104,15 +104,15 @@ internal static class EtcdConditions
         if (ImportRules.IsUndone(context))
         {
             var message =
-            $"Reverting the import. {joined} {(joined == 1 ? "member" : "members")} must still leave the etcd cluster at {from}, "
-            + $"which will continue with {others}";
+                $"Reverting the import. {joined} {(joined == 1 ? "member" : "members")} must still leave the etcd cluster at {from}, "
+                + $"which will continue with {others}";
             return [new("TakenOver", false, "GivingBack", message)];
         }
 
         var progress = $"have joined the etcd cluster at {from}. Original members still to be removed: {others}";
         return joined < size
-        ? [new("TakenOver", false, "Joining", $"{joined} of {size} new members {progress}")]
-        : [new("TakenOver", false, "Leaving", $"All new members {progress}")];
+            ? [new("TakenOver", false, "Joining", $"{joined} of {size} new members {progress}")]
+            : [new("TakenOver", false, "Leaving", $"All new members {progress}")];
     }
 
     private static ImmutableArray<Condition> Retained(EtcdLive live)
@@ -129,7 +129,7 @@ internal static class EtcdConditions
                 true,
                 "Replacing",
                 "The PVCs of replaced members are kept until the cluster has the desired number of voting members and all are healthy: "
-                + string.Join(", ", live.RetainedVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))
+                    + string.Join(", ", live.RetainedVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))
             ),
         ];
     }
@@ -148,8 +148,8 @@ internal static class EtcdConditions
                 true,
                 "Restored",
                 "The data from before the snapshot restore remains on unused PVCs: "
-                + string.Join(", ", live.FormerVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))
-                + ". Delete these PVCs when you no longer need the data"
+                    + string.Join(", ", live.FormerVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))
+                    + ". Delete these PVCs when you no longer need the data"
             ),
         ];
     }

@@ -24,7 +24,7 @@ internal static class HealthConditions
                 closed.Any(member => member.HasQuorum),
                 closed.Any(member => member.HasQuorum) ? "Quorum" : "NoQuorum",
                 (closed.Any(member => member.HasQuorum) ? "The cluster has quorum" : "The cluster has no quorum")
-                + ". No further details are available because etcd requires authentication"
+                    + ". No further details are available because etcd requires authentication"
             ),
             { Membership: null } when live.Members.Any(MemberHealth.IsUp) => (
                 false,
@@ -85,9 +85,9 @@ internal static class HealthConditions
     }
 
     private static string DescribeTolerance(int failures) =>
-    failures > 0
-    ? $"The cluster can tolerate {failures} {(failures == 1 ? "failure" : "failures")}"
-    : "The cluster cannot tolerate a member failure";
+        failures > 0
+            ? $"The cluster can tolerate {failures} {(failures == 1 ? "failure" : "failures")}"
+            : "The cluster cannot tolerate a member failure";
 
     private static string Reason(MemberAlarm alarm) => alarm.Name == MemberAlarm.NoSpace ? "NoSpace" : "Corrupt";
 

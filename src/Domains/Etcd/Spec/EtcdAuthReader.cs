@@ -105,8 +105,11 @@ internal static class EtcdAuthReader
         var permissions = role.GetSections("permissions").Select(ReadPermission).OfType<EtcdPermission>().Distinct().ToArray();
         if (permissions.GroupBy(one => one.Keys).FirstOrDefault(same => same.Skip(1).Any()) is { } twice)
         {
-            role.Error("permissions",
-                $"{Shown.Quoted(twice.Key.Display)} is listed with different permission types. List it only once", EtcdRules.Auth);
+            role.Error(
+                "permissions",
+                $"{Shown.Quoted(twice.Key.Display)} is listed with different permission types. List it only once",
+                EtcdRules.Auth
+            );
         }
 
         return role["name"].Text is { } name ? EtcdRole.Create(name, permissions) : null;

@@ -23,9 +23,12 @@ internal static class EtcdBackupReader
         var retain = ReadRetention(backup);
         if (retain is not null && store is null)
         {
-            backup.Error("retain",
+            backup.Error(
+                "retain",
                 "retain applies only to an object store, but backup.s3 is not set. The snapshot PVC keeps only the most recent "
-                + "snapshots", EtcdRules.Backup);
+                    + "snapshots",
+                EtcdRules.Backup
+            );
         }
 
         return schedule is null ? null : new(schedule, keep ?? EtcdBackup.FewestKept) { Store = store, Retain = retain };

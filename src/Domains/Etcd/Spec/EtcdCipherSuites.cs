@@ -44,8 +44,7 @@ internal static class EtcdCipherSuites
     /// </summary>
     public static string? Caveat(string value) =>
         value.Length > 0 && value.Split(',').FirstOrDefault(name => !Known.Contains(name)) is { } unknown
-            ?
-                $"unknown cipher suite '{unknown}'. etcd fails to start if it does not recognize a cipher suite. Use names from "
+            ? $"unknown cipher suite '{unknown}'. etcd fails to start if it does not recognize a cipher suite. Use names from "
                 + "Go's crypto/tls package, such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, separated by commas without spaces"
             : null;
 }

@@ -60,8 +60,11 @@ public sealed class EtcdClusterKind : DocumentKind
         var hibernate = spec["hibernate"].Boolean ?? false;
         if (hibernate && storage is EtcdStorage.Ephemeral)
         {
-            spec.Error("hibernate",
-                "cannot hibernate a cluster with ephemeral storage, because all data would be lost", EtcdRules.Hibernate);
+            spec.Error(
+                "hibernate",
+                "cannot hibernate a cluster with ephemeral storage, because all data would be lost",
+                EtcdRules.Hibernate
+            );
         }
 
         var mode = ReadMode(spec);
@@ -70,11 +73,7 @@ public sealed class EtcdClusterKind : DocumentKind
         var deleteVolumes = spec["deleteVolumes"].Boolean ?? false;
         if (deleteVolumes && !mayBeDeleted)
         {
-            spec.Warn(
-                "deleteVolumes",
-                $"this setting has no effect unless deletionPolicy is {DeletePolicy}",
-                EtcdRules.DeletionPolicy
-            );
+            spec.Warn("deleteVolumes", $"this setting has no effect unless deletionPolicy is {DeletePolicy}", EtcdRules.DeletionPolicy);
         }
 
         reader.Close(spec);

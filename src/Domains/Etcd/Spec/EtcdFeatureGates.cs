@@ -40,8 +40,7 @@ internal static class EtcdFeatureGates
             var gate = Known.FirstOrDefault(gate => gate.Name == name);
             if (gate is null)
             {
-                return
-                    $"Feature gate {name} does not exist in etcd {version.MinorRelease}. Valid feature gates: "
+                return $"Feature gate {name} does not exist in etcd {version.MinorRelease}. Valid feature gates: "
                     + $"{string.Join(", ", NamesIn(version))}";
             }
 

@@ -42,9 +42,8 @@ internal static partial class EtcdFlagValues
     public static string? Caveat(string name, string value) =>
         name switch
         {
-            "enable-v2" when IsOn(value) =>
-                "data written through the v2 API prevents etcd 3.6 from starting "
-                    + "(https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/). Remove this flag after all clients have moved to the v3 API",
+            "enable-v2" when IsOn(value) => "data written through the v2 API prevents etcd 3.6 from starting "
+                + "(https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/). Remove this flag after all clients have moved to the v3 API",
             EtcdCipherSuites.Flag => EtcdCipherSuites.Caveat(value),
             _ => null,
         };

@@ -65,7 +65,7 @@ internal static class EtcdForeignFieldNames
         ["provider"] = Tls,
         ["issuerRef"] =
             "configure cert-manager to store the certificates or the CA in Secrets. Then reference those Secrets in "
-                + "certificates: {…} or issuer: {secret: …} (see docs/etcd/tls.md)",
+            + "certificates: {…} or issuer: {secret: …} (see docs/etcd/tls.md)",
         ["certificates"] = "use tls.certificates: {memberSecret: …, clientSecret: …} for externally issued certificates",
         ["peerSecret"] = "use memberSecret. A member presents the same certificate to peers and clients",
         ["serverSecret"] = "use memberSecret. A member presents the same certificate to peers and clients",

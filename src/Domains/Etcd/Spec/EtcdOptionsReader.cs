@@ -97,12 +97,7 @@ internal static partial class EtcdOptionsReader
             }
             else if (EtcdOwnedFlags.Instead(name) is { } instead)
             {
-                flags.Findings.Error(
-                    entry.Key.Location,
-                    flags.PathOf(name),
-                    $"cannot set this flag: {instead}",
-                    EtcdRules.OwnedFlag
-                );
+                flags.Findings.Error(entry.Key.Location, flags.PathOf(name), $"cannot set this flag: {instead}", EtcdRules.OwnedFlag);
             }
             else if (
                 entry.Value is not YamlScalar { Type: not ScalarType.Null } value
@@ -126,8 +121,11 @@ internal static partial class EtcdOptionsReader
 
         foreach (var conflict in version is { } release ? EtcdFlagPairs.Conflicts(read, release) : [])
         {
-            flags.Error(conflict.Flag,
-                $"etcd would fail to start, because this flag {conflict.Reason}. {conflict.Advice}", EtcdRules.EtcdFlag);
+            flags.Error(
+                conflict.Flag,
+                $"etcd would fail to start, because this flag {conflict.Reason}. {conflict.Advice}",
+                EtcdRules.EtcdFlag
+            );
         }
 
         return read.ToImmutable();

@@ -40,9 +40,12 @@ internal static partial class EtcdRestoreReader
 
         foreach (var field in OfSnapshots.Where(restore.Has))
         {
-            restore.Error(field,
+            restore.Error(
+                field,
                 "cannot be combined with endpoint, which takes a new snapshot from a running etcd cluster. Remove one of the two "
-                + "fields", EtcdRules.Restore);
+                    + "fields",
+                EtcdRules.Restore
+            );
         }
 
         return new(endpoint, secret);
@@ -66,8 +69,11 @@ internal static partial class EtcdRestoreReader
         var store = EtcdObjectStore.Read(restore);
         if (store is not null && claim is not null)
         {
-            restore.Error("claim",
-                "claim and s3 are mutually exclusive. Keep only the field that points to the snapshot", EtcdRules.Restore);
+            restore.Error(
+                "claim",
+                "claim and s3 are mutually exclusive. Keep only the field that points to the snapshot",
+                EtcdRules.Restore
+            );
         }
 
         return file is null ? null : new(claim, file) { Store = store };

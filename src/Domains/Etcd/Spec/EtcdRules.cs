@@ -7,8 +7,10 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 public static class EtcdRules
 {
     public static readonly Rule SizeRange = new("size-range", "An etcd cluster must have 1 to 7 voting members.");
-    public static readonly Rule SizeEven = new("size-even",
-        "An even cluster size tolerates no more failures than the next smaller odd size.");
+    public static readonly Rule SizeEven = new(
+        "size-even",
+        "An even cluster size tolerates no more failures than the next smaller odd size."
+    );
     public static readonly Rule EtcdVersionFormat = new(
         "etcd-version",
         $"The version must be a full etcd version, such as {EtcdReleases.Recommended}."
@@ -22,10 +24,14 @@ public static class EtcdRules
         "single-member",
         "A single-member cluster cannot tolerate any failure, and it blocks node drains."
     );
-    public static readonly Rule StorageSize = new("storage-size",
-        "A volume must be large enough for the database quota plus the write-ahead log.");
-    public static readonly Rule NeverCompacted = new("never-compacted",
-        "Without compaction, etcd keeps every old revision until the database reaches its quota.");
+    public static readonly Rule StorageSize = new(
+        "storage-size",
+        "A volume must be large enough for the database quota plus the write-ahead log."
+    );
+    public static readonly Rule NeverCompacted = new(
+        "never-compacted",
+        "Without compaction, etcd keeps every old revision until the database reaches its quota."
+    );
     public static readonly Rule MemoryRequest = new(
         "memory-request",
         "Pods without a memory request are killed first when a node runs out of memory."
@@ -34,13 +40,19 @@ public static class EtcdRules
         "image-repository",
         "The image repository must not include a tag or digest. Use the tag and digest fields instead."
     );
-    public static readonly Rule ImageVersion = new("image-version",
-        "If the image tag contains an etcd version, that version must match spec.version.");
-    public static readonly Rule ClientService = new("client-service",
-        "The type of the client Service must be ClusterIP, NodePort or LoadBalancer.");
+    public static readonly Rule ImageVersion = new(
+        "image-version",
+        "If the image tag contains an etcd version, that version must match spec.version."
+    );
+    public static readonly Rule ClientService = new(
+        "client-service",
+        "The type of the client Service must be ClusterIP, NodePort or LoadBalancer."
+    );
     public static readonly Rule Tls = new("tls", "The TLS settings must be valid and must not conflict with each other.");
-    public static readonly Rule PlainText = new("plain-text",
-        "Without TLS, any client that can reach a member can read and write all data.");
+    public static readonly Rule PlainText = new(
+        "plain-text",
+        "Without TLS, any client that can reach a member can read and write all data."
+    );
     public static readonly Rule Auth = new("auth", "Users and roles must be valid, and etcd must be able to enforce their permissions.");
     public static readonly Rule Backup = new("backup", "Backups require persistent storage and a valid schedule that runs at least once.");
     public static readonly Rule ObjectStore = new(
@@ -49,8 +61,10 @@ public static class EtcdRules
     );
     public static readonly Rule Hibernate = new("hibernate", "Only a cluster with persistent storage can hibernate.");
     public static readonly Rule Maintenance = new("maintenance", "The defragmentation schedule must be valid and must run at least once.");
-    public static readonly Rule Restore = new("restore",
-        "A restore requires exactly one snapshot source and a cluster with persistent storage.");
+    public static readonly Rule Restore = new(
+        "restore",
+        "A restore requires exactly one snapshot source and a cluster with persistent storage."
+    );
     public static readonly Rule Import = new(
         "import",
         "An import requires the URL of the existing cluster. Members cannot use TLS with each other during the import."

@@ -121,8 +121,11 @@ internal static class EtcdTlsReader
         }
         else if (!name.Contains(':', StringComparison.Ordinal) && !normal.Equals(name, StringComparison.OrdinalIgnoreCase))
         {
-            tls.Warn("subjectAltNames",
-                $"{Shown.Quoted(name)} is interpreted as the IP address {normal}. Write the address in that form", EtcdRules.Tls);
+            tls.Warn(
+                "subjectAltNames",
+                $"{Shown.Quoted(name)} is interpreted as the IP address {normal}. Write the address in that form",
+                EtcdRules.Tls
+            );
         }
     }
 

@@ -44,7 +44,7 @@ public abstract partial record EtcdStep
             {
                 return new StepOutcome.NotYet(
                     $"cannot remove member {MemberId:x} because its peer URL {victim.PeerUrl} does not belong to "
-                    + execution.Names.Member(Index)
+                        + execution.Names.Member(Index)
                 );
             }
 

@@ -24,8 +24,7 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Add,
                 Subject = Names(before).Member(Index),
                 Sentence =
-                    $"start {Names(before).Member(Index)} as the seed of a new cluster"
-                    + (IsRestored ? ", using the restored data" : ""),
+                    $"start {Names(before).Member(Index)} as the seed of a new cluster" + (IsRestored ? ", using the restored data" : ""),
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "reapply the previous objects",

@@ -27,8 +27,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Add,
                 Subject = File,
-                Sentence =
-                    $"take and verify a snapshot of {Names(before).Member(Index)} ({Place} on PVC {Names(before).SnapshotClaim})",
+                Sentence = $"take and verify a snapshot of {Names(before).Member(Index)} ({Place} on PVC {Names(before).SnapshotClaim})",
                 ClientImpact = "none: one member reads all of its data once",
                 Risk = RiskClass.None,
                 Undo = "a later snapshot overwrites the file",

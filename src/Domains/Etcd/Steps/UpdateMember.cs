@@ -48,9 +48,7 @@ public abstract partial record EtcdStep
             };
 
         private string DescribeUndo(EtcdLive before) =>
-            EndsDowngrade(before)
-                ? "perform a regular upgrade"
-                : "revert the change in Git, which restarts the member again";
+            EndsDowngrade(before) ? "perform a regular upgrade" : "revert the change in Git, which restarts the member again";
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

@@ -90,8 +90,7 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Change,
                 Subject = before.Cluster.Name,
                 Sentence =
-                    "permanently stop the current members and replace all cluster data with "
-                    + from.Describe(Names(before).SnapshotClaim),
+                    "permanently stop the current members and replace all cluster data with " + from.Describe(Names(before).SnapshotClaim),
                 ClientImpact = "reads and writes fail until a new member has started from the snapshot",
                 Risk = RiskClass.Data,
                 Undo = null,

@@ -90,9 +90,7 @@ internal sealed partial class SnapshotStore : IDisposable
             {
                 if (await StoredHashAsync(name, cancellationToken) != hash)
                 {
-                    throw new SnapshotStoreException(
-                        $"checksum mismatch after uploading {name}. The corrupt object was deleted"
-                    );
+                    throw new SnapshotStoreException($"checksum mismatch after uploading {name}. The corrupt object was deleted");
                 }
             }
             catch

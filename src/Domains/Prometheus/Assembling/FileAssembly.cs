@@ -130,7 +130,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         {
             notes = notes.Add(
                 $"the configuration uses {bytes >> 10} KiB of the {PrometheusLimits.ConfigurationBytes >> 10} KiB limit for Prometheus "
-                + $"{input.Version}. With version {VersionGates.ScrapeConfigFiles.Range}, the number of monitors is unlimited"
+                    + $"{input.Version}. With version {VersionGates.ScrapeConfigFiles.Range}, the number of monitors is unlimited"
             );
         }
 
@@ -153,7 +153,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         {
             notes = notes.Add(
                 $"promtool {promtool.Reader(input.Version)} may not support every setting of Prometheus {input.Version}, so the operator "
-                + $"ignores this error and lets Prometheus validate the configuration: {fault.Text}"
+                    + $"ignores this error and lets Prometheus validate the configuration: {fault.Text}"
             );
         }
 
@@ -200,13 +200,13 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
                 ? "Reduce the size of the certificates or of the largest monitor"
                 : "Select fewer monitors or use a newer Prometheus version";
             return "the configuration and its certificates exceed the Secret size limit of "
-            + $"{PrometheusLimits.ConfigurationBytes >> 10} KiB. {remediation}";
+                + $"{PrometheusLimits.ConfigurationBytes >> 10} KiB. {remediation}";
         }
 
         if (allBytes > PrometheusLimits.AllFilesBytes)
         {
             return $"the configuration and rule files for {shards} {(shards == 1 ? "shard" : "shards")} exceed the "
-            + $"{PrometheusLimits.AllFilesBytes >> 20} MiB that the operator can store for a rollback. Use fewer shards or rules";
+                + $"{PrometheusLimits.AllFilesBytes >> 20} MiB that the operator can store for a rollback. Use fewer shards or rules";
         }
 
         return null;

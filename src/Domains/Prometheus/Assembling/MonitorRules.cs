@@ -70,14 +70,14 @@ internal static class MonitorRules
             if (monitor.Spec[discovery].Items.Any(item => field is null || item[field].Exists))
             {
                 yield return $"{discovery}{(field is null ? "" : $".{field}")}: requires Prometheus {since} or later "
-                + $"(current version: {input.Version})";
+                    + $"(current version: {input.Version})";
             }
         }
 
         if (input.Version < LoadBalancersSince && monitor.Spec["openstackSDConfigs"].Items.Any(item => item["role"].Text == "LoadBalancer"))
         {
             yield return $"openstackSDConfigs.role: LoadBalancer requires Prometheus {LoadBalancersSince} or later "
-            + $"(current version: {input.Version})";
+                + $"(current version: {input.Version})";
         }
 
         foreach (var fault in monitor.Spec["azureSDConfigs"].Items.Select(azure => FaultOfAzure(azure, input.Version)).OfType<string>())

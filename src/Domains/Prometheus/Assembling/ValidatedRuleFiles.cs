@@ -74,7 +74,7 @@ internal sealed record ValidatedRuleFiles(
                 .. from rule in rules
                 from gate in RuleFile.UnknownTo(input.Version, rule)
                 select $"PrometheusRule {rule.Key.Namespace}/{rule.Key.Name}: the group field {gate.Name} is ignored, because it "
-                + $"requires Prometheus {gate.Range} (current version: {input.Version})",
+                    + $"requires Prometheus {gate.Range} (current version: {input.Version})",
             ],
         };
 

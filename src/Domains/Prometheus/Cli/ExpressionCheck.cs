@@ -64,7 +64,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
             unread == 0
                 ? null
                 : $"The expressions in {ReviewMessages.Count(unread, "PrometheusRule")} were not validated. Set --promtool to a "
-                + "directory that contains VERSION/promtool for your Prometheus version."
+                    + "directory that contains VERSION/promtool for your Prometheus version."
         );
     }
 

@@ -47,7 +47,7 @@ internal static class OtlpSection
         {
             context.Refuse(
                 "translationStrategy NoUTF8EscapingWithSuffixes produces names that nameValidationScheme Legacy rejects. "
-                + "Change one of these fields"
+                    + "Change one of these fields"
             );
         }
 

@@ -58,7 +58,7 @@ internal sealed class SelectionCandidates
             knowsNamespaces: cluster is not { KnowsNamespaces: false },
             refusal: cluster is { WatchesObjects: false } && document.TakesFromCluster == true
                 ? $"{PrometheusDocument.ObjectsFromAnnotation} requests monitors and rules from the Kubernetes cluster, but the "
-                + "operator is not configured to watch them. Enable prometheus.objectsFromCluster"
+                    + "operator is not configured to watch them. Enable prometheus.objectsFromCluster"
                 : null
         );
 
@@ -89,8 +89,7 @@ internal sealed class SelectionCandidates
         [
             .. _refusal is { } refusal ? new[] { refusal } : [],
             .. _byNamespaceLabels.Select(field =>
-                $"{field} matches no namespaces, because the operator cannot read namespace labels when its namespaces setting "
-                + "is used"
+                $"{field} matches no namespaces, because the operator cannot read namespace labels when its namespaces setting " + "is used"
             ),
             .. _live
                 .Findings.Where(finding =>

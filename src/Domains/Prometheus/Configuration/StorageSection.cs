@@ -58,7 +58,7 @@ internal static class StorageSection
             if (floats == "Xor" && context.Spec["enableFeatures"].Texts.Contains("st-storage"))
             {
                 context.Refuse(
-                "the st-storage feature requires start timestamps, which chunk encoding Xor does not store. Remove either setting"
+                    "the st-storage feature requires start timestamps, which chunk encoding Xor does not store. Remove either setting"
                 );
             }
 

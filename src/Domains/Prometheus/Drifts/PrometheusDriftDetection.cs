@@ -104,11 +104,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
         s
             .Active.Where(shard => s.WantsDisruptionBudget(shard) && shard.DisruptionBudgetHash is not null)
             .SelectMany(shard =>
-                ObjectDrift.DetectDrift(
-                    PrometheusRendering.DisruptionBudget(s.Desired, shard.Index),
-                    view.DisruptionBudgets,
-                    "reapplied"
-                )
+                ObjectDrift.DetectDrift(PrometheusRendering.DisruptionBudget(s.Desired, shard.Index), view.DisruptionBudgets, "reapplied")
             );
 
     /// <summary>Compares the configuration and rules that are stored in Kubernetes with the content that the operator wrote.</summary>

@@ -21,9 +21,9 @@ internal static class ModeRules
         return new(
             PrometheusBlockers.OtherMode,
             $"cannot take over {other.Kind} {other.Name} from prometheus-operator, because spec.mode in "
-            + $"{context.Desired.Document.Location.Path} requires a {asked}",
+                + $"{context.Desired.Document.Location.Path} requires a {asked}",
             $"Set spec.mode to {other.Kind} until the takeover is complete. If you no longer need the existing pods, "
-            + $"delete {other.Kind} {other.Name} instead"
+                + $"delete {other.Kind} {other.Name} instead"
         );
     }
 }

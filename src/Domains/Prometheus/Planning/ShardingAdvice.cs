@@ -21,8 +21,8 @@ internal static class ShardingAdvice
         )
         {
             yield return "the change to spec.shardingStrategy moves targets between shards, and the shards reload one at a time. "
-            + "Until all shards have discovered their targets, some targets are scraped twice and others are not scraped. "
-            + "This can take several minutes";
+                + "Until all shards have discovered their targets, some targets are scraped twice and others are not scraped. "
+                + "This can take several minutes";
         }
     }
 

@@ -24,7 +24,7 @@ internal static class ThanosAdvice
                     PrometheusRendering.Claim(desired) is null
                         ? "The replicas have no persistent volumes, so this data is lost when they restart"
                         : $"This data exists only on the replicas' volumes and is deleted after {desired.Retention.Text}. "
-                        + "Increase spec.retention to keep it longer"
+                            + "Increase spec.retention to keep it longer"
                 );
         }
 
@@ -37,7 +37,7 @@ internal static class ThanosAdvice
         {
             yield return ThanosBlocks.CompactionOf(desired.Spec) == Compaction.Never
                 ? "Thanos uploads disable local compaction, so long-range queries read more blocks. Blocks that are already compacted "
-                + "are not uploaded unless you add shipper.upload-compacted to thanos.additionalArgs"
+                    + "are not uploaded unless you add shipper.upload-compacted to thanos.additionalArgs"
                 : "blocks that are already compacted are not uploaded. Prometheus deletes them when spec.retention expires";
         }
 
@@ -45,7 +45,7 @@ internal static class ThanosAdvice
         if (Spec.PrometheusDuration.TryParse(block, out var length) && desired.Retention.Time is { } kept && kept < LeastBlocks * length)
         {
             yield return $"with a retention of {desired.Retention.Text}, an object storage outage can cause blocks to be deleted before "
-            + $"they are uploaded. Set spec.retention to at least {LeastBlocks * length.TotalHours:0.#}h";
+                + $"they are uploaded. Set spec.retention to at least {LeastBlocks * length.TotalHours:0.#}h";
         }
 
         if (desired.Replicas > 1 && desired.Spec["replicaExternalLabelName"] is { Exists: true, NonEmptyText: null })

@@ -83,7 +83,7 @@ internal static partial class UpgradeAdvice
                 prometheus,
                 "spec.enableFeatures",
                 $"native-histograms has no effect in Prometheus {NativeHistogramsSince} and later. "
-                + "Set scrapeNativeHistograms: true to keep scraping native histograms"
+                    + "Set scrapeNativeHistograms: true to keep scraping native histograms"
             );
         }
     }
@@ -93,7 +93,7 @@ internal static partial class UpgradeAdvice
         if (running.Minor < 55)
         {
             yield return $"upgrade from {running} to 2.55 first and verify that it works. You can roll back from Prometheus 3 only to "
-            + "2.55, because earlier releases cannot read the new data format";
+                + "2.55, because earlier releases cannot read the new data format";
         }
     }
 
@@ -142,7 +142,7 @@ internal static partial class UpgradeAdvice
                         rule,
                         field,
                         "Prometheus 3 renames holt_winters to double_exponential_smoothing, which requires the "
-                        + "promql-experimental-functions feature flag"
+                            + "promql-experimental-functions feature flag"
                     );
                 }
 
@@ -152,7 +152,7 @@ internal static partial class UpgradeAdvice
                         rule,
                         field,
                         $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Value} does not match newly scraped series. "
-                        + $"Use {bound.Groups[1].Value}=\"{bound.Groups[2].Value}.0\""
+                            + $"Use {bound.Groups[1].Value}=\"{bound.Groups[2].Value}.0\""
                     );
                 }
 
@@ -188,7 +188,7 @@ internal static partial class UpgradeAdvice
         if (!desired.Spec["scrapeClasses"].Items.Any(one => one["default"].Boolean == true && one["fallbackScrapeProtocol"].Exists))
         {
             yield return "Prometheus 3 fails to scrape targets that do not return a valid Content-Type header. For such targets, set "
-            + "fallbackScrapeProtocol in the monitor or in a default scrape class";
+                + "fallbackScrapeProtocol in the monitor or in a default scrape class";
         }
     }
 

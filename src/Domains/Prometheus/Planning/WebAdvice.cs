@@ -18,8 +18,8 @@ internal static class WebAdvice
         )
         {
             yield return $"after the restart, each replica serves only {(encrypts ? "HTTPS" : "plain HTTP")}. "
-            + $"Set scheme: {(encrypts ? "https" : "http")} in the monitors that scrape this Prometheus, and update the URL in "
-            + "dashboards and other clients";
+                + $"Set scheme: {(encrypts ? "https" : "http")} in the monitors that scrape this Prometheus, and update the URL in "
+                + "dashboards and other clients";
         }
     }
 }

@@ -38,7 +38,7 @@ internal static class PrometheusConditions
                 Status: null,
                 "NotConfirmable",
                 "The operator cannot verify the loaded configuration, because the replicas listen only on localhost (spec.listenLocal). "
-                + "Each replica reloads automatically. Reload errors appear only in the log of the config-reloader container"
+                    + "Each replica reloads automatically. Reload errors appear only in the log of the config-reloader container"
             )
             : new(
                 "Confirmed",
@@ -98,12 +98,7 @@ internal static class PrometheusConditions
     }
 
     private static string Named(SelectedObject[] faults) =>
-        string.Join(
-            "; ",
-            faults
-                .Take(MaxNamed)
-                .Select(item => item.LeftOut)
-        ) + More(faults.Length);
+        string.Join("; ", faults.Take(MaxNamed).Select(item => item.LeftOut)) + More(faults.Length);
 
     private static string More(int all) => all > MaxNamed ? $" and {all - MaxNamed} more" : "";
 }

@@ -28,7 +28,7 @@ internal static class AgentFaults
     public static string? WordsOfServers(string path) =>
         MonitoringFieldTable.Table.GetFields("PrometheusSpec").Any(field => path == $"spec.{field.Name}")
             ? "a PrometheusAgent does not support this field, because it does not store data, evaluate rules or serve queries. "
-            + "Remove the field"
+                + "Remove the field"
             : null;
 
     /// <param name="read">The spec with the API server's defaults applied.</param>
@@ -71,7 +71,7 @@ internal static class AgentFaults
         spec.Error(
             field,
             $"cannot be used in {DaemonSet} mode. In this mode, each node runs one agent that has no storage and scrapes only "
-            + "the PodMonitor targets on that node. Remove this field or change the mode",
+                + "the PodMonitor targets on that node. Remove this field or change the mode",
             PrometheusRules.Agent
         );
 }

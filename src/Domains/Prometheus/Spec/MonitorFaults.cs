@@ -164,11 +164,7 @@ internal sealed class MonitorFaults(FindingList findings)
 
         if (action == "hashmod" && rule["modulus"] is not YamlScalar { Text: not "0" })
         {
-            Error(
-                rule["modulus"] ?? rule,
-                $"{path}.modulus",
-                "the hashmod action requires a modulus greater than zero"
-            );
+            Error(rule["modulus"] ?? rule, $"{path}.modulus", "the hashmod action requires a modulus greater than zero");
         }
 
         if (rule["regex"] is YamlScalar regex && UnclosedGroup.In(regex.Text))

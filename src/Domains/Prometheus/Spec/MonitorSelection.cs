@@ -52,8 +52,8 @@ public static class MonitorSelection
         return FileAccess(prometheus, candidate) is { } forbidden
             ? new(false, forbidden)
             : new(
-            true,
-            byLabels.IsBlank ? $"{field}Selector is empty, so it selects all resources" : $"the resource's labels match {field}Selector"
+                true,
+                byLabels.IsBlank ? $"{field}Selector is empty, so it selects all resources" : $"the resource's labels match {field}Selector"
             );
     }
 
@@ -101,7 +101,7 @@ public static class MonitorSelection
             return @namespace == prometheus.Key.Namespace
                 ? null
                 : $"the resource is in namespace {@namespace}. Without {field}NamespaceSelector, only resources in "
-                + $"namespace {prometheus.Key.Namespace} are selected";
+                    + $"namespace {prometheus.Key.Namespace} are selected";
         }
 
         if (byNamespace.IsBlank)

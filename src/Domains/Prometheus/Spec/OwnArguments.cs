@@ -92,8 +92,8 @@ internal static class OwnArguments
         IsTableTried = true,
         FaultOfMode = name =>
             PrometheusFlags.IsOfServers(name)
-            ? "is valid only in server mode and would prevent this agent from starting. Remove the flag"
-            : null,
+                ? "is valid only in server mode and would prevent this agent from starting. Remove the flag"
+                : null,
     };
 
     private static readonly AddedArguments OfSidecars = new(PrometheusFlags.Sidecar, GivenToSidecars, PrometheusRules.RefusedByPrometheus);

@@ -13,7 +13,7 @@ internal static class PartlyFollowed
             spec.Warn(
                 "reloadStrategy",
                 "has no effect, because the operator always reloads replicas over HTTP. Any client that can reach a replica can "
-                + "reload or stop it. Restrict access with a NetworkPolicy, or set this field to HTTP to dismiss this warning",
+                    + "reload or stop it. Restrict access with a NetworkPolicy, or set this field to HTTP to dismiss this warning",
                 PrometheusRules.UnsupportedField
             );
         }
@@ -23,7 +23,7 @@ internal static class PartlyFollowed
             spec.Warn(
                 "otlp",
                 "has no effect unless the OTLP receiver is enabled. Set enableOTLPReceiver to true to receive OTLP metrics, "
-                + "or to false to dismiss this warning",
+                    + "or to false to dismiss this warning",
                 PrometheusRules.UnsupportedField
             );
         }
@@ -33,8 +33,8 @@ internal static class PartlyFollowed
             spec.Warn(
                 "shardRetentionPolicy",
                 "has no effect, because deleting the pods of a removed shard would also delete their data. The pods are kept until you "
-                + "delete them. Set storage.volumeClaimTemplate, and do not set persistentVolumeClaimRetentionPolicy.whenScaled to "
-                + "Delete",
+                    + "delete them. Set storage.volumeClaimTemplate, and do not set persistentVolumeClaimRetentionPolicy.whenScaled to "
+                    + "Delete",
                 PrometheusRules.UnsupportedField
             );
         }

@@ -109,7 +109,7 @@ internal static partial class PrometheusFaults
                 spec.LocationOf("serviceMonitorSelector"),
                 spec.PathOf("serviceAccountName"),
                 "missing ServiceAccount. The default ServiceAccount usually lacks permission to discover targets. Specify a "
-                + "ServiceAccount that can list services, endpoints and pods (see examples/prometheus)",
+                    + "ServiceAccount that can list services, endpoints and pods (see examples/prometheus)",
                 PrometheusRules.ServiceAccount
             );
         }
@@ -131,7 +131,7 @@ internal static partial class PrometheusFaults
             spec.Error(
                 "scrapeTimeout",
                 $"{read["scrapeTimeout"].Text} is longer than the default scrape interval of {read["scrapeInterval"].Text}. "
-                + "Reduce the timeout or set a longer scrapeInterval",
+                    + "Reduce the timeout or set a longer scrapeInterval",
                 PrometheusRules.RefusedByPrometheus
             );
         }

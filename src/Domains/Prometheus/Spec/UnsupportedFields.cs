@@ -66,7 +66,7 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
             return new(
                 PrometheusRules.UnsupportedField,
                 "both this operator and prometheus-operator ignore this field, so the sidecar would accept unencrypted connections from "
-                + "any client. Set certFile, keyFile and caFile to files on a volume in thanos.volumeMounts",
+                    + "any client. Set certFile, keyFile and caFile to files on a volume in thanos.volumeMounts",
                 FindingSeverity.Error
             );
         }

@@ -60,7 +60,7 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
 
         return shards % zones.Length != 0
             ? $"cannot divide {shards} {(shards == 1 ? "shard" : "shards")} evenly among {zones.Length} zones. Some targets would be "
-            + $"missed or scraped twice. Set spec.shards to a multiple of {zones.Length}"
+                + $"missed or scraped twice. Set spec.shards to a multiple of {zones.Length}"
             : null;
     }
 

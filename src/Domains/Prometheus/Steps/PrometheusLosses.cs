@@ -45,7 +45,7 @@ internal static class PrometheusLosses
             desired.Effect,
             before.Text,
             $"reducing the retention from {before.Text} to {desired.Text} deletes all data beyond the new "
-            + $"limit{(holds.Length > 0 ? $" ({string.Join("; ", holds)})" : "")}"
+                + $"limit{(holds.Length > 0 ? $" ({string.Join("; ", holds)})" : "")}"
         );
     }
 
@@ -127,7 +127,7 @@ internal static class PrometheusLosses
                 "storage on volumes",
                 "in the pods",
                 $"moving to persistent volumes deletes the data of {string.Join(", ", without)}. The replicas restart one at a time "
-                + "with empty volumes"
+                    + "with empty volumes"
             );
         }
     }
@@ -156,11 +156,7 @@ internal static class PrometheusLosses
                     $"replicas of {s.Names.Shard(shard.Index)} {s.Desired.Replicas}",
                     "more",
                     $"scaling down deletes the data of {names}, because "
-                        + (
-                            claims
-                                ? "persistentVolumeClaimRetentionPolicy.whenScaled is Delete"
-                                : "the replicas have no persistent volumes"
-                        )
+                        + (claims ? "persistentVolumeClaimRetentionPolicy.whenScaled is Delete" : "the replicas have no persistent volumes")
                 );
             }
         }

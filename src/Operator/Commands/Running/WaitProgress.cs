@@ -56,7 +56,11 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         if (revision is not null && FindBehind(status.Repositories ?? [], written) is { Count: > 0 } behind)
         {
             var error = behind.Select(repository => repository.Error).FirstOrDefault(error => error is not null);
-            return new(false, ExitCode.Progressing, $"{cluster}: the operator has not read commit {revision} yet{(error is null ? "" : $": {error}")}");
+            return new(
+                false,
+                ExitCode.Progressing,
+                $"{cluster}: the operator has not read commit {revision} yet{(error is null ? "" : $": {error}")}"
+            );
         }
 
         // If a force push reset the branch to the requested commit, the operator rejects the rewritten history. The applied history still
@@ -115,7 +119,10 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         if (report is { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: false })
         {
             var without = $"{report.Cluster}: {ClusterReport.DescribeLeftOut(report.LeftOut.Length)}, {report.Summary}";
-            return new(true, ExitCode.Blocked, without, "Correct the manifests in Git") { LeftOut = [.. report.LeftOut.Select(resource => resource.Message)] };
+            return new(true, ExitCode.Blocked, without, "Correct the manifests in Git")
+            {
+                LeftOut = [.. report.LeftOut.Select(resource => resource.Message)],
+            };
         }
 
         if (report.Phase == ClusterPhase.Converged)

@@ -35,7 +35,7 @@ internal sealed class HandMadeObjects(DocumentKind kind, ImmutableArray<(string 
                     ? $"To create this cluster, commit a manifest of kind {kind.Name} with the same name, namespace and spec to "
                         + $"{string.Join(" or ", places)}. Otherwise, delete this object"
                     : $"No repository is allowed to define {kind.Name} manifests in this namespace "
-                    + "(see repositories[].allow in the operator's configuration). Delete this object"
+                        + "(see repositories[].allow in the operator's configuration). Delete this object"
             );
     }
 }

@@ -62,12 +62,7 @@ internal sealed class OperatorMetrics : IDisposable
             "s",
             "Maximum age of the cached Kubernetes objects, by kind"
         );
-        _meter.CreateObservableGauge(
-            "gitops_operator.sync.age",
-            SyncAges,
-            "s",
-            "Time since the last successful poll of the repository"
-        );
+        _meter.CreateObservableGauge("gitops_operator.sync.age", SyncAges, "s", "Time since the last successful poll of the repository");
         _meter.CreateObservableGauge("gitops_operator.repository.error", Errors, null, "1 if the repository fails to sync, otherwise 0");
         _meter.CreateObservableGauge("gitops_operator.repository.fault", Errors, null, "Alias of gitops_operator_repository_error");
         _meter.CreateObservableGauge(
@@ -146,10 +141,10 @@ internal sealed class OperatorMetrics : IDisposable
             "Unix time when the next backup is due"
         );
         _meter.CreateObservableGauge(
-        "gitops_operator.cluster.blocked.info",
-        Blockers,
-        null,
-        "The rule that blocks the cluster. The value is always 1"
+            "gitops_operator.cluster.blocked.info",
+            Blockers,
+            null,
+            "The rule that blocks the cluster. The value is always 1"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.refusal.info",

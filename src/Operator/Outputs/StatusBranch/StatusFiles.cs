@@ -114,7 +114,7 @@ public static class StatusFiles
     {
         var text = new StringBuilder(
             "# Status\n\nWritten by GitOps Operator. The operator reads back only each cluster's uid, nextMember, revision, phase, "
-            + "timestamps and history.\n\n"
+                + "timestamps and history.\n\n"
         );
         if (repository.Error is { } error)
         {
@@ -159,15 +159,15 @@ public static class StatusFiles
     {
         const int TitleAndIntroduction = 2;
         const string Outdated = "**The status below may be out of date.** It was written before the operator last restarted.";
-        
+
         // Older releases wrote the same two paragraphs with this wording.
         const string FormerBanner = "**The repository cannot be followed:** ";
         const string FormerOutdated = "**What follows may be out of date:** it was written before the operator was last started.";
         var paragraphs = summary.Split("\n\n").ToList();
         paragraphs.RemoveAll(paragraph =>
-        paragraph is Outdated or FormerOutdated
-        || paragraph.StartsWith(Banner, StringComparison.Ordinal)
-        || paragraph.StartsWith(FormerBanner, StringComparison.Ordinal)
+            paragraph is Outdated or FormerOutdated
+            || paragraph.StartsWith(Banner, StringComparison.Ordinal)
+            || paragraph.StartsWith(FormerBanner, StringComparison.Ordinal)
         );
         paragraphs.InsertRange(Math.Min(TitleAndIntroduction, paragraphs.Count), [Banner + Escape(error), Outdated]);
         return string.Join("\n\n", paragraphs);

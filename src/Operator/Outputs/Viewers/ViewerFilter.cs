@@ -27,7 +27,7 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
             http.Response.Headers.WWWAuthenticate = "Basic realm=\"GitOps Operator\", charset=\"UTF-8\"";
             return Results.Text(
                 "A token is required. Enter the token as the password with any user name, or send it as a bearer token. "
-                + "To get a token, contact the operator's administrator.\n",
+                    + "To get a token, contact the operator's administrator.\n",
                 statusCode: StatusCodes.Status401Unauthorized
             );
         }

@@ -73,7 +73,7 @@ internal sealed class GitHubConnection
             throw new ForgeException(
                 e.Kind,
                 $"{_options.Api.Host} rejected the GitHub App's credentials. "
-                + "Check pullRequests.app.id, pullRequests.app.privateKeyFile and the system clock.",
+                    + "Check pullRequests.app.id, pullRequests.app.privateKeyFile and the system clock.",
                 e.RetryAt,
                 e
             );
@@ -119,8 +119,8 @@ internal sealed class GitHubConnection
         {
             HttpStatusCode.NotFound when _app is { Token: null } => (ForgeErrorKind.NotFound, "Check pullRequests.app.installation"),
             HttpStatusCode.NotFound => (
-            ForgeErrorKind.NotFound,
-            "Check that pullRequests.repository is correct and that the token can access the repository"
+                ForgeErrorKind.NotFound,
+                "Check that pullRequests.repository is correct and that the token can access the repository"
             ),
             HttpStatusCode.Forbidden when said.Contains("locked", StringComparison.OrdinalIgnoreCase) => (
                 ForgeErrorKind.Locked,
@@ -137,7 +137,7 @@ internal sealed class GitHubConnection
             HttpStatusCode.Forbidden => (
                 ForgeErrorKind.Forbidden,
                 "Grant the token write permission for pull requests"
-                + (_app is null ? " and commit statuses" : ", commit statuses and checks")
+                    + (_app is null ? " and commit statuses" : ", commit statuses and checks")
             ),
             >= HttpStatusCode.InternalServerError => (ForgeErrorKind.Server, "The operator retries automatically"),
             _ => (ForgeErrorKind.Refused, "The operator retries automatically"),

@@ -39,7 +39,7 @@ internal sealed class GitHubKind : IForgeKind
         if (app.Installation <= 0)
         {
             yield return $"installation: invalid installation ID {app.Installation}. "
-            + "Copy the ID from the URL of the installation's settings page";
+                + "Copy the ID from the URL of the installation's settings page";
         }
 
         if (app.PrivateKeyFile.Length == 0)

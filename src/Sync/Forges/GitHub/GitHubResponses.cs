@@ -15,9 +15,7 @@ internal static class GitHubResponses
         new(
             pull.Number,
             GetState(pull),
-            RefSelector.IsCommit(pull.Head?.Sha ?? "")
-                ? pull.Head!.Sha
-                : throw NotUsable($"pull request {pull.Number} has no head commit"),
+            RefSelector.IsCommit(pull.Head?.Sha ?? "") ? pull.Head!.Sha : throw NotUsable($"pull request {pull.Number} has no head commit"),
             pull.Base?.Ref ?? throw NotUsable($"pull request {pull.Number} has no target branch"),
             pull.User?.Login ?? "",
             pull.Head.Repository is null || pull.Base.Repository is null || pull.Head.Repository.Id != pull.Base.Repository.Id,

@@ -137,7 +137,7 @@ internal sealed class GitLabForge : IForge
             throw new ForgeException(
                 ForgeErrorKind.Locked,
                 $"The discussion on merge request {number} in {_path} is locked. "
-                + "Unlock the discussion, or add the token's user to the project."
+                    + "Unlock the discussion, or add the token's user to the project."
             );
         }
 

@@ -160,7 +160,7 @@ public sealed partial class GitMirror
                 new(
                     SyncErrorKind.Full,
                     $"Cannot fetch {remoteRef} from {Options.Url}: the local Git mirror would exceed {Options.Limits.MaxMirrorBytes} "
-                    + "bytes. Close pull requests with large files, or raise limits.maxMirrorBytes. The operator retries automatically."
+                        + "bytes. Close pull requests with large files, or raise limits.maxMirrorBytes. The operator retries automatically."
                 )
             );
         }

@@ -297,7 +297,7 @@ public sealed partial class GitMirror : IDisposable
 
     private static DamagedCopyException Lost(Repository repository, string revision) =>
         new(
-        $"The local Git mirror in {repository.Info.Path} is corrupt: revision {revision} is missing. "
-        + "The operator rebuilds the mirror automatically."
+            $"The local Git mirror in {repository.Info.Path} is corrupt: revision {revision} is missing. "
+                + "The operator rebuilds the mirror automatically."
         );
 }

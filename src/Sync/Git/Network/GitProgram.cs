@@ -125,8 +125,8 @@ internal sealed partial class GitProgram(string file)
         catch (Win32Exception e) when (!Directory.Exists(call.Directory))
         {
             throw new DamagedCopyException(
-            $"The local Git mirror in {call.Directory} is missing. The operator rebuilds the mirror automatically.",
-            e
+                $"The local Git mirror in {call.Directory} is missing. The operator rebuilds the mirror automatically.",
+                e
             );
         }
         catch (Win32Exception e)

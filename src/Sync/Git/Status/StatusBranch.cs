@@ -137,9 +137,7 @@ public sealed partial class StatusBranch : IDisposable
             }
 
             var (parent, commit, unreadable, other) = _repository.Read(repository => Build(repository, status));
-            Conflict = other is null
-                ? null
-                : SyncErrors.Writing(SyncErrorKind.OtherCluster, $"ID {other}", _repository.Options, Name);
+            Conflict = other is null ? null : SyncErrors.Writing(SyncErrorKind.OtherCluster, $"ID {other}", _repository.Options, Name);
             if (Conflict is not null)
             {
                 // Users resolve the conflict by deleting the branch, so the next write must fetch the branch again.

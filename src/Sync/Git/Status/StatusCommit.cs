@@ -79,9 +79,7 @@ public sealed record StatusCommit
 
             if (Owned.Length > 0 && !Owned.Any(folder => path.StartsWith(folder + "/", StringComparison.Ordinal)))
             {
-                throw new ArgumentException(
-                    $"The status file '{path}' must be in one of these folders: {string.Join(", ", Owned)}."
-                );
+                throw new ArgumentException($"The status file '{path}' must be in one of these folders: {string.Join(", ", Owned)}.");
             }
         }
 

@@ -35,7 +35,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         if (!IsThisCluster(destination))
         {
             return $"the destination is {Shown.Quoted(destination)}. If that destination is this Kubernetes cluster, "
-            + "set argoDestination to the same value for this repository";
+                + "set argoDestination to the same value for this repository";
         }
 
         if (application.At("spec", "sourceHydrator") is not null)

@@ -42,17 +42,14 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         RejectMisplacedFields(manifest);
         if ((manifest.At("spec", "patchesStrategicMerge") ?? manifest.At("spec", "patchesJson6902")) is { } removed)
         {
-            throw new BuildException(
-                removed.Location,
-                "this patch field was removed in the Flux v1 API. Move the patches to spec.patches"
-            );
+            throw new BuildException(removed.Location, "this patch field was removed in the Flux v1 API. Move the patches to spec.patches");
         }
 
         if (manifest.IsTrue("spec", "suspend"))
         {
             matcher.Warn(
-            manifest,
-            "is suspended, but the operator still applies its manifests. To stop changes, suspend or pause the clusters"
+                manifest,
+                "is suspended, but the operator still applies its manifests. To stop changes, suspend or pause the clusters"
             );
         }
 

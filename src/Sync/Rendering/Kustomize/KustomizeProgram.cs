@@ -43,7 +43,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
         {
             return KustomizeExit.Aborted(
                 "neither kustomize nor kubectl is on the PATH. Install one of them, or set \"render: plain\" to read the "
-                + "files as plain YAML"
+                    + "files as plain YAML"
             );
         }
 
