@@ -121,7 +121,7 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
     private static long Version(IKubernetesObject<V1ObjectMeta> seen) =>
         long.Parse(seen.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
 
-    /// <summary>Returns the current resource version. A watch that starts from it sees every later state, even if it connects late.</summary>
+    /// <summary>Returns the current resource version. A watch from this version misses no state, even if it connects late.</summary>
     private async Task<string> ReadVersionAsync(string ns) =>
         (await sandbox.Client.CoreV1.ListNamespacedPodAsync(ns, cancellationToken: Cancelled)).Metadata.ResourceVersion;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 

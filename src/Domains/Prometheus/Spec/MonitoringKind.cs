@@ -221,7 +221,7 @@ public sealed class MonitoringKind : DocumentKind
                     at,
                     "spec.scrapeClass",
                     $"{prometheus.Kind} {prometheus.Key.Namespace}/{prometheus.Key.Name} does not define scrape class "
-                        + $"{Shown.Quoted(name)}, so it will skip this monitor. Add the class to spec.scrapeClasses or use an existing class",
+                        + $"{Shown.Quoted(name)}, so it will skip this monitor. Add the class to spec.scrapeClasses or use another class",
                     PrometheusRules.RefusedByPrometheus.Id,
                     monitor.Key
                 );
