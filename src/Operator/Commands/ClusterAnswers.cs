@@ -42,17 +42,17 @@ internal sealed record ClusterAnswers(IReadOnlyCollection<CommandAnswer> Answers
             var isAnyCalm = Answers.Any(answer => answer.Verdict == PlanVerdict.NothingToDo);
             (int Count, string Noun, string Words)[] faults =
             [
-                (errors, "error", "in the documents"),
-                (isAnyCalm ? Answers.Count(answer => answer.NeedsCommit) : 0, "cluster", "in need of another commit"),
-                (LeftOut.Length, "document", "refused or left out"),
-                (Waiting.Length, "item", "not as git says yet"),
-                (Unknown.Length, "item", "not looked at"),
+                (errors, "error", "in the manifests"),
+                (isAnyCalm ? Answers.Count(answer => answer.NeedsCommit) : 0, "cluster", "waiting for a new commit"),
+                (LeftOut.Length, "manifest", "rejected or skipped"),
+                (Waiting.Length, "item", "not yet in sync with Git"),
+                (Unknown.Length, "item", "not checked"),
             ];
             var said = faults
                 .Where(fault => fault.Count > 0)
                 .Select(fault => $"{ReviewMessages.Count(fault.Count, fault.Noun)} {fault.Words}")
                 .ToList();
-            return said.Count == 0 ? null : $"Not in order: {string.Join(", ", said)}.";
+            return said.Count == 0 ? null : $"Problems found: {string.Join(", ", said)}.";
         }
     }
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using GitOpsOperator.Operator.Commands.Completing;
+using GitOpsOperator.Operator.Commands.Help;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands;
@@ -30,14 +31,25 @@ internal static class CommandLine
             return (int)ExitCode.Error;
         }
 
-        if (parsed.Action is not HelpAction || ProgramName.Current == ProgramName.Own)
+        if (parsed.Action is not HelpAction)
         {
             return await parsed.InvokeAsync(invocation);
         }
 
+        await invocation.Output.WriteAsync(ProgramName.In(await FormatHelpAsync(parsed, invocation.Error), ProgramName.Current));
+        return (int)ExitCode.Success;
+    }
+
+    private static async Task<string> FormatHelpAsync(ParseResult parsed, TextWriter error)
+    {
+        var command = parsed.CommandResult.Command;
+        if (command is RootCommand)
+        {
+            return HelpText.FormatRoot(command);
+        }
+
         using var help = new StringWriter();
-        var code = await parsed.InvokeAsync(new() { Output = help, Error = invocation.Error });
-        await invocation.Output.WriteAsync(ProgramName.In(help.ToString(), ProgramName.Current));
-        return code;
+        await parsed.InvokeAsync(new() { Output = help, Error = error });
+        return HelpText.AppendExample(help.ToString(), command);
     }
 }

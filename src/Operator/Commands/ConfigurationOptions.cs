@@ -8,7 +8,7 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
 {
     private readonly Option<string> _config = new("--config", "-c")
     {
-        Description = "Configuration file (YAML). Also: GITOPS_OPERATOR_CONFIG",
+        Description = "Path to the YAML configuration file (env: GITOPS_OPERATOR_CONFIG)",
         DefaultValueFactory = _ => EnvironmentSetting.Read("GITOPS_OPERATOR_CONFIG") ?? "/etc/gitops-operator/config.yaml",
     };
 
@@ -18,7 +18,7 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
 
     private readonly Option<string?> _stateDirectory = new("--state-directory")
     {
-        Description = "Folder for mirrors of repositories. Also: GITOPS_OPERATOR_STATE_DIRECTORY",
+        Description = "Directory in which to store Git mirrors (env: GITOPS_OPERATOR_STATE_DIRECTORY)",
     };
 
     /// <summary>
@@ -29,10 +29,11 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
         new("--kubeconfig")
         {
             Description =
-                "Kubeconfig file; default: KUBECONFIG or ~/.kube/config, else the pod's service account. Also: GITOPS_OPERATOR_KUBECONFIG",
+                "Path to the kubeconfig file (env: GITOPS_OPERATOR_KUBECONFIG). Defaults to KUBECONFIG or ~/.kube/config, and then to "
+                + "the pod's service account",
         };
 
-    public static Option<string?> Context() => new("--context") { Description = "Context of the kubeconfig; default: its current one" };
+    public static Option<string?> Context() => new("--context") { Description = "Kubeconfig context. Defaults to the current context" };
 
     public void AddTo(Command command)
     {

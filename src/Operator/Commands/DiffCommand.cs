@@ -15,7 +15,7 @@ internal static class DiffCommand
         var options = new PlanningOptions(modules);
         var output = new Option<string>("--output", "-o")
         {
-            Description = "text, markdown or json; json-list prints only the list of clusters",
+            Description = "Output format: text, markdown, json or json-list. The json-list format contains only the list of clusters",
             DefaultValueFactory = _ => "text",
         };
         output.AcceptOnlyFromAmong("text", "markdown", "json", "json-list");
@@ -23,15 +23,16 @@ internal static class DiffCommand
         var command = new OperatorCommand(
             "diff",
             """
-            Show how each live cluster differs from git, who changed it (if Kubernetes has recorded that),
-            and what the operator does about it. Nothing is changed.
+            Show how each live cluster differs from Git and how the operator handles each difference. The output also
+            shows who made the change, if Kubernetes recorded it. This command makes no changes.
 
-            The command asks the running operator. With a configuration it observes the clusters itself, using the settings of both.
+            By default, the command queries the running operator. If you specify a configuration file, the command
+            inspects the clusters directly. Settings in the file override the operator's settings.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "nothing differs"),
-            OperatorCommand.Exit(ExitCode.Changes, "something differs"),
-            OperatorCommand.Exit(ExitCode.Progressing, "clusters do not follow the newest commit yet"),
-            OperatorCommand.Exit(ExitCode.Blocked, "errors in documents or a rule refuses one")
+            OperatorCommand.Exit(ExitCode.Success, "no differences"),
+            OperatorCommand.Exit(ExitCode.Changes, "differences found"),
+            OperatorCommand.Exit(ExitCode.Progressing, "the newest commit is not fully applied yet"),
+            OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid or was rejected by a rule")
         )
         {
             output,

@@ -12,7 +12,7 @@ internal static class DisabledDomains
 {
     public static readonly Rule Rule = new(
         "domain-disabled",
-        "A document is of a kind that the operator leaves alone, since its domain is not enabled in the configuration."
+        "The operator ignores a manifest because its workload type is not enabled in the configuration."
     );
 
     public static IEnumerable<Finding> Find(ImmutableArray<SourceFile> files, ImmutableArray<IDomainModule> modules) =>
@@ -24,8 +24,8 @@ internal static class DisabledDomains
             FindingSeverity.Warning,
             document.Location,
             "",
-            $"{module.Options?.Section}.enabled is false or missing in the configuration: the operator leaves this document alone. "
-                + "If it is missing, a component of the installation may enable the domain",
+            $"the operator ignores this manifest, because {module.Options?.Section}.enabled is false or missing in the configuration. "
+            + "If the setting is missing, a Kustomize component in your installation may still enable it",
             Rule.Id,
             document.Key
         );

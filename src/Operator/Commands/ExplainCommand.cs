@@ -15,13 +15,13 @@ internal static class ExplainCommand
     public static Command Create(ModuleFactory modules)
     {
         var options = new PlanningOptions(modules);
-        var cluster = new Argument<string>("cluster") { Description = "KIND/NAME such as etcd/orders, or KIND/NAMESPACE/NAME" };
+        var cluster = new Argument<string>("cluster") { Description = ClusterArgument.Syntax };
         var path = new Argument<string?>("path")
         {
-            Description = "A folder with documents, or one file, to explain without a cluster",
+            Description = "Folder or file with the manifests to explain offline",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
+        var output = new Option<string>("--output", "-o") { Description = "Output format: text, json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
         var render = new RenderOption();
         var color = new ColorOption();
@@ -29,14 +29,18 @@ internal static class ExplainCommand
         var command = new OperatorCommand(
             "explain",
             """
-            Show a cluster's observed state, the result of each safety check, the next step or the reason for waiting, and what
-            would unblock it. Nothing is changed. The command asks the running operator. If none answers and a configuration names
-            the repository, it says so and observes the cluster itself. It then assumes that the cluster has been stable.
+            Show a cluster's observed state, the result of each safety check, and the next step. If the cluster is
+            waiting, the output shows the reason and how to unblock it. This command makes no changes.
 
-            With PATH it explains the documents there, for kinds that support this. That needs no cluster and no configuration.
+            The command queries the running operator. If the operator does not respond and a configuration file
+            specifies the repository, the command prints a notice and inspects the cluster directly. In that case, it
+            assumes that the cluster has been stable.
+
+            If you specify PATH, the command explains the manifests in that path instead. This requires neither a
+            Kubernetes cluster nor a configuration file, but only some kinds support it.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "explained"),
-            OperatorCommand.Exit(ExitCode.Blocked, "the documents give no valid configuration")
+            OperatorCommand.Exit(ExitCode.Success, "success"),
+            OperatorCommand.Exit(ExitCode.Blocked, "the manifests do not produce a valid configuration")
         )
         {
             cluster,
@@ -70,7 +74,7 @@ internal static class ExplainCommand
 
                 if (ClusterSelection.Parse(named, @namespace: null).Cluster is not { } key)
                 {
-                    throw new CommandException($"'{named}' names no cluster; one is named as in etcd/orders");
+                    throw new CommandException($"Invalid cluster name '{named}'. Use KIND/NAME, such as etcd/orders");
                 }
 
                 var findings = new List<Finding>();
@@ -91,7 +95,7 @@ internal static class ExplainCommand
                 }
 
                 await Console.Error.WriteLineAsync(
-                    $"No repository of the configuration has a document for {named}; a cluster is named as in etcd/orders"
+                    $"Cannot find a manifest for {named} in the configured repositories. Use a name such as etcd/orders"
                 );
                 return ExitCode.Error;
             }
@@ -121,14 +125,16 @@ internal static class ExplainCommand
         if (state.Documents.FirstOrDefault(document => IsNamed(document.Key, named)) is not { } found)
         {
             var there = string.Join(", ", state.Documents.Select(document => document.Key));
-            await Console.Error.WriteLineAsync($"{path} defines no {named}; there is {(there.Length == 0 ? "no cluster" : there)}");
+            var hint = there.Length == 0 ? "The path contains no cluster manifests" : $"Available clusters: {there}";
+            await Console.Error.WriteLineAsync($"Cannot find {named} in {path}. {hint}");
             return ExitCode.Error;
         }
 
         if (modules.First(module => module.Kinds.Any(kind => kind.Domain == found.Key.Domain)).Explainer is not { } explainer)
         {
             await Console.Error.WriteLineAsync(
-                $"{named} is explained from the running cluster alone; leave out {path}, or see what validate {path} says of its document"
+                $"Cannot explain {named} from its manifest, because this kind requires a running cluster. Omit the path, or run "
+                + $"gitops-operator validate {path} to check the manifest"
             );
             return ExitCode.Error;
         }
@@ -158,7 +164,8 @@ internal static class ExplainCommand
             if (status.Clusters?.Find(written => written.Read()?.Cluster == cluster) is { } report)
             {
                 var explanation = await one.ExplainAsync(cluster, cancellationToken);
-                return $"{StatusText.Format(status, report, colors)}\n{WithoutFindings($"{explanation}", report.Findings ?? [])}";
+                var details = StatusText.Format(status, report, colors, showWarnings: true);
+                return $"{details}\n{WithoutFindings($"{explanation}", report.Findings ?? [])}";
             }
 
             // The operator does not know the cluster, so Select throws an error that lists the known clusters.
@@ -166,7 +173,7 @@ internal static class ExplainCommand
         }
         catch (CommandException unanswered) when (canLook)
         {
-            await Console.Error.WriteLineAsync($"{unanswered.Message}. What follows is one look from here");
+            await Console.Error.WriteLineAsync($"{unanswered.Message}. Inspecting the cluster directly instead");
             return null;
         }
     }

@@ -44,7 +44,8 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
     {
         if (limit > 0 && (folder.Documents.Length > limit || !folder.Gone.IsEmpty))
         {
-            yield return $"Not checked: the limit for bulk changes ({limit} at once). plan --revision checks it.";
+            yield return $"Not checked: the limit on the number of clusters that one commit may change ({limit}). "
+            + "Use plan --revision to check this limit.";
         }
 
         var doubtful = folder.Documents.Where(entry => running.ContainsKey(entry.Cluster) && !IsOwn(folder.Place, entry)).ToList();
@@ -55,11 +56,12 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
 
         var why = folder.Place switch
         {
-            null => "The folder is in no clone of a repository that is known to be followed, so missing documents are not found either",
-            { IsGuessed: true } => "The folder's repository was not recognised by its URL, only guessed from the clusters that it defines",
-            _ => "The origin is another repository or entry of the configuration, which has to give it up first",
+            null => "The folder is not in a clone of a configured repository, so removed manifests cannot be detected either",
+            { IsGuessed: true } => "The folder matches no configured URL, so its repository was guessed from the cluster names",
+            _ => "Another repository or configuration entry is the current owner, so remove the manifest from there first",
         };
-        yield return $"Not checked: whether this repository may have {string.Join(", ", doubtful.Select(entry => entry.Cluster))}. {why}.";
+        var clusters = string.Join(", ", doubtful.Select(entry => entry.Cluster));
+        yield return $"Not checked: whether this repository may manage {clusters}. {why}.";
     }
 
     private static bool IsDefined(ClusterReportDto cluster) =>

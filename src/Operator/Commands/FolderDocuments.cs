@@ -19,7 +19,7 @@ internal sealed record FolderDocuments(
 {
     public static readonly Rule OutsideRule = new(
         "outside-path",
-        "A document is in a folder of the repository that the operator does not read (repositories[].path in its configuration)."
+        "A manifest is outside the folder that the operator reads, which is set by repositories[].path in the configuration."
     );
 
     /// <summary>The folder's location in a configured repository, or null if the folder is not in a configured repository.</summary>
@@ -94,7 +94,7 @@ internal sealed record FolderDocuments(
                         FindingSeverity.Warning,
                         document.Location,
                         "",
-                        $"the operator does not read this document: of the repository it reads {place.Followed}",
+                        $"the operator ignores this manifest, because it reads only {place.Followed} in this repository",
                         OutsideRule.Id,
                         document.Key
                     )),

@@ -84,7 +84,7 @@ internal static class FolderPlan
 
         if (isEmpty && !findings.Exists(finding => finding.Severity == FindingSeverity.Error))
         {
-            unknown.Add($"{path} has no document that defines a cluster, so that nothing was planned");
+            unknown.Add($"cannot create a plan: {path} contains no cluster manifests");
         }
 
         return new(answers, [.. findings.Distinct()])

@@ -17,16 +17,14 @@ internal static partial class InitCommand
         var templates = Templates(modules);
         var cluster = new Argument<string>("cluster")
         {
-            Description = "The new cluster: KIND/NAME such as etcd/orders, or KIND/NAMESPACE/NAME",
+            Description = "Name of the new cluster, as KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders",
         };
         var command = new OperatorCommand(
             "init",
-            $"""
-            Print documents of a new cluster, with comments, ready to be committed:
-
-              gitops-operator init {templates[0].Domain}/{templates[0].Name} > clusters/{templates[0].Name}.yaml
+            """
+            Print commented manifests for a new cluster. The output is ready to commit to Git.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "printed")
+            OperatorCommand.Exit(ExitCode.Success, "success")
         )
         {
             cluster,
@@ -53,14 +51,16 @@ internal static partial class InitCommand
     public static Command CreateSchema(ModuleFactory modules)
     {
         var templates = Templates(modules);
-        var kind = new Argument<string>("kind") { Description = $"Kind of clusters: {templates[0].Domain}" };
+        var kind = new Argument<string>("kind") { Description = $"Kind of cluster, such as {templates[0].Domain}" };
         var command = new OperatorCommand(
             "schema",
             """
-            Print the JSON Schema of a kind, which lets editors complete fields and mark mistakes. For the YAML language server,
-            name the schema file in the document's first line: # yaml-language-server: $schema=FILE
+            Print the JSON Schema for a kind of cluster. Editors use the schema to complete fields and highlight errors.
+
+            To use the schema with the YAML language server, add this comment as the first line of the manifest:
+            `# yaml-language-server: $schema=FILE`
             """,
-            OperatorCommand.Exit(ExitCode.Success, "printed")
+            OperatorCommand.Exit(ExitCode.Success, "success")
         )
         {
             kind,
@@ -72,7 +72,8 @@ internal static partial class InitCommand
                 var schema =
                     Find(templates, named).Schema?.Invoke()
                     ?? throw new CommandException(
-                        $"Documents of {named} are another operator's, whose project publishes their schemas; validate reads them, too"
+                        $"No schema is available for {named}, because these manifests use another operator's format. Download the schema "
+                        + "from that operator's project, or check the manifests with gitops-operator validate"
                     );
                 await parsed.InvocationConfiguration.Output.WriteAsync(schema.AsMemory(), cancellationToken);
                 return ExitCode.Success;
@@ -98,7 +99,7 @@ internal static partial class InitCommand
     private static DocumentTemplate Find(ImmutableArray<DocumentTemplate> templates, string domain) =>
         templates.FirstOrDefault(template => template.Domain == domain)
         ?? throw new CommandException(
-            $"There is no '{domain}' to begin with; there is {string.Join(", ", templates.Select(one => one.Domain))}"
+            $"Unknown kind '{domain}'. Supported kinds: {string.Join(", ", templates.Select(one => one.Domain))}"
         );
 
     [GeneratedRegex("(?<=^  )namespace: .*$", RegexOptions.Multiline)]

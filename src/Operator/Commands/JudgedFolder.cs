@@ -35,8 +35,8 @@ internal sealed record JudgedFolder(DesiredState State, ImmutableArray<string> R
         Repositories switch
         {
             [] => null,
-            [var guessed] when IsGuessed => $"Judged as repository {guessed}, which only fits best: the folder has no remote with a "
-                + "configured URL. Name its repository with --repository",
-            _ => $"Judged as repository {string.Join(" and ", Repositories)}",
+            [var guessed] when IsGuessed => $"Validated with the settings of repository {guessed}. This repository is a guess, because "
+            + "no Git remote of the folder matches a configured URL. Use --repository to specify the repository",
+            _ => $"Validated with the settings of repository {string.Join(" and repository ", Repositories)}",
         };
 }

@@ -18,7 +18,7 @@ namespace GitOpsOperator.Operator.Commands;
 internal sealed class LiveClusterSession : IAsyncDisposable
 {
     /// <summary>The message to print if the repositories are readable but define no clusters.</summary>
-    public const string NothingDefined = "No document of the configured repositories defines a cluster";
+    public const string NothingDefined = "The configured repositories contain no cluster manifests";
 
     private readonly ScratchFolder _scratch;
     private readonly ServiceProvider _services;
@@ -114,8 +114,8 @@ internal sealed class LiveClusterSession : IAsyncDisposable
                 if (!review.Status.Allowed)
                 {
                     var where = @namespace is null ? "all namespaces" : $"namespace {@namespace}";
-                    return $"this account may not list Secrets in {where}; grant it what deploy/plan/secrets.yaml has, or run the command "
-                        + "inside the cluster";
+                    return $"the current user cannot list Secrets in {where}. Grant the permissions in deploy/plan/secrets.yaml, or run "
+                    + "the command inside the Kubernetes cluster";
                 }
             }
             catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound)

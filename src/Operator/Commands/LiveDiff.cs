@@ -44,8 +44,8 @@ internal static class LiveDiff
                     continue;
                 }
 
-                var left = DescribeWaysOut(plan.Stop) ?? plan.Stop?.Reason ?? "gitops-operator plan shows the steps";
-                waiting.Add($"{document.Key}: it is not as git says yet: {left}");
+                var left = DescribeWaysOut(plan.Stop) ?? plan.Stop?.Reason ?? "run gitops-operator plan to see the remaining steps";
+                waiting.Add($"{document.Key}: not yet in sync with Git: {left}");
             }
             catch (SecretsDeniedException denied)
             {
@@ -63,7 +63,7 @@ internal static class LiveDiff
     }
 
     public static string DescribeRefusal(Blocker refusal) =>
-        $"what git says is refused [{refusal.Rule}]: {refusal.Reason}. {refusal.Remediation}";
+        $"the change in Git was refused [{refusal.Rule}]: {refusal.Reason}. {refusal.Remediation}";
 
     /// <summary>
     /// Returns true if the manifest in Git has been fully applied. The plan may still contain steps in that case, because the operator also

@@ -73,7 +73,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
         return Directory.Exists(path)
             ? ToDocuments(Render(mode ?? configured, new([.. _copy?.ReadRemotes() ?? []], Ref: null), followed: null))
-            : throw new FileNotFoundException($"{path}: there is no such file or folder");
+            : throw new FileNotFoundException($"{path}: no such file or directory");
     }
 
     /// <summary>
@@ -158,7 +158,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             RevisionFiles.Empty empty => new([], empty.Findings),
             RevisionFiles.BuildFailed failed => new([], [failed.Error]),
             RevisionFiles.Unusable unusable => throw new IOException(unusable.Message),
-            _ => throw new InvalidOperationException($"Unknown result of a reading: {files.GetType().Name}"),
+            _ => throw new InvalidOperationException($"Unknown read result: {files.GetType().Name}"),
         };
 
     /// <param name="Folder">The repository's configured folder, relative to the repository's root.</param>

@@ -22,29 +22,29 @@ internal static class PlanCommand
         var options = new PlanningOptions(modules);
         var path = new Argument<string?>("path")
         {
-            Description = "A folder with documents; default: the repositories of the configuration or of the running operator",
+            Description = "Folder with the manifests to plan. Defaults to the repositories of the configuration file or running operator",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var output = new Option<string>("--output", "-o")
         {
-            Description = "text, markdown or json; json-list prints only the list of plans",
+            Description = "Output format: text, markdown, json or json-list. The json-list format contains only the list of plans",
             DefaultValueFactory = _ => "text",
         };
         output.AcceptOnlyFromAmong("text", "markdown", "json", "json-list");
         var revision = new Option<string?>("--revision")
         {
-            Description = "A branch or ref, such as refs/heads/feature: show the plan for merging it, as in a pull request comment",
+            Description = "Show the plan for merging a branch or ref, such as refs/heads/feature, as in a pull request comment",
         };
-        var repository = new Option<string?>("--repository") { Description = "With --revision: which of several configured repositories" };
+        var repository = new Option<string?>("--repository") { Description = "Repository that --revision refers to" };
         var documentsOnly = new Option<bool>("--documents-only")
         {
-            Description = "With --revision: check the documents and show how they differ, without looking at live state",
+            Description = "Validate the manifests and show the changed fields without reading the live state. Requires --revision",
         };
         var whatIf = new Option<string?>("--what-if")
         {
             Description =
-                "Show a plan for each possible loss of a member with its data, a node, or a zone. Kinds of clusters that "
-                + "do not support this are left out",
+                "Simulate the loss of each member (including its data), node or zone, and show the resulting plans. Clusters that "
+                + "do not support this simulation are skipped",
         };
         whatIf.AcceptOnlyFromAmong([.. Losses.Keys]);
         var render = new RenderOption();
@@ -52,20 +52,21 @@ internal static class PlanCommand
         var command = new OperatorCommand(
             "plan",
             """
-            Show the steps that would bring every cluster to the state in git: members, voters, quorum before and after,
-            the effect on clients and what cannot be undone. Nothing is changed.
+            Show the steps that would make each cluster match Git. The plan shows the members, voting members and quorum
+            before and after, the impact on clients, and any irreversible steps. This command makes no changes.
 
-            Settings come from the running operator, unless a configuration overrides them. Without PATH and without a configuration,
-            the operator's own plans are shown. If no operator answers, the command says what it assumes.
+            The command uses the settings of the running operator, unless a configuration file overrides them. If you
+            specify neither PATH nor a configuration file, the command shows the operator's own plans. If the operator
+            does not respond, the command prints the settings that it assumes.
 
-            If PATH is in a Git checkout that lacks the commit that the operator follows, the output starts with a warning, because the
-            plan would appear to undo the missing commits. The JSON formats print the warning on standard error, and json also lists it
-            in the field warnings. The warning does not change the exit code.
+            If PATH is in a Git checkout that is behind the operator's current commit, the output starts with a warning,
+            because the plan would appear to undo the missing commits. The JSON formats print this warning to standard
+            error. The json format also lists it in the "warnings" field. The warning does not affect the exit code.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "nothing to do"),
-            OperatorCommand.Exit(ExitCode.Changes, "changes"),
+            OperatorCommand.Exit(ExitCode.Success, "no changes"),
+            OperatorCommand.Exit(ExitCode.Changes, "changes planned"),
             OperatorCommand.Exit(ExitCode.Progressing, "progressing"),
-            OperatorCommand.Exit(ExitCode.Blocked, "errors in documents or an approval is missing"),
+            OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid or an approval is missing"),
             OperatorCommand.Exit(ExitCode.Unmanaged, "a cluster is no longer managed")
         )
         {
@@ -82,15 +83,15 @@ internal static class PlanCommand
         {
             if (parsed.GetValue(revision) is null && (parsed.GetValue(repository) is not null || parsed.GetValue(documentsOnly)))
             {
-                parsed.AddError("--repository and --documents-only go with --revision");
+                parsed.AddError("--repository and --documents-only require --revision");
             }
             else if (parsed.GetValue(revision) is not null && parsed.GetValue(path) is not null)
             {
-                parsed.AddError("Give a folder or --revision, not both");
+                parsed.AddError("specify either a folder or --revision, but not both");
             }
             else if (parsed.GetValue(revision) is not null && parsed.GetValue(whatIf) is not null)
             {
-                parsed.AddError("--what-if is about what is in force or in a folder; leave --revision out");
+                parsed.AddError("cannot combine --what-if with --revision. Use --what-if with the current commit or a folder");
             }
             else if (parsed.GetValue(render) is not null && parsed.GetValue(path) is null)
             {

@@ -96,7 +96,7 @@ internal sealed class PlanningOptions(ModuleFactory modules)
                 return await ReadOverAsync(parsed, settings, running);
             }
 
-            missing = $"The operator {running.Name} does not say its settings, as it is older than this program";
+            missing = $"Cannot read the settings of operator {running.Name}, because the operator is older than this CLI";
         }
         catch (CommandException unanswered)
         {
@@ -113,8 +113,8 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         if (differing.Count > 0)
         {
             await Console.Error.WriteLineAsync(
-                $"{configuration.File} differs from the settings of the operator {running.Name} in {string.Join(", ", differing)}; "
-                    + "the file holds"
+                $"{configuration.File} differs from the settings of the operator {running.Name} in {string.Join(", ", differing)}. "
+                + "The values in the file take precedence"
             );
         }
 
@@ -132,7 +132,7 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         if (assumed.Count > 0)
         {
             var options = assumed.SelectMany(section => section.Assumed.Select(option => $"{section.Section}.{option}: true"));
-            await Console.Error.WriteLineAsync($"{missing.TrimEnd('.')}. Assumed instead: {string.Join(", ", options)}");
+            await Console.Error.WriteLineAsync($"{missing.TrimEnd('.')}. Assuming these settings: {string.Join(", ", options)}");
         }
 
         // Include the operator ID, because the objects of managed clusters are labeled with that ID.

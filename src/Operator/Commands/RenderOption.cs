@@ -12,8 +12,8 @@ internal sealed class RenderOption : Option<string?>
         : base("--render")
     {
         Description =
-            "How to read the folder. kustomize builds Kustomize folders and follows Flux and Argo CD. plain reads every YAML file as it "
-            + "is. Default: the repository's setting, or kustomize";
+            "How to read the folder. Use kustomize to build Kustomize folders and follow Flux and Argo CD references. Use plain to read "
+            + "each YAML file unchanged. Defaults to the repository's setting, or to kustomize";
         AcceptOnlyFromAmong("kustomize", "plain");
     }
 

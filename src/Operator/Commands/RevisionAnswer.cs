@@ -65,7 +65,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
     private IEnumerable<string> Unplanned =>
         Review
             .Clusters.Where(cluster => cluster.Error is not null)
-            .Select(cluster => $"{cluster.Cluster} was not planned: {cluster.Error}");
+            .Select(cluster => $"cannot plan {cluster.Cluster}: {cluster.Error}");
 
     private static ExitCode CodeOf(ClusterReview cluster) =>
         cluster switch
@@ -134,7 +134,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
             field switch
             {
                 { Was: null } => $"{field.Path}: {field.Becomes}",
-                { Becomes: null } => $"{field.Path} goes, which was {field.Was}",
+                { Becomes: null } => $"{field.Path} removed (was {field.Was})",
                 _ => $"{field.Path} {field.Was} -> {field.Becomes}",
             }
         );

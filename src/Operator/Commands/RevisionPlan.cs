@@ -39,7 +39,7 @@ internal static class RevisionPlan
         var head = await FetchAsync(mirror, revision, cancellationToken);
         if (documentsOnly)
         {
-            return await ReviewAsync(new NoClusters(), "only the documents were asked for");
+            return await ReviewAsync(new NoClusters(), "--documents-only was specified");
         }
 
         await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
@@ -78,11 +78,12 @@ internal static class RevisionPlan
         {
             (null, [var only]) => only,
             (null, var several) => throw new ConfigurationException([
-                $"--revision is about one repository and {several.Count} are configured; name it with --repository",
+                $"--revision requires a single repository, but {several.Count} are configured. Select a repository with --repository",
             ]),
             (_, var all) => all.FirstOrDefault(repository => repository.Name == name)
                 ?? throw new ConfigurationException([
-                    $"--repository {name}: not configured; configured: {string.Join(", ", all.Select(repository => repository.Name))}",
+                    $"--repository: unknown repository {name}. Configured repositories: "
+                    + string.Join(", ", all.Select(repository => repository.Name)),
                 ]),
         };
 
@@ -120,15 +121,15 @@ internal static class RevisionPlan
             ClusterDocument document,
             DocumentSource source,
             CancellationToken cancellationToken
-        ) => throw new InvalidOperationException("Live state is not looked at");
+        ) => throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
         public string? Followed => null;
 
         public IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters) =>
-            throw new InvalidOperationException("Live state is not looked at");
+            throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
         public Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
-            throw new InvalidOperationException("Live state was not to be looked at");
+            throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
         public Task<string?> FindHeldAtAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 

@@ -35,13 +35,13 @@ internal static class RootCommandFactory
     private static RootCommand Own(ModuleFactory modules) =>
         new(
             """
-            Keeps stateful clusters on Kubernetes as a git repository says, one safe step at a time.
+            Manage etcd, Prometheus and Alertmanager on Kubernetes from a Git repository.
 
-            A first look, without a cluster:
-              gitops-operator validate examples/repo
-              make demo, in a checkout of the project
+            To try it without Kubernetes, run "gitops-operator validate examples/repo" or
+            "make demo" in a checkout of the project.
 
-            All commands share one scheme of exit codes, docs/cli.md: 0 nothing to do, 1 changes, 2 error, 3 progressing, 4 blocked.
+            Exit codes: 0 success, 1 changes found, 2 error, 3 progressing, 4 blocked,
+            5 cluster no longer managed. See docs/cli.md for details.
             """
         )
         {

@@ -15,9 +15,9 @@ internal static class RunCommand
         var command = new OperatorCommand(
             "run",
             """
-            Poll the configured repositories and reconcile every cluster, until stopped.
+            Run the operator. It polls the configured repositories and reconciles every cluster until you stop it.
 
-            SIGTERM stops it after the current step. Killing it is safe.
+            On SIGTERM, the operator finishes the current step and exits. It is also safe to kill the process.
             """,
             OperatorCommand.Exit(ExitCode.Success, "stopped")
         );

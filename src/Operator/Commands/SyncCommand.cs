@@ -27,9 +27,9 @@ internal static class SyncCommand
         var command = new OperatorCommand(
             "sync",
             """
-            Read the configured repositories once, reconcile every cluster, write the status back, and exit.
+            Read the configured repositories once, reconcile every cluster, write the status to Git, and exit.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "all converged"),
+            OperatorCommand.Exit(ExitCode.Success, "all clusters converged"),
             OperatorCommand.Exit(ExitCode.Progressing, "progressing"),
             OperatorCommand.Exit(ExitCode.Blocked, "blocked")
         )
@@ -75,8 +75,8 @@ internal static class SyncCommand
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new IOException(
-                "Another operator with the same id manages this cluster; let it do so, or stop it first "
-                    + "(see the line about the lease above)"
+                "Cannot acquire the Lease, because another operator with the same ID is active in this Kubernetes cluster. "
+                + "Let that operator reconcile the clusters, or stop it and try again. See the Lease message above for details"
             );
         }
     }
@@ -110,7 +110,7 @@ internal static class SyncCommand
         {
             Console.WriteLine(
                 MarkdownText.Printable(
-                    $"{report.Cluster}: {report.Phase}: {report.Summary}{(report.Doing.Length > 0 ? $"; {report.Doing}" : "")}"
+                    $"{report.Cluster}: {report.Phase}: {report.Summary}{(report.Doing.Length > 0 ? $", {report.Doing}" : "")}"
                 )
             );
             if (report.Blocker is { } blocker)
@@ -127,7 +127,7 @@ internal static class SyncCommand
             .ToList();
         foreach (var cluster in unseen)
         {
-            Console.WriteLine($"{cluster}: not looked at");
+            Console.WriteLine($"{cluster}: not reconciled yet");
         }
 
         foreach (var fault in reports.SelectMany(report => report.LeftOut))

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.Commands;
 /// <summary>Formats the message that is shown instead of a plan when a cluster's manifest has been removed.</summary>
 internal static class UnmanagedText
 {
-    private const string Outcome = "no longer in git: keeps running, and is no longer managed";
+    private const string Outcome = "removed from Git: the cluster keeps running but is no longer managed";
 
     public static string Write(ClusterKey cluster) => $"{cluster}\n  {Outcome}\n";
 

@@ -47,7 +47,7 @@ internal static partial class UsageError
         var positional = command.Subcommands.Count > 0 ? "command" : "argument";
         var what = isOption ? "option" : positional;
         return $"unknown {what} '{token}'"
-            + (NearestName.Find(token, [.. known]) is { Length: > 0 } nearest ? $"; did you mean {nearest}?" : "");
+            + (NearestName.Find(token, [.. known]) is { Length: > 0 } nearest ? $". Did you mean {nearest}?" : "");
     }
 
     [GeneratedRegex(@"\s+")]

@@ -16,46 +16,46 @@ internal static class ValidateCommand
 {
     public static Command Create(ModuleFactory modules)
     {
-        var path = new Argument<string>("path") { Description = "A folder with documents, or one file" };
+        var path = new Argument<string>("path") { Description = "Folder or file with the manifests to validate" };
         var known = modules();
         var groups = Modules.GroupsOfOthers(known);
         var checks = known.Select(module => module.Check).OfType<IDocumentCheck>().ToImmutableArray();
         var alsoRead = new Option<string[]>("--also-read")
         {
-            Description = "API group of another operator whose documents are read too, like alsoRead in the configuration",
+            Description = "Also validate manifests in this API group of another operator. Equivalent to alsoRead in the configuration",
             HelpName = "GROUP",
         };
         alsoRead.AcceptOnlyFromAmong([.. groups]);
         var config = new Option<string?>("--config", "-c")
         {
             Description =
-                "Operator configuration: manifests that it forbids are errors, and manifests that it ignores are warnings. "
-                + "Its token, key and kubeconfig files do not have to exist",
+                "Operator configuration file to validate against. Forbidden manifests are reported as errors, and ignored manifests as "
+                + "warnings. The token, key and kubeconfig files in the configuration do not have to exist",
         };
         var repository = new Option<string?>("--repository")
         {
             Description =
-                "With --config: the repository whose allow and limits apply; default: the one whose URL is a remote of the folder, or "
-                + "else the one that fits best",
+                "Apply the allow and limits settings of this repository. Requires --config. Defaults to the repository that matches a "
+                + "Git remote of the folder, or otherwise to the repository that produces the fewest errors",
         };
-        var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
+        var output = new Option<string>("--output", "-o") { Description = "Output format: text, json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
         var render = new RenderOption();
         var color = new ColorOption();
         var command = new OperatorCommand(
             "validate",
             """
-            Check documents without a cluster, for a person or a CI job.
+            Check manifests for errors, locally or in a CI job. This command does not need a Kubernetes cluster.
 
-            Every finding is one line, path:line:column: error|warning: field: message [rule].
-            The last line counts clusters, monitors, rules and receivers. Each manifest counts once, however many entries it contains.
-            JSON output has the same numbers in the field counts.
+            Each problem is printed on one line in this format: `path:line:column: error|warning: field: message [rule]`.
+            The last line shows the number of clusters, monitors, rules and receivers. Each manifest counts once, even if
+            it contains several entries. JSON output has the same numbers in the "counts" field.
 
-            A file that is empty or contains only manifests of other tools is valid, so a pre-commit hook can pass any YAML file.
-            A folder without any supported manifest exits with 2, because its path is probably wrong.
+            A file that is empty or contains only manifests for other tools is valid, so a pre-commit hook can pass any
+            YAML file. If a folder contains no supported manifests, the exit code is 2, because the path is probably wrong.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "without errors"),
-            OperatorCommand.Exit(ExitCode.Blocked, "errors in documents")
+            OperatorCommand.Exit(ExitCode.Success, "no errors"),
+            OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid")
         )
         {
             path,
@@ -70,7 +70,7 @@ internal static class ValidateCommand
         {
             if (parsed.GetValue(repository) is not null && parsed.GetValue(config) is null)
             {
-                parsed.AddError("--repository goes with --config");
+                parsed.AddError("--repository requires --config");
             }
         });
         foreach (var option in checks.SelectMany(check => check.Options))
@@ -128,7 +128,9 @@ internal static class ValidateCommand
         var (read, outside) = FolderDocuments.Divide(folder.Read(configuration, place), place, [.. kinds]);
         if (repository is not null && read.Files.IsEmpty && !outside.IsEmpty)
         {
-            throw new ConfigurationException([$"--repository {repository}: it reads {place!.Followed}, and {path} has no document there"]);
+            throw new ConfigurationException([
+            $"--repository {repository}: {path} has no manifests under {place!.Followed}, the repository's configured path",
+            ]);
         }
 
         // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
@@ -176,13 +178,13 @@ internal static class ValidateCommand
         // passes every changed file.
         if (Directory.Exists(path) && findings.IsEmpty && state.Documents.Length + state.Parts.Length == 0)
         {
-            await Console.Error.WriteLineAsync($"no supported manifests in the folder {path}, so nothing was checked. Check the path");
+            await Console.Error.WriteLineAsync($"cannot validate {path}: the folder contains no supported manifests. Check the path");
             return ExitCode.Error;
         }
 
         if (read.Files.IsEmpty && !outside.IsEmpty)
         {
-            await Console.Error.WriteLineAsync($"{path} is nothing that the operator reads, so that nothing was checked");
+            await Console.Error.WriteLineAsync($"cannot validate {path}: the path is outside the folders that the operator reads");
             return ExitCode.Error;
         }
 

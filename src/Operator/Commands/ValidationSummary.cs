@@ -35,7 +35,7 @@ internal sealed class ValidationSummary(
             .ToArray();
         return $"{Join(valid)} in {ReviewMessages.Count(_files, "file")}: "
             + $"{ReviewMessages.Count(_errors.Length, "error")}, {ReviewMessages.Count(Warnings, "warning")}"
-            + (invalid.Length == 0 ? "" : $"; not counted: {Join(invalid)}");
+            + (invalid.Length == 0 ? "" : $" (not counted: {Join(invalid)})");
     }
 
     public JsonObject ToJson()

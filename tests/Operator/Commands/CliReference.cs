@@ -3,11 +3,12 @@ using System.Text;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Operator.Commands.Help;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>Generates docs/cli.md from the descriptions, arguments, options and exit codes of the commands.</summary>
+/// <summary>Generates docs/cli.md from the descriptions, examples, arguments, options and exit codes of the commands.</summary>
 internal static partial class CliReference
 {
     /// <summary>The options that the page lists once. A command that describes one of them differently keeps its own row.</summary>
@@ -103,6 +104,11 @@ internal static partial class CliReference
         text.Append(
             $"\n## `{string.Join(' ', ["gitops-operator", command.Name, .. arguments])}`\n\n{((OperatorCommand)command).Text.Trim()}\n"
         );
+        if (CommandCatalog.Find(command.Name) is { } entry)
+        {
+            text.Append($"\n```sh\n{entry.Example}\n```\n");
+        }
+
         var rows = command
             .Arguments.Select(argument => $"| `{Upper(argument.Name)}` | {Cell(argument.Description)} |\n")
             .Concat(command.Options.Select(Row).Where(row => !common.Contains(row)))

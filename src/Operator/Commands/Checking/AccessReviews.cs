@@ -15,7 +15,7 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
 {
     private const int AtOnce = 8;
 
-    public string Who => account is null ? "this account" : $"the service account {account}";
+    public string Who => account is null ? "the current user" : $"the service account {account}";
 
     /// <summary>Returns true if the request for an access review failed, so the API server did not evaluate the permission.</summary>
     public static bool IsUnanswered(HttpOperationException error) =>
@@ -24,8 +24,8 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
     public CheckResult Unanswered(string check, HttpOperationException error) =>
         CheckResult.Warning(
             check,
-            $"the API server does not say what {Who} may do ({(int)error.Response.StatusCode})",
-            "Ask as somebody who may, or compare its roles with deploy/rbac.yaml"
+            $"cannot check the permissions of {Who}: the API server returned HTTP {(int)error.Response.StatusCode}",
+            "Run the command as a user who can create access reviews, or compare the account's roles with deploy/rbac.yaml"
         );
 
     /// <exception cref="HttpOperationException">The API server rejected an access review.</exception>

@@ -18,28 +18,30 @@ internal static class CheckCommand
     public static Command Create(ModuleFactory modules)
     {
         var options = new ConfigurationOptions(modules);
-        var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
+        var output = new Option<string>("--output", "-o") { Description = "Output format: text, json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
         var account = new Option<string?>("--service-account")
         {
             Description =
-                "NAMESPACE/NAME of the account whose permissions are checked, such as gitops-operator-system/gitops-operator; default: "
-                + "whoever runs the command",
+                "Check the permissions of this service account. Use NAMESPACE/NAME, such as gitops-operator-system/gitops-operator. "
+                + "Defaults to the current user",
         };
         account.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<string?>() is { } named && named.Split('/') is not [{ Length: > 0 }, { Length: > 0 }])
             {
-                result.AddError($"--service-account: '{named}' is not NAMESPACE/NAME");
+                result.AddError($"--service-account: invalid value '{named}'. Use NAMESPACE/NAME");
             }
         });
         var color = new ColorOption();
         var command = new OperatorCommand(
             "check",
             """
-            Check the operator's prerequisites, before or after installation: the API server, the permissions of the operator and of
-            the teams' accounts, namespaces, definitions, members, promtool and amtool, repositories, forges, and whether the operator
-            answers. Each check prints one line, with what to do. Nothing is changed. Repositories are checked only with a configuration.
+            Check the operator's prerequisites, before or after installation. This command makes no changes.
+
+            The checks cover the API server, the permissions of the operator and of team service accounts, namespaces,
+            CRDs, connectivity to members, promtool, amtool, repositories, Git providers and the running operator. Each
+            check prints one line, with a suggested fix if it fails. Repository checks require a configuration file.
             """,
             OperatorCommand.Exit(ExitCode.Success, "no errors"),
             OperatorCommand.Exit(ExitCode.Blocked, "a prerequisite is missing")
@@ -160,17 +162,17 @@ internal static class CheckCommand
             return (
                 configuration,
                 configuration.File is { } file
-                    ? CheckResult.Ok(Check, $"{file} can be used")
+                    ? CheckResult.Ok(Check, $"{file} is valid")
                     : CheckResult.Warning(
                         Check,
                         $"{options.PathIn(parsed)} does not exist",
-                        "Name one by --config to have its repositories looked at"
+                        "To check repositories, specify a configuration file with --config"
                     )
             );
         }
         catch (ConfigurationException e)
         {
-            return (null, CheckResult.Error(Check, string.Join("; ", e.Errors), "Correct it; nothing else was looked at"));
+            return (null, CheckResult.Error(Check, string.Join("; ", e.Errors), "Correct the configuration. Other checks were skipped"));
         }
     }
 
@@ -183,16 +185,16 @@ internal static class CheckCommand
             var status = await running.ReadAsync(cancellationToken);
             var clusters = ReviewMessages.Count((status.Clusters ?? []).Count, "cluster");
             return status.Operator?.Stopped is { } stopped
-                ? CheckResult.Warning(Check, stopped, "Have it go on by gitops-operator resume")
-                : CheckResult.Ok(Check, $"version {status.Operator?.Version} answers and knows {clusters}");
+                ? CheckResult.Warning(Check, stopped, "To resume the operator, run gitops-operator resume")
+                : CheckResult.Ok(Check, $"version {status.Operator?.Version} is running and reports {clusters}");
         }
         catch (NoOperatorException)
         {
-            return CheckResult.Warning(Check, $"{running.Name} has not run in this cluster yet", "Install it: kubectl apply -k deploy");
+            return CheckResult.Warning(Check, $"{running.Name} has never run in this Kubernetes cluster", ClusterChecks.InstallHint);
         }
         catch (CommandException e)
         {
-            return CheckResult.Error(Check, e.Message, "See its log: gitops-operator logs");
+            return CheckResult.Error(Check, e.Message, "To view the operator's logs, run gitops-operator logs");
         }
     }
 }

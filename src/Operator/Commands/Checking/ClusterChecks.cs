@@ -12,6 +12,8 @@ namespace GitOpsOperator.Operator.Commands.Checking;
 /// <param name="account">The service account whose permissions are checked, as <c>NAMESPACE/NAME</c>. Null means the current user.</param>
 internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration configuration, string? account)
 {
+    public const string InstallHint = "To install the operator, run kubectl apply -k deploy";
+
     private const string Server = "api-server";
 
     /// <summary>Checks that the API server responds. All other Kubernetes checks depend on this check.</summary>
@@ -20,8 +22,8 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
         try
         {
             return await ApiServerProbe.AskAsync(client, TimeProvider.System, cancellationToken) is { Length: > 0 } version
-                ? CheckResult.Ok(Server, $"{client.BaseUri} is Kubernetes {version}")
-                : CheckResult.Warning(Server, $"{client.BaseUri} does not say its version", "Check the account of the kubeconfig");
+                ? CheckResult.Ok(Server, $"{client.BaseUri} runs Kubernetes {version}")
+                : CheckResult.Warning(Server, $"cannot read the version of {client.BaseUri}", "Check the credentials in the kubeconfig");
         }
         catch (IOException unanswered)
         {
@@ -62,17 +64,17 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
         try
         {
             await client.CoreV1.ReadNamespaceAsync(@namespace, cancellationToken: cancellationToken);
-            return CheckResult.Ok(check, "is there");
+            return CheckResult.Ok(check, "exists");
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
         {
             return isHome
-                ? CheckResult.Warning(check, "does not exist, and the operator is to run there", "Install it: kubectl apply -k deploy")
-                : CheckResult.Error(check, "does not exist, and the configuration names it", "Make it, or take it out of namespaces");
+                ? CheckResult.Warning(check, "the operator's namespace does not exist", InstallHint)
+                : CheckResult.Error(check, "does not exist", "Create the namespace, or remove it from the namespaces setting");
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            return CheckResult.Ok(check, "may not be seen by this account, nor need it be");
+            return CheckResult.Ok(check, "not checked, because the current user cannot read the namespace. This permission is optional");
         }
     }
 
@@ -92,7 +94,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
         {
             return CheckResult.Warning(
                 Check,
-                "gitops-operator.dev is not defined, so that kubectl get shows no clusters",
+                "the gitops-operator.dev CRDs are not installed, so kubectl get cannot show clusters",
                 "Apply deploy/definitions.yaml"
             );
         }

@@ -32,8 +32,8 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
         {
             return CheckResult.Warning(
                 Check,
-                $"pods of all namespaces cannot be listed ({(int)refused.Response.StatusCode})",
-                "Whether members are reached was not looked at"
+                $"cannot list pods in all namespaces (HTTP {(int)refused.Response.StatusCode})",
+                "The connectivity check was skipped"
             );
         }
 
@@ -44,7 +44,7 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
             .ToList();
         if (asked.Count == 0)
         {
-            return CheckResult.Ok(Check, "there are none yet");
+            return CheckResult.Ok(Check, "no members exist yet");
         }
 
         using var connections = KubernetesAccess.PodsOf(client, configuration.Kubeconfig, configuration.Context, TimeProvider.System);
@@ -69,13 +69,13 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
     {
         if (unreached.Count == 0)
         {
-            return CheckResult.Ok(Check, $"one was asked in each of {clusters}, and takes connections");
+            return CheckResult.Ok(Check, $"connected to one member per cluster ({clusters} tested)");
         }
 
-        var message = $"in {unreached.Count} of {clusters} the one that was asked takes no connection: {string.Join("; ", unreached)}";
+        var message = $"cannot connect to the tested member in {unreached.Count} of {clusters}: {string.Join("; ", unreached)}";
         return LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig)
-            ? CheckResult.Error(Check, message, "Look at the pods, and at network policies between them and the operator")
-            : CheckResult.Warning(Check, message, "The operator reaches them another way than this machine: run check in its pod");
+            ? CheckResult.Error(Check, message, "Check the pods and any network policies between the pods and the operator")
+            : CheckResult.Warning(Check, message, "The operator uses a different network path, so run this check in the operator's pod");
     }
 
     private static int? PortOf(V1Pod pod) => pod.Spec.Containers[0].Ports?.FirstOrDefault()?.ContainerPort;
@@ -105,7 +105,7 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"no answer within {PodConnections.Deadline.TotalSeconds:0} s";
+            return $"no response within {PodConnections.Deadline.TotalSeconds:0} s";
         }
     }
 }

@@ -28,8 +28,8 @@ internal static class RepositoryChecks
             {
                 yield return CheckResult.Warning(
                     $"repository {repository.Name}",
-                    $"{repository.Url} was not looked at: {file} is there in the operator's pod alone",
-                    "Once it is installed, ask there: kubectl -n gitops-operator-system exec deployment/gitops-operator -- "
+                    $"cannot check {repository.Url}, because {file} exists only in the operator's pod",
+                    "After installation, run the check in the pod: kubectl -n gitops-operator-system exec deployment/gitops-operator -- "
                         + "/app/gitops-operator check --config /etc/gitops-operator/config.yaml"
                 );
                 continue;
@@ -82,7 +82,7 @@ internal static class RepositoryChecks
             network,
             time
         );
-        const string UntilThen = "Until then its clusters stay as they are";
+        const string UntilThen = "Until this error is fixed, the operator cannot apply changes from this repository";
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed { Error: var error })
         {
             return [CheckResult.Error(check, error.Message, UntilThen)];
@@ -96,10 +96,10 @@ internal static class RepositoryChecks
                 CheckResult.Ok(check, $"{repository.Url} {repository.Ref} is at {mirror.Revision}"),
                 .. FindUnusedPatterns(configuration, repository, read)
                     .Select(finding =>
-                        CheckResult.Warning(check, $"{finding.Field}: {finding.Message}", "Until then nothing is protected by it")
+                        CheckResult.Warning(check, $"{finding.Field}: {finding.Message}", "This setting currently has no effect")
                     ),
             ],
-            _ => throw new InvalidOperationException("A kind of reading that is not known here"),
+            _ => throw new InvalidOperationException("Unknown result from reading the repository"),
         };
     }
 
@@ -133,11 +133,11 @@ internal static class RepositoryChecks
         try
         {
             await SigningKey.SignAsync(author.SigningKeyFile, "a trial", cancellationToken);
-            return CheckResult.Ok(check, $"commits of {author.Email} are signed by the key in {author.SigningKeyFile}");
+            return CheckResult.Ok(check, $"commits by {author.Email} are signed with the key in {author.SigningKeyFile}");
         }
         catch (IOException e)
         {
-            return CheckResult.Error(check, e.Message, "Until then no status is written to git");
+            return CheckResult.Error(check, e.Message, "Until this error is fixed, the operator cannot write the status to Git");
         }
     }
 
@@ -156,11 +156,11 @@ internal static class RepositoryChecks
         try
         {
             var open = (await ForgeFactory.Open(options, TimeProvider.System).ListOpenAsync(branch, cancellationToken)).Into(branch);
-            return CheckResult.Ok(check, $"{options.Api} shows {open.Count} open pull requests of {options.Repository} to its token");
+            return CheckResult.Ok(check, $"the token can list pull requests for {options.Repository} at {options.Api} ({open.Count} open)");
         }
         catch (ForgeException e)
         {
-            return CheckResult.Error(check, e.Message, "Until then pull requests get no plan");
+            return CheckResult.Error(check, e.Message, "Until this error is fixed, the operator cannot post plans on pull requests");
         }
     }
 }

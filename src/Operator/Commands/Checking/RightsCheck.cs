@@ -25,7 +25,7 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
 
         if (denied.Count == 0)
         {
-            return [CheckResult.Ok(Check, $"{reviews.Who} has all {asked.Count} of {string.Join(" and ", files)}")];
+            return [CheckResult.Ok(Check, $"{reviews.Who} has all {asked.Count} permissions in {string.Join(" and ", files)}")];
         }
 
         return
@@ -45,7 +45,7 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
         return new(
             IsOptional(right) ? CheckSeverity.Warning : CheckSeverity.Error,
             Check,
-            $"{reviews.Who} may not {AccessReviews.Format(denied, right.FullResource)} in {right.Namespace ?? "all namespaces"}",
+            $"{reviews.Who} cannot {AccessReviews.Format(denied, right.FullResource)} in {right.Namespace ?? "all namespaces"}",
             RemedyFor(file, right.Namespace)
         );
     }
@@ -62,14 +62,14 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
     /// </summary>
     private string RemedyFor(string file, string? @namespace)
     {
-        var remedy = $"Apply {file}, which says what for";
+        var remedy = $"Apply {file}, which explains each permission";
         if (@namespace is null || !configuration.Namespaces.Contains(@namespace))
         {
             return remedy;
         }
 
         var part = file.Split('/') is [_, var folder, _] ? $"-{folder}" : "";
-        return $"{remedy}, and deploy/namespaced/access{part}.yaml in {@namespace}";
+        return $"{remedy}. Also apply deploy/namespaced/access{part}.yaml in namespace {@namespace}";
     }
 
     /// <summary>

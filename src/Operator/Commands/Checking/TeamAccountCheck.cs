@@ -68,8 +68,8 @@ internal sealed class TeamAccountCheck(
         new(
             operatorAccount is null ? CheckSeverity.Warning : CheckSeverity.Error,
             _check,
-            $"{_operator.Who} may not impersonate {_team.Who}",
-            $"Let the operator speak for it: kubectl -n {_home} create role impersonate-{_name} --verb=impersonate "
+            $"{_operator.Who} lacks permission to impersonate {_team.Who}",
+            $"Grant the operator this permission: kubectl -n {_home} create role impersonate-{_name} --verb=impersonate "
                 + $"--resource=serviceaccounts --resource-name={_name} && kubectl -n {_home} create rolebinding impersonate-{_name} "
                 + $"--role=impersonate-{_name} --serviceaccount={_operatorSubject}"
         );
@@ -81,7 +81,7 @@ internal sealed class TeamAccountCheck(
     private CheckResult AllIsGiven(List<string> namespaces) =>
         CheckResult.Ok(
             _check,
-            $"{_operator.Who} may impersonate {_team.Who}, which has all that its clusters need in {string.Join(", ", namespaces)}"
+            $"{_operator.Who} can impersonate {_team.Who}, which has all required permissions in {string.Join(", ", namespaces)}"
         );
 
     /// <summary>
@@ -95,7 +95,7 @@ internal sealed class TeamAccountCheck(
         {
             if (await IsMissingAsync(client.CoreV1.ReadNamespaceAsync(space, cancellationToken: cancellationToken)))
             {
-                missing.Add(CheckResult.Warning(_check, $"there is no namespace {space}", $"Create it: kubectl create namespace {space}"));
+                missing.Add(CheckResult.Warning(_check, $"missing namespace {space}", $"Create it: kubectl create namespace {space}"));
             }
         }
 
@@ -104,7 +104,7 @@ internal sealed class TeamAccountCheck(
             missing.Add(
                 CheckResult.Warning(
                     _check,
-                    $"{_team.Who} does not exist, though roles that name it apply",
+                    $"{_team.Who} does not exist, although its role bindings still take effect",
                     $"Create it: kubectl -n {_home} create serviceaccount {_name}"
                 )
             );
@@ -133,8 +133,8 @@ internal sealed class TeamAccountCheck(
     private CheckResult NoNamespace() =>
         CheckResult.Warning(
             _check,
-            $"the rights of {_team.Who} were not checked: no namespace of the team was found",
-            "Name its namespaces in allow.namespaces, or run check with an account that may list them once they exist"
+            $"cannot check the permissions of {_team.Who}, because no namespace was found for the team",
+            "Add the team's namespaces to allow.namespaces, or create them and run the check as a user who can list namespaces"
         );
 
     private async Task<IReadOnlyList<CheckResult>> CheckRightsAsync(List<string> namespaces, CancellationToken cancellationToken)
@@ -176,8 +176,8 @@ internal sealed class TeamAccountCheck(
         return new(
             file == RoleFiles.Common ? CheckSeverity.Error : CheckSeverity.Warning,
             _check,
-            $"in {space} {_team.Who} may not {string.Join("; ", rights)}",
-            $"Give it what {file} is for: kubectl -n {space} create rolebinding {_name}-{role} --clusterrole={role} "
+            $"{_team.Who} lacks these permissions in namespace {space}: {string.Join("; ", rights)}",
+            $"Grant the permissions in {file}: kubectl -n {space} create rolebinding {_name}-{role} --clusterrole={role} "
                 + $"--serviceaccount={_home}:{_name}"
         );
     }

@@ -13,7 +13,7 @@ internal static class ToolCheck
             ? CheckResult.Ok(tool.Program, $"{string.Join(", ", versions)} in {tool.Folder}")
             : CheckResult.Warning(
                 tool.Program,
-                $"{tool.Folder} has no VERSION/{tool.Program}, so that configurations are not read before they are used",
-                $"It is in the operator's own pods; elsewhere name its folder by {module.Options?.Section}.{tool.Program}"
+                $"cannot find VERSION/{tool.Program} in {tool.Folder}, so configurations are not validated before use",
+                $"The operator's image includes this tool. Elsewhere, set {module.Options?.Section}.{tool.Program} to the tool's folder"
             );
 }

@@ -39,17 +39,19 @@ internal static class CompletionCommand
 
     public static Command Create()
     {
-        var shell = new Argument<string>("shell") { Description = "bash, zsh or fish" };
+        var shell = new Argument<string>("shell") { Description = "Shell to generate the script for: bash, zsh or fish" };
         shell.AcceptOnlyFromAmong("bash", "zsh", "fish");
         var command = new OperatorCommand(
             "completion",
             """
-            Print a shell completion script for commands, options and cluster names. The names come from the running operator:
-              bash: source <(gitops-operator completion bash), in ~/.bashrc
-              zsh:  source <(gitops-operator completion zsh), in ~/.zshrc after compinit
-              fish: gitops-operator completion fish > ~/.config/fish/completions/gitops-operator.fish
+            Print a shell script that completes commands, options and cluster names. The script fetches cluster names
+            from the running operator. To enable completion:
+
+            - bash: add `source <(gitops-operator completion bash)` to ~/.bashrc.
+            - zsh: add `source <(gitops-operator completion zsh)` to ~/.zshrc, after compinit.
+            - fish: run `gitops-operator completion fish > ~/.config/fish/completions/gitops-operator.fish`.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "printed")
+            OperatorCommand.Exit(ExitCode.Success, "success")
         )
         {
             shell,

@@ -14,6 +14,8 @@ internal sealed class ClusterArgument
     /// <summary>The name of the argument. Shell completion suggests cluster names for any argument with this name.</summary>
     public const string Name = "cluster";
 
+    public const string Syntax = "Cluster name as KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders";
+
     private readonly Argument<string?> _cluster;
 
     private readonly Option<string?> _namespace = new("--namespace", "-n") { Description = "Namespace of the cluster" };
@@ -22,7 +24,7 @@ internal sealed class ClusterArgument
     public ClusterArgument(string? otherwise) =>
         _cluster = new(Name)
         {
-            Description = "KIND/NAME such as etcd/orders, or KIND/NAMESPACE/NAME" + (otherwise is null ? "" : $"; {otherwise}"),
+            Description = otherwise is null ? Syntax : $"{Syntax}. {otherwise}",
             Arity = otherwise is null ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne,
         };
 
@@ -58,8 +60,8 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
 
         throw new CommandException(
             ClusterKey.TryParse(named, out var other)
-                ? $"'{named}' is in the namespace {other.Namespace}, and --namespace says {@namespace}"
-                : $"'{named}' names no cluster; one is named as in etcd/orders or etcd/shop/orders"
+                ? $"Conflicting namespaces: '{named}' is in namespace {other.Namespace}, but --namespace is {@namespace}"
+                : $"Invalid cluster name '{named}'. Use KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders or etcd/shop/orders"
         );
     }
 
@@ -80,17 +82,17 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
 
         var others =
             known.Count == 0
-                ? ", and no other cluster"
-                : $"; it knows {string.Join(", ", known.Take(5).Select(cluster => cluster.Cluster))}"
+                ? "The operator reports no clusters"
+                : $"Known clusters: {string.Join(", ", known.Take(5).Select(cluster => cluster.Cluster))}"
                     + (known.Count > 5 ? $" and {known.Count - 5} more" : "");
         var unread = string.Concat(
             (status.Repositories ?? [])
                 .Where(repository => repository.Error is not null || repository.Polled is null)
                 .Select(repository => $". The repository {repository.Name} {Unread(repository)}")
         );
-        throw new CommandException($"The operator knows no {one}{others}{MarkdownText.Printable(unread)}");
+        throw new CommandException($"Unknown cluster {one}. {others}{MarkdownText.Printable(unread)}");
 
         static string Unread(RepositoryStatusDto repository) =>
-            repository.Error is { } error ? $"cannot be followed now: {error}" : "was not read yet";
+            repository.Error is { } error ? $"cannot be synced: {error}" : "has not been read yet";
     }
 }

@@ -14,19 +14,20 @@ internal static class EventsCommand
     public static Command Create()
     {
         var options = new OperatorOptions();
-        var cluster = new ClusterArgument("default: all clusters");
-        var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
+        var cluster = new ClusterArgument("Defaults to all clusters");
+        var output = new Option<string>("--output", "-o") { Description = "Output format: text, json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
         var timeout = TimeoutOption.CreateForAnswer();
         var color = new ColorOption();
         var command = new OperatorCommand(
             "events",
             """
-            Show the history of clusters, oldest first: steps, blockers, members lost and recovered. The running operator keeps it
-            even after Kubernetes has dropped its Events. History from before the operator's last start comes from the status branch,
-            so there is none if writeBack is false.
+            Show cluster events, oldest first. Events include steps, blockers, and the loss and recovery of members.
+
+            The operator keeps this history even after the Kubernetes Events have expired. Events from before the
+            operator's last start are read from the status branch, so they are unavailable if writeBack is false.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "shown")
+            OperatorCommand.Exit(ExitCode.Success, "success")
         )
         {
             output,
@@ -57,8 +58,8 @@ internal static class EventsCommand
                 if (DriftTime.Read(status.Operator?.Started) is { } started)
                 {
                     await Console.Error.WriteLineAsync(
-                        $"The operator was started {AgeText.Format(status.At - started)} ago. Of what happened before, it shows what it "
-                            + "had written to git"
+                        $"The operator started {AgeText.Format(status.At - started)} ago. Earlier events are shown only if they were "
+                        + "written to the status branch in Git"
                     );
                 }
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Commands.Coloring;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using k8s;
@@ -47,26 +48,34 @@ internal static class LastStatus
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested && DescribeFailure(e) is { } failure)
             {
-                await Console.Error.WriteLineAsync($"The last status in {kind.Plural} could not be read: {failure}");
+                await Console.Error.WriteLineAsync($"Cannot read the last known status from {kind.Plural}: {failure}");
             }
         }
 
         if (rows.Count > 0)
         {
-            Console.WriteLine(
-                "The operator does not answer. This is the last status that it wrote to Kubernetes; it may be out of date.\n"
-                    + "Clusters without a custom resource are not shown.\n"
-            );
-            Console.WriteLine(
-                TextTable.Format(
-                    [
-                        ["CLUSTER", "PHASE", "WRITTEN", "CURRENT", "DOING"],
-                        .. rows,
-                    ],
-                    colors
-                )
-            );
+            Print(rows, colors);
         }
+    }
+
+    private static void Print(List<TextCell[]> rows, TerminalColors colors)
+    {
+        Console.WriteLine(
+            "The operator does not respond. This is the last status that it wrote to Kubernetes, which may be out of date.\n"
+                + "Clusters without a custom resource are not shown.\n"
+        );
+
+        // Print the blockers in full, because the table may truncate them.
+        foreach (var row in rows)
+        {
+            if (row is [var cluster, { Text: nameof(ClusterPhase.Blocked) or nameof(ClusterPhase.Refused) } phase, .., var activity])
+            {
+                Console.WriteLine(MarkdownText.Printable($"{cluster.Text}: {phase.Text}: {activity.Text}") + "\n");
+            }
+        }
+
+        TextCell[] header = ["CLUSTER", "PHASE", "UPDATED", "CURRENT", "ACTIVITY"];
+        Console.WriteLine(TextTable.Format([header, .. rows], colors, TextTable.TerminalWidth));
     }
 
     /// <summary>Lists the operator's custom resources of one kind. Returns an empty list if the CRD is not installed.</summary>
@@ -110,8 +119,8 @@ internal static class LastStatus
     private static string? DescribeFailure(Exception error) =>
         error switch
         {
-            HttpOperationException refused => $"the API server answers {(int)refused.Response.StatusCode} {refused.Response.ReasonPhrase}",
-            OperationCanceledException => "the API server does not answer in time",
+            HttpOperationException refused => $"the API server returned {(int)refused.Response.StatusCode} {refused.Response.ReasonPhrase}",
+            OperationCanceledException => "the request to the API server timed out",
             HttpRequestException or IOException => error.Message,
             _ => null,
         };

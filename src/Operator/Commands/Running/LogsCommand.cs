@@ -16,29 +16,31 @@ internal static class LogsCommand
         var cluster = new Argument<string?>("cluster")
         {
             Description =
-                "KIND/NAME such as etcd/orders for all of its members, KIND/NAME/MEMBER such as etcd/orders/orders-0 for one; "
-                + "default: the operator itself",
+                "Cluster (KIND/NAME, such as etcd/orders) or single member (KIND/NAME/MEMBER, such as etcd/orders/orders-0). "
+                + "Defaults to the operator's pods",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var @namespace = new Option<string?>("--namespace", "-n") { Description = "Namespace of the cluster" };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Keep printing new lines" };
-        var previous = new Option<bool>("--previous", "-p") { Description = "Print the log from before the container's last restart" };
-        var tail = new Option<int?>("--tail") { Description = "Number of last lines to print for each pod; default: all" };
-        var container = new Option<string?>("--container", "-c") { Description = "Container name; default: the pod's main container" };
+        var follow = new Option<bool>("--follow", "-f") { Description = "Stream new log lines" };
+        var previous = new Option<bool>("--previous", "-p") { Description = "Print the logs of the previous container instance" };
+        var tail = new Option<int?>("--tail") { Description = "Number of recent lines to print per pod. Defaults to all lines" };
+        var container = new Option<string?>("--container", "-c") { Description = "Container name. Defaults to the main container" };
         tail.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int?>() is < 0)
             {
-                result.AddError("--tail: give the number of lines, 0 or more");
+                result.AddError("--tail: the number of lines must be 0 or greater");
             }
         });
         var command = new OperatorCommand(
             "logs",
             """
-            Print the logs of the operator's pods, or of a cluster's members. With several pods, each line begins with the pod's name.
-            Like kubectl logs, it asks the API server, so the operator need not answer.
+            Print the logs of the operator's pods or of a cluster's members. If there are several pods, each line starts
+            with the pod name.
+
+            Like kubectl logs, this command reads from the API server, so it works even if the operator is unresponsive.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "printed")
+            OperatorCommand.Exit(ExitCode.Success, "success")
         )
         {
             cluster,
@@ -99,7 +101,7 @@ internal static class LogsCommand
                 (new(kind, space, cluster), member),
             ],
             _ => throw new CommandException(
-                $"'{named}' names no cluster and no member; they are named as in etcd/orders and etcd/orders/orders-0"
+                $"Invalid cluster or member name '{named}'. Use a name such as etcd/orders or etcd/orders/orders-0"
             ),
         };
 
@@ -122,17 +124,17 @@ internal static class LogsCommand
             seen.Add(
                 all.Count == 0
                     ? $"{cluster} has no pods"
-                    : $"{cluster} has no pod of a member '{member}'; it has {string.Join(", ", all.Select(pod => pod.Metadata.Name))}"
+                    : $"{cluster} has no pod for member '{member}'. Its pods are {string.Join(", ", all.Select(pod => pod.Metadata.Name))}"
             );
         }
 
-        throw new CommandException(string.Join("; ", seen));
+        throw new CommandException(string.Join(". ", seen));
     }
 
     private static async Task<IReadOnlyList<V1Pod>> PodsOfAsync(IKubernetes client, ClusterKey cluster, CancellationToken cancellationToken)
     {
         var named = await KubernetesQuestion.AskAsync(
-            $"list pods of {cluster}",
+            $"list the pods of {cluster}",
             () =>
                 client.CoreV1.ListNamespacedPodAsync(
                     cluster.Namespace,

@@ -49,17 +49,17 @@ internal sealed class OperatorConnection(
             request.Headers.Authorization = EnvironmentSetting.Read(TokenVariable) is { } token ? new("Bearer", token) : null;
             using var answer = await _http.SendAsync(request, either.Token);
             return answer.StatusCode == HttpStatusCode.Unauthorized
-                ? throw new CommandException($"The operator at {Address} wants a token of its http.viewers; give it in {TokenVariable}")
+                ? throw new CommandException($"The operator at {Address} requires a token. Set {TokenVariable} to an http.viewers token")
                 : await readAsync(answer, either.Token);
         }
         catch (Exception e)
             when (!cancellationToken.IsCancellationRequested && e is HttpRequestException or IOException or OperationCanceledException)
         {
-            var why = e is OperationCanceledException ? $"no answer within {timeout.TotalSeconds:0} s" : e.Message;
+            var why = e is OperationCanceledException ? $"timed out after {timeout.TotalSeconds:0} s" : e.Message;
             var at = Address is null ? "" : $" at {Address}";
             var renewal = server is null ? lease().LastRenewal : "";
             Forget();
-            throw new UnansweredException($"The operator{at} does not answer: {why}{(renewal.Length == 0 ? "" : $".{renewal}")}");
+            throw new UnansweredException($"The operator{at} does not respond: {why}{(renewal.Length == 0 ? "" : $".{renewal}")}");
         }
     }
 
@@ -87,7 +87,7 @@ internal sealed class OperatorConnection(
         if (held.GetAnnotation(LeaseCalls.PageAnnotation) is not { } page)
         {
             throw new CommandException(
-                $"The operator {named} ({holder}) serves no page: set http.listen in its configuration, which says its status as well"
+                $"Cannot query operator {named} ({holder}), because its HTTP server is disabled. Set http.listen in its configuration"
             );
         }
 

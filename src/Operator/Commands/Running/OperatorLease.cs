@@ -53,8 +53,8 @@ internal sealed class OperatorLease(
 
         var others = await ListOthersAsync(cancellationToken);
         throw new NoOperatorException(
-            $"No operator {named} was found in this cluster: there is no Lease {@namespace}/{names[0]}{others}. Name another by --operator "
-                + "NAMESPACE/ID, or say by --server where one runs that is in no pod"
+            $"Cannot find operator {named} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{others}. "
+            + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes"
         );
     }
 
@@ -66,7 +66,7 @@ internal sealed class OperatorLease(
         var lease = await ReadAsync(cancellationToken);
         return lease.Spec?.HolderIdentity is { Length: > 0 } holder
             ? (lease, holder)
-            : throw new UnansweredException($"The operator {named} does not run: nobody holds its Lease {@namespace}/{Name}.{LastRenewal}");
+            : throw new UnansweredException($"The operator {named} is not running: Lease {@namespace}/{Name} has no holder.{LastRenewal}");
     }
 
     private string DescribeRenewal(V1LeaseSpec? lease)
@@ -78,8 +78,8 @@ internal sealed class OperatorLease(
 
         var age = AgeText.Format(time.GetUtcNow() - renewed);
         return string.IsNullOrEmpty(lease.HolderIdentity)
-            ? $" Its Lease was released {age} ago"
-            : $" Its Lease was renewed {age} ago by {lease.HolderIdentity}";
+            ? $" The Lease was released {age} ago"
+            : $" The Lease was last renewed {age} ago by {lease.HolderIdentity}";
     }
 
     /// <returns>The Lease, or null if it does not exist.</returns>
@@ -96,7 +96,7 @@ internal sealed class OperatorLease(
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
             throw new CommandException(
-                new KubernetesCallException($"say where the operator is, by its Lease {@namespace}/{name}", e).Message
+                new KubernetesCallException($"read the operator's Lease {@namespace}/{name}", e).Message
             );
         }
     }
@@ -114,7 +114,7 @@ internal sealed class OperatorLease(
                 .Items.Where(lease => lease.GetAnnotation(LeaseCalls.PageAnnotation) is not null)
                 .Select(lease => $"{@namespace}/{lease.Metadata.Name}")
                 .ToList();
-            return others.Count == 0 ? "" : $"; there is {string.Join(", ", others)}";
+            return others.Count == 0 ? "" : $". Other operators found: {string.Join(", ", others)}";
         }
         catch (HttpOperationException)
         {

@@ -18,13 +18,13 @@ internal sealed class OperatorOptions
 
     private readonly Option<string> _operator = new("--operator")
     {
-        Description = "NAMESPACE/ID of the operator, or NAMESPACE/NAME of its Lease. Also: GITOPS_OPERATOR",
+        Description = "Operator to connect to, as NAMESPACE/ID or as the NAMESPACE/NAME of its Lease (env: GITOPS_OPERATOR)",
         DefaultValueFactory = _ => EnvironmentSetting.Read("GITOPS_OPERATOR") ?? $"{Namespace}/default",
     };
 
     private readonly Option<Uri?> _server = new("--server")
     {
-        Description = "URL of an operator that does not run in a pod, such as http://127.0.0.1:8080. Also: GITOPS_OPERATOR_SERVER",
+        Description = "URL of an operator that does not run in a pod, such as http://127.0.0.1:8080 (env: GITOPS_OPERATOR_SERVER)",
         CustomParser = result =>
         {
             if (Uri.TryCreate(result.Tokens[0].Value, UriKind.Absolute, out var server) && server.Scheme is "http" or "https")
@@ -32,7 +32,7 @@ internal sealed class OperatorOptions
                 return server;
             }
 
-            result.AddError($"--server: '{result.Tokens[0].Value}' is no address such as http://127.0.0.1:8080");
+            result.AddError($"--server: invalid URL '{result.Tokens[0].Value}'. Use a URL such as http://127.0.0.1:8080");
             return null;
         },
     };

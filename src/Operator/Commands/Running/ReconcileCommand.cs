@@ -27,18 +27,20 @@ internal static class ReconcileCommand
         var options = new OperatorOptions();
         var target = new Argument<string?>(Target)
         {
-            Description = "A repository name, or a cluster such as etcd/orders; default: all repositories",
+            Description = "Name of a repository, or of a cluster such as etcd/orders. Defaults to all repositories",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var command = new OperatorCommand(
             "reconcile",
             """
-            Poll repositories now, and print the result. For a cluster, poll its repository and retry at once, without waiting out a
-            back-off. Rules, maintenance windows and limits still apply.
+            Poll repositories immediately and print the result.
+
+            If you specify a cluster, the operator polls the cluster's repository and retries without waiting for the
+            backoff delay. Safety rules, maintenance windows and limits still apply.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "polled and without errors"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not carried it out yet"),
-            OperatorCommand.Exit(ExitCode.Blocked, "errors in documents")
+            OperatorCommand.Exit(ExitCode.Success, "the poll found no errors"),
+            OperatorCommand.Exit(ExitCode.Progressing, "the request is still pending"),
+            OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid")
         )
         {
             target,
@@ -79,8 +81,8 @@ internal static class ReconcileCommand
         if (!await running.WaitAsync(now => (status = now).Operator?.Request?.Value == request.Value, Patience, cancellationToken))
         {
             await Console.Error.WriteLineAsync(
-                $"The request stands in the ConfigMap {map}, and the operator has not carried it out within {Patience.TotalSeconds:0} s. "
-                    + "It may be busy with another one, or another one has taken its place"
+                $"The request was saved in ConfigMap {map}, but the operator did not complete it within {Patience.TotalSeconds:0} s. "
+                + "The operator may be busy with an earlier request, or a newer request may have replaced yours"
             );
             return ExitCode.Progressing;
         }
@@ -88,7 +90,7 @@ internal static class ReconcileCommand
         var outcome = status.Operator!.Request!;
         if (outcome.Error is { } error && outcome.GoesOn != true)
         {
-            throw new CommandException($"Not reconciled: {MarkdownText.Printable(error)}");
+            throw new CommandException($"Cannot reconcile: {MarkdownText.Printable(error)}");
         }
 
         var names = outcome.Repositories ?? [];
@@ -113,16 +115,14 @@ internal static class ReconcileCommand
         {
             var leftOut = StatusFindings.ListLeftOut(status, repository, clusters);
             Console.WriteLine(Line(repository, leftOut.Count));
-            faults.AddRange(
-                StatusFindings.ListFindings(status, repository).Where(finding => finding.Contains(": error: ", StringComparison.Ordinal))
-            );
+            faults.AddRange(StatusFindings.ListFindings(status, repository).Where(StatusFindings.IsError));
             faults.AddRange(leftOut);
         }
 
         if (ClusterKey.TryParse(target, out _) && clusters is [var written] && written.Read() is { Doing: var doing } report)
         {
             Console.WriteLine(
-                MarkdownText.Printable($"{report.Cluster}: {report.Phase}: {report.Summary}{(doing.Length > 0 ? $"; {doing}" : "")}")
+                MarkdownText.Printable($"{report.Cluster}: {report.Phase}: {report.Summary}{(doing.Length > 0 ? $", {doing}" : "")}")
             );
         }
 
@@ -130,7 +130,7 @@ internal static class ReconcileCommand
         string[] notes =
         [
             .. faults,
-            .. pending.Select(one => $"{one.Cluster}: the operator has not looked at it yet"),
+            .. pending.Select(one => $"{one.Cluster}: not reconciled yet"),
             .. outcome.GoesOn == true ? [$"{outcome.Error}"] : Array.Empty<string>(),
         ];
         foreach (var note in notes)
@@ -150,7 +150,7 @@ internal static class ReconcileCommand
 
     private static string Line(RepositoryStatusDto repository, int leftOut)
     {
-        var findings = ReviewMessages.Count((repository.Findings ?? []).Count, "finding");
+        var findings = ReviewMessages.Count((repository.Findings ?? []).Count, "validation issue");
         var parts = leftOut == 0 ? "" : $", {ClusterReport.DescribeLeftOut(leftOut)}";
         return MarkdownText.Printable(
             $"repository {repository.Name}: {repository.Error ?? $"at {repository.Revision}, {findings}{parts}"}"

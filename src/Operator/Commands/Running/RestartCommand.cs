@@ -16,10 +16,11 @@ internal static class RestartCommand
         var command = new OperatorCommand(
             "restart",
             $"""
-            Restart the pods of a cluster one after the other, with the safeguards of a rolling change: quorum, disruption budget,
-            maintenance windows and limits. Pods created after the request are not restarted. Follow it with gitops-operator wait.
+            Restart the pods of a cluster one at a time. As in a rolling update, the operator respects quorum, the
+            disruption budget, maintenance windows and limits. Pods created after the request are not restarted.
+            To follow the progress, run gitops-operator wait.
 
-            To request the same in git, set the document's annotation {ClusterDocument.RestartAnnotation} to a time.
+            To request a restart through Git, set the manifest's {ClusterDocument.RestartAnnotation} annotation to a timestamp.
             """,
             OperatorCommand.Exit(ExitCode.Success, "acknowledged by the operator"),
             OperatorCommand.Exit(ExitCode.Progressing, "requested but not acknowledged yet"),
@@ -43,11 +44,12 @@ internal static class RestartCommand
         var status = await running.ReadAsync(cancellationToken);
         var known =
             status.Clusters?.Find(one => one.Cluster == $"{cluster}")
-            ?? throw new CommandException($"{running.Name} knows no cluster {cluster}; gitops-operator status lists them");
+            ?? throw new CommandException($"Operator {running.Name} has no cluster {cluster}. Check the name with gitops-operator status");
         if (known.Read()?.Phase is ClusterPhase.Suspended or ClusterPhase.Orphaned)
         {
             await Console.Error.WriteLineAsync(
-                $"{cluster} is not restarted: it is {known.Phase}, so the operator changes nothing of it. Commit a document that lets it"
+                $"Cannot restart {cluster}, because the operator does not change clusters in the {known.Phase} phase. "
+                + "Resume the cluster or restore its manifest in Git first"
             );
             return ExitCode.Blocked;
         }
@@ -57,7 +59,7 @@ internal static class RestartCommand
         await running
             .ConfigMapOf(status)
             .ChangeAsync(ClusterDocument.RestartAnnotation, requests => RestartRequests.Add(requests, cluster, now), cancellationToken);
-        Console.WriteLine($"{cluster}: pods that were made before {RestartTime.Write(now)} are restarted, one after the other");
+        Console.WriteLine($"{cluster}: pods created before {RestartTime.Write(now)} will be restarted one at a time");
         var code = await ReconcileCommand.RunAsync(running, $"{cluster}", cancellationToken);
 
         // Manifest errors are printed but do not prevent the restart. Report success, because a CI job might retry after a failure and

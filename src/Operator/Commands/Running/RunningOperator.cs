@@ -68,7 +68,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     private (string Namespace, string Id) Parts =>
         named.Split('/') is [{ Length: > 0 } @namespace, { Length: > 0 } id]
             ? (@namespace, id)
-            : throw new CommandException($"--operator: '{named}' is not NAMESPACE/ID, such as gitops-operator-system/default");
+            : throw new CommandException($"--operator: invalid value '{named}'. Use NAMESPACE/ID, such as gitops-operator-system/default");
 
     /// <summary>Creates a client for the operator that a configuration describes.</summary>
     public static RunningOperator FromConfiguration(OperatorConfiguration configuration) =>
@@ -182,15 +182,15 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
             return JsonSerializer.Deserialize<OperatorStatusDto>(
                     await AskAsync(path, cancellationToken)
                         ?? throw new CommandException(
-                            $"The operator at {Connection.Address} serves no status: it is older than this program, or http.page is "
-                                + "false in its configuration"
+                            $"The operator at {Connection.Address} has no status endpoint. Either the operator is older than this CLI, or "
+                            + "http.page is false in its configuration"
                         ),
                     OperatorStatusDto.Json
-                ) ?? throw new JsonException("it says nothing");
+                ) ?? throw new JsonException("the response is empty");
         }
         catch (JsonException e)
         {
-            throw new CommandException($"What answers at {Connection.Address} is no operator of this kind: {e.Message}");
+            throw new CommandException($"The server at {Connection.Address} did not return a valid operator status: {e.Message}");
         }
     }
 
@@ -306,12 +306,14 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         var (lease, holder) = await Lease.ReadLeaseAndHolderAsync(cancellationToken);
         var @namespace = LeaseCalls.GetPodNamespace(lease);
         var pods = await KubernetesQuestion.AskAsync(
-            $"list pods of {named}",
+            $"list the pods of operator {named}",
             () => Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken)
         );
         if (pods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.PodOf(holder)) is not { } active)
         {
-            throw new CommandException($"The operator {named} ({holder}) runs in no pod of {@namespace}: its log is where it was started");
+            throw new CommandException(
+            $"Cannot find a pod for operator {named} ({holder}) in namespace {@namespace}. Check the logs on the host where it runs"
+            );
         }
 
         var controller = active.GetController()?.Uid;

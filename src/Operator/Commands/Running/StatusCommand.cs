@@ -19,25 +19,37 @@ internal static class StatusCommand
     public static Command Create()
     {
         var options = new OperatorOptions();
-        var cluster = new ClusterArgument("default: all clusters, one line each");
-        var output = new Option<string>("--output", "-o") { Description = "text, json or yaml", DefaultValueFactory = _ => "text" };
+        var cluster = new ClusterArgument("Defaults to a table of all clusters");
+        var output = new Option<string>("--output", "-o")
+        {
+            Description = "Output format: text, json, yaml",
+            DefaultValueFactory = _ => "text",
+        };
         output.AcceptOnlyFromAmong("text", "json", "yaml");
-        var watch = new Option<bool>("--watch", "-w") { Description = "Keep running, and print a line for each change" };
+        var watch = new Option<bool>("--watch", "-w") { Description = "Watch for changes and print a line for each change" };
+        var warnings = new Option<bool>("--warnings") { Description = "Print each warning in full instead of a count" };
         var timeout = TimeoutOption.CreateForAnswer();
         var color = new ColorOption();
         var command = new OperatorCommand(
             "status",
             """
-            Show each cluster's status as the running operator reports it: the phase and its age, the current step or blocker,
-            members, backups, drift and the latest events. If the operator does not answer, text output shows the status that it last
-            wrote to its custom resources, with its age, and the exit code is 2.
+            Show the status of clusters as reported by the running operator. Errors and blockers are listed first.
+            Warnings are only counted, unless you specify --warnings.
+
+            For a single cluster, the output includes the phase and its duration, the current step or blocker, members,
+            backups, drift and recent events. In a narrow terminal, long table cells are truncated and some columns may
+            be hidden. Redirected output is never truncated.
+
+            If the operator does not respond, the command exits with code 2. Text output then shows the last status that
+            the operator wrote to its custom resources, and the age of that status.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "shown"),
+            OperatorCommand.Exit(ExitCode.Success, "success"),
             OperatorCommand.Exit(ExitCode.Progressing, "the operator has not read every repository yet")
         )
         {
             output,
             watch,
+            warnings,
             timeout,
             color,
         };
@@ -63,7 +75,8 @@ internal static class StatusCommand
                 }
 
                 var known = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
-                Console.WriteLine(Written(status, named, parsed.GetRequiredValue(output), colors).TrimEnd('\n'));
+                var text = Written(status, named, parsed.GetRequiredValue(output), colors, parsed.GetValue(warnings));
+                Console.WriteLine(text.TrimEnd('\n'));
                 if (parsed.GetValue(watch))
                 {
                     await WatchAsync(running, known, named, colors, cancellationToken);
@@ -75,7 +88,7 @@ internal static class StatusCommand
         return command;
     }
 
-    private static string Written(OperatorStatusDto status, ClusterSelection named, string output, TerminalColors colors)
+    private static string Written(OperatorStatusDto status, ClusterSelection named, string output, TerminalColors colors, bool showWarnings)
     {
         if (named.Cluster is null)
         {
@@ -84,7 +97,7 @@ internal static class StatusCommand
             {
                 "json" => JsonSerializer.Serialize(status, Indented),
                 "yaml" => StatusFiles.Yaml.Serialize(status),
-                _ => StatusText.Format(status, colors),
+                _ => StatusText.Format(status, colors, TextTable.TerminalWidth, showWarnings),
             };
         }
 
@@ -93,7 +106,7 @@ internal static class StatusCommand
         {
             "json" => JsonSerializer.Serialize(found, Indented),
             "yaml" => StatusFiles.Yaml.Serialize(found),
-            _ => StatusText.Format(status, found, colors),
+            _ => StatusText.Format(status, found, colors, TextTable.TerminalWidth, showWarnings),
         };
     }
 
@@ -106,8 +119,8 @@ internal static class StatusCommand
         var unread = (status.Repositories ?? []).FindAll(repository => repository.Polled is null);
         foreach (var repository in unread)
         {
-            var why = repository.Error is null ? "has not read it yet" : "cannot follow it now";
-            await Console.Error.WriteLineAsync($"repository {repository.Name}: the operator {why}, so that clusters of it may be missing");
+            var why = repository.Error is null ? "has not been read yet" : "cannot be synced";
+            await Console.Error.WriteLineAsync($"repository {repository.Name} {why}, so its clusters may be missing from the output");
         }
 
         return unread.Count == 0 ? ExitCode.Success : ExitCode.Progressing;

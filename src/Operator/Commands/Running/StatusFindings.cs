@@ -1,5 +1,8 @@
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
@@ -34,6 +37,29 @@ internal static class StatusFindings
                 .Distinct()
                 .Select(fault => Prefix(status, repository) + fault),
         ];
+
+    /// <summary>Returns whether a finding is an error. The operator reports findings as lines that include the severity.</summary>
+    public static bool IsError(string finding) => finding.Contains(": error: ", StringComparison.Ordinal);
+
+    /// <summary>Returns the validation warnings of all repositories.</summary>
+    public static List<string> ListWarnings(OperatorStatusDto status) =>
+        [.. (status.Repositories ?? []).SelectMany(repository => ListFindings(status, repository)).Where(finding => !IsError(finding))];
+
+    /// <summary>Divides a cluster's findings by severity. A skipped resource counts as an error.</summary>
+    public static (List<string> Errors, List<string> Warnings) SplitBySeverity(ClusterReport report)
+    {
+        var errors = report.Findings.Where(IsError).Concat(report.LeftOut).Distinct().ToList();
+        var warnings = report.Findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
+        return (errors, warnings);
+    }
+
+    /// <summary>Returns one line with the number of warnings and the command that prints them.</summary>
+    /// <param name="cluster">The cluster that the warnings belong to, or null for the warnings of all repositories.</param>
+    public static string SummarizeWarnings(int count, ClusterKey? cluster)
+    {
+        var arguments = cluster is null ? "status" : $"status {cluster}";
+        return $"{ReviewMessages.Count(count, "warning")}. For details, run: {ProgramName.Current} {arguments} --warnings";
+    }
 
     private static string Prefix(OperatorStatusDto status, RepositoryStatusDto repository) =>
         HasSeveralRepositories(status) ? $"{repository.Name}: " : "";

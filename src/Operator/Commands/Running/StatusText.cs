@@ -23,65 +23,64 @@ internal static class StatusText
     };
 
     /// <summary>
-    /// Formats a table with one row per cluster, starting with the clusters that need attention. The output also shows repository errors
-    /// and whether a user has stopped the operator.
+    /// Formats the errors and blockers, followed by a table with one row per cluster, the progress of rollouts and the warnings. The table
+    /// starts with the clusters that need attention.
     /// </summary>
-    public static string Format(OperatorStatusDto status, TerminalColors colors)
+    /// <param name="width">The maximum width of the table, or null for no limit.</param>
+    /// <param name="showWarnings">True to print each warning. False to print only their number.</param>
+    public static string Format(OperatorStatusDto status, TerminalColors colors, int? width = null, bool showWarnings = false)
     {
-        var text = new StringBuilder();
-        if (status.Operator?.Stopped is { } stopped)
+        var warnings = StatusFindings.ListWarnings(status);
+        if (warnings.Count > 0 && !showWarnings)
         {
-            text.Append($"{colors.Write("STOPPED", TextColor.Red)}: {Shown(stopped)}\n\n");
+            warnings = [StatusFindings.SummarizeWarnings(warnings.Count, cluster: null)];
         }
 
-        text.Append(status.Clusters is { Count: > 0 } ? FormatTable(status, colors) : "No clusters.\n");
-        foreach (var repository in status.Repositories ?? [])
-        {
-            foreach (var error in ((string?[])[repository.Error, repository.StatusError]).OfType<string>())
-            {
-                text.Append($"\n{colors.Write($"repository {repository.Name}", TextColor.Red)}: {Shown(error)}\n");
-            }
-
-            if (repository.Rollout is { } rollout)
-            {
-                text.Append($"\nrollout of {repository.Name} at {Short(rollout.Revision)}, {Shown(rollout.Summary ?? "")}\n");
-                text.Append(rollout.Stopped is { } why ? $"STOPPED: {Shown(why)}\n" : "");
-            }
-
-            var leftOut = StatusFindings.ListLeftOut(status, repository, status.Clusters ?? []);
-            foreach (var finding in StatusFindings.ListFindings(status, repository).Concat(leftOut))
-            {
-                text.Append($"\n{Shown(finding)}");
-            }
-        }
-
-        return text.ToString();
+        var rollouts = (status.Repositories ?? []).Select(DescribeRollout).OfType<string>();
+        string[] sections =
+        [
+            string.Join('\n', StatusProblems.List(status, colors)),
+            status.Clusters is { Count: > 0 } ? FormatTable(status, colors, width).TrimEnd('\n') : "No clusters.",
+            string.Join('\n', rollouts.Select(Shown)),
+            string.Join('\n', warnings.Select(Shown)),
+        ];
+        return string.Join("\n\n", sections.Where(section => section.Length > 0)) + "\n";
     }
 
-    /// <summary>Formats the detailed status of one cluster.</summary>
-    public static string Format(OperatorStatusDto status, ClusterReportDto cluster, TerminalColors colors)
+    /// <summary>Formats the detailed status of one cluster, starting with its blocker and errors.</summary>
+    /// <param name="width">The maximum width of the tables, or null for no limit.</param>
+    /// <param name="showWarnings">True to print each warning. False to print only their number.</param>
+    public static string Format(
+        OperatorStatusDto status,
+        ClusterReportDto cluster,
+        TerminalColors colors,
+        int? width = null,
+        bool showWarnings = false
+    )
     {
         var report = cluster.Read()!;
         var now = status.At;
         var text = new StringBuilder($"{report.Cluster}: {ColoredText.Format(report.Phase, colors)}");
         text.Append(report.Since is { } since ? $" for {AgeText.Format(now - since)}\n" : "\n");
+        if (report.Blocker is { } blocker)
+        {
+            Row("blocked", $"{blocker.Rule}{For(report.BlockedSince)}: {blocker.Reason}");
+            Row("", blocker.Remediation);
+        }
+
+        var (errors, warnings) = StatusFindings.SplitBySeverity(report);
+        errors.ForEach(error => Row("error", error));
         Row("current", report.Summary);
         var revision = report.Revision is null ? "" : $" at {Short(report.Revision)}";
         Row("desired", report.Path is null ? report.Desired : $"{report.Desired}, {report.Path}{revision}");
         Row("repository", DescribeRepository(status.Repositories?.Find(repository => repository.Name == cluster.Repository)));
-        Row("doing", report.Doing is { Length: > 0 } doing && report.Blocker is null ? doing + For(report.StepSince) : null);
-        if (report.Blocker is { } blocker)
+        Row("activity", report.Doing is { Length: > 0 } doing && report.Blocker is null ? doing + For(report.StepSince) : null);
+        foreach (var (index, step) in report.Following.Index())
         {
-            Row("blocked", $"{blocker.Rule}{For(report.BlockedSince)}: {blocker.Reason}");
+            Row(index == 0 ? "next steps" : "", step);
         }
 
-        foreach (var step in report.Following)
-        {
-            Row("", $"then {step}");
-        }
-
-        Row("", report.Remedy);
-
+        Row("note", report.Blocker is null ? report.Remedy : null);
         if (report.LastIncident is { } incident)
         {
             Row("last incident", incident.Text(now));
@@ -95,12 +94,17 @@ internal static class StatusText
 
         foreach (var drift in report.Drifts.Where(drift => drift.IsOpen))
         {
-            Row("drift", $"{drift.Fact.Target} {drift.Fact.Path}: {drift.Fact.Live ?? "absent"}, git says {drift.Fact.Git ?? "nothing"}");
+            var fact = drift.Fact;
+            Row("drift", $"{fact.Target} {fact.Path}: {fact.Live ?? "absent"} in the live object, {fact.Git ?? "absent"} in Git");
         }
 
-        foreach (var finding in report.Findings)
+        if (showWarnings)
         {
-            Row("finding", finding);
+            warnings.ForEach(warning => Row("warning", warning));
+        }
+        else if (warnings.Count > 0)
+        {
+            Row("warnings", StatusFindings.SummarizeWarnings(warnings.Count, report.Cluster));
         }
 
         if (!report.Members.IsEmpty)
@@ -125,7 +129,8 @@ internal static class StatusText
                                     ]
                             ),
                         ],
-                        colors
+                        colors,
+                        width
                     )
                 );
         }
@@ -144,7 +149,8 @@ internal static class StatusText
                                         [AgeText.Format(now - entry.Time), entry.IsWarning ? Warning : "Normal", entry.Reason, entry.Text]
                                 ),
                         ],
-                        colors
+                        colors,
+                        width
                     )
                 );
         }
@@ -162,7 +168,7 @@ internal static class StatusText
         }
     }
 
-    private static string FormatTable(OperatorStatusDto status, TerminalColors colors)
+    private static string FormatTable(OperatorStatusDto status, TerminalColors colors, int? width)
     {
         var hasSeveral = StatusFindings.HasSeveralRepositories(status);
         var rows = status
@@ -172,10 +178,12 @@ internal static class StatusText
             .Select(cluster => Cells(cluster.Report, cluster.Repository ?? ""));
         return TextTable.Format(
             [
-                ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", .. IfSeveral("REPOSITORY"), "DOING"],
+                ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", .. IfSeveral("REPOSITORY"), "ACTIVITY"],
                 .. rows,
             ],
-            colors
+            colors,
+            width,
+            optional: ["DESIRED", "REPOSITORY", "SINCE"]
         );
 
         TextCell[] IfSeveral(string repository) => hasSeveral ? [repository] : [];
@@ -194,12 +202,12 @@ internal static class StatusText
     }
 
     /// <summary>
-    /// Returns the text for the DOING column. A repository error is not repeated in this column, because the full error is printed once
-    /// below the table.
+    /// Returns the text for the ACTIVITY column. A repository error is not repeated in this column, because the full error is printed once
+    /// above the table.
     /// </summary>
     private static string DescribeDoing(ClusterReport report) =>
         report.Blocker?.Rule == ReconcileBlockers.DocumentUnread.Id
-            ? $"{ReconcileBlockers.DocumentUnread.Id}: its repository cannot be read, see below"
+            ? $"{ReconcileBlockers.DocumentUnread.Id}: cannot read the repository"
             : report.DoingInTable;
 
     /// <summary>
@@ -213,8 +221,11 @@ internal static class StatusText
         }
 
         var followed = repository.Revision is null ? repository.Name : $"{repository.Name} at {Short(repository.Revision)}";
-        return repository.Error is { } error ? $"{followed}, cannot be followed now: {error}" : followed;
+        return repository.Error is { } error ? $"{followed}, sync failed: {error}" : followed;
     }
+
+    private static string? DescribeRollout(RepositoryStatusDto repository) =>
+        repository.Rollout is { } rollout ? $"rollout of {repository.Name} at {Short(rollout.Revision)}, {rollout.Summary}" : null;
 
     private static string Short(string? revision) => revision is { Length: > ShortCommit } ? revision[..ShortCommit] : revision ?? "";
 

@@ -22,16 +22,17 @@ internal static class SuspendCommands
     {
         var reason = new Option<string>("--reason")
         {
-            Description = "Why the operator is suspended; shown in its status",
+            Description = "Reason for the suspension, which is shown in the operator's status",
             DefaultValueFactory = _ => "",
         };
         return Create(
             "suspend",
             """
-            Stop the running operator from changing anything until resume. It finishes the current step, and keeps
-            observing, planning and reporting. It also works while the operator does not answer, and reaches all of its shards.
+            Stop the running operator from making changes until you run the resume command. The operator finishes the
+            current step and continues to observe, plan and report. The request applies to all shards, and you can make
+            it even if the operator is unresponsive.
 
-            To suspend a single cluster, use its document (docs/git/drift.md#suspend-one-cluster).
+            To suspend a single cluster, edit its manifest instead. See docs/git/drift.md#suspend-one-cluster.
             """,
             reason,
             parsed => parsed.GetRequiredValue(reason)
@@ -39,7 +40,7 @@ internal static class SuspendCommands
     }
 
     public static Command Resume() =>
-        Create("resume", "Let the running operator continue after suspend, or after it was stopped by hand.", null, _ => null);
+        Create("resume", "Let the operator make changes again after the suspend command or a manual stop.", null, _ => null);
 
     /// <param name="value">Returns the value of the annotation, or null to remove the annotation.</param>
     private static OperatorCommand Create(string name, string description, Option? option, Func<ParseResult, string?> value)
@@ -137,16 +138,16 @@ internal static class SuspendCommands
             unanswered ??= await WaitAsync(running, expected, cancellationToken);
             if (unanswered is not null)
             {
-                var said = reason is null ? "nothing is stopped" : "all is stopped";
-                return (ExitCode.Progressing, $"The ConfigMap {map} says that {said}. {unanswered}");
+                var said = reason is null ? "resume" : "suspend";
+                return (ExitCode.Progressing, $"The {said} request was saved in ConfigMap {map}. {unanswered}");
             }
 
             if (expected is not null)
             {
-                return (ExitCode.Success, $"Nothing is changed any more: {MarkdownText.Printable(expected)}");
+                return (ExitCode.Success, $"All changes are suspended: {MarkdownText.Printable(expected)}");
             }
 
-            return (ExitCode.Success, before?.Operator?.Stopped is null ? "The operator was not stopped" : "The operator goes on");
+            return (ExitCode.Success, before?.Operator?.Stopped is null ? "The operator was not suspended" : "The operator has resumed");
         }
         catch (CommandException refused)
         {
@@ -163,7 +164,7 @@ internal static class SuspendCommands
         {
             return await running.WaitAsync(status => status.Operator?.Stopped == expected, Patience, cancellationToken)
                 ? null
-                : $"The operator has not heard of it within {Patience.TotalSeconds:0} s";
+                : $"The operator did not acknowledge the request within {Patience.TotalSeconds:0} s";
         }
         catch (CommandException silent)
         {

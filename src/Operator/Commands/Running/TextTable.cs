@@ -7,24 +7,46 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>Formats tables in the style of kubectl. Columns are separated by three spaces, and the last column is not padded.</summary>
 internal static class TextTable
 {
+    private static readonly string Separator = new(' ', ColumnWidths.Gap);
+
+    /// <summary>The width of the terminal, or null if the output is redirected or the terminal does not report its size.</summary>
+    public static int? TerminalWidth => Console.IsOutputRedirected || Console.WindowWidth <= 0 ? null : Console.WindowWidth;
+
     /// <param name="rows">The rows of the table, starting with the header row.</param>
-    public static string Format(IReadOnlyList<TextCell[]> rows, TerminalColors colors)
+    /// <param name="width">The maximum length of a line, or null to print every cell in full.</param>
+    /// <param name="optional">The headers of the columns to hide if the table is too wide, least important first.</param>
+    public static string Format(IReadOnlyList<TextCell[]> rows, TerminalColors colors, int? width = null, string[]? optional = null)
     {
         var shown = rows.Select(row => row.Select(cell => cell with { Text = MarkdownText.Printable(cell.Text) }).ToArray()).ToList();
         var widths = shown[0].Select((_, column) => shown.Max(row => row[column].Text.Length)).ToArray();
+        if (width is { } limit)
+        {
+            var indexes = (optional ?? []).Select(header => Array.FindIndex(shown[0], cell => cell.Text == header));
+            widths = ColumnWidths.Fit(widths, limit, indexes.Where(index => index >= 0));
+        }
+
         var text = new StringBuilder();
         foreach (var row in shown)
         {
-            // Omit empty cells at the end of the row.
-            var last = Array.FindLastIndex(row, cell => cell.Text.Length > 0);
-            var cells = row.Take(last + 1)
-                .Select((cell, column) => colors.Write(cell.Text, cell.Color) + (column < last ? Blanks(cell, column) : ""));
-            text.Append(string.Join("   ", cells).TrimEnd()).Append('\n');
+            var cells = row.Zip(widths).Where(pair => pair.Second > 0).Select(pair => FormatCell(pair.First, pair.Second, colors));
+            text.Append(string.Join(Separator, cells).TrimEnd()).Append('\n');
         }
 
         return text.ToString();
+    }
 
-        string Blanks(TextCell cell, int column) => new(' ', widths[column] - cell.Text.Length);
+    /// <summary>Truncates or pads a cell. The padding is added after the color codes, which occupy no space on the screen.</summary>
+    private static string FormatCell(TextCell cell, int width, TerminalColors colors)
+    {
+        var text = cell.Text.Length > width ? Truncate(cell.Text, width) : cell.Text;
+        return colors.Write(text, cell.Color) + new string(' ', width - text.Length);
+    }
+
+    private static string Truncate(string text, int width)
+    {
+        // Do not split a surrogate pair.
+        var end = width > 1 && char.IsLowSurrogate(text[width - 1]) ? width - 2 : width - 1;
+        return $"{text[..end]}…";
     }
 }
 

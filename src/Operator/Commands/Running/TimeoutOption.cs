@@ -9,12 +9,12 @@ namespace GitOpsOperator.Operator.Commands.Running;
 internal static class TimeoutOption
 {
     /// <summary>Creates the option for a command that only queries the operator.</summary>
-    public static Option<TimeSpan> CreateForAnswer() => Create(KubernetesAccess.Timeout, "How long to wait for an answer");
+    public static Option<TimeSpan> CreateForAnswer() => Create(KubernetesAccess.Timeout, "How long to wait for a response");
 
     public static Option<TimeSpan> Create(TimeSpan otherwise, string meaning = "How long to wait") =>
         new("--timeout")
         {
-            Description = $"{meaning}, as 90 (seconds), 90s or 15m; default: {Duration.Write(otherwise)}",
+            Description = $"{meaning}, in seconds or as a duration such as 90s or 15m. Defaults to {Duration.Write(otherwise)}",
             DefaultValueFactory = _ => otherwise,
             CustomParser = result =>
             {
@@ -31,7 +31,7 @@ internal static class TimeoutOption
 
                 if (timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
                 {
-                    result.AddError($"--timeout: '{text}' is no time up to a day, such as 90, 90s or 15m");
+                    result.AddError($"--timeout: invalid duration '{text}'. Use a positive value up to one day, such as 90, 90s or 15m");
                 }
 
                 return timeout;

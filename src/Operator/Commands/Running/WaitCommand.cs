@@ -19,13 +19,13 @@ internal static class WaitCommand
         var cluster = new ClusterArgument(otherwise: null);
         var revision = new Option<string?>("--revision")
         {
-            Description = "A commit (at least 7 digits): also wait until the operator follows it, or a later commit that contains it",
+            Description = "Also wait until the operator has synced this commit or a descendant. Specify at least 7 characters of the hash",
         };
         revision.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<string?>() is { } commit && (commit.Length is < 7 or > 64 || !commit.All(char.IsAsciiHexDigit)))
             {
-                result.AddError($"--revision: '{commit}' is no commit; give 7 or more of its digits, as git rev-parse HEAD prints them");
+                result.AddError($"--revision: invalid commit hash '{commit}'. Use at least 7 hex digits from git rev-parse HEAD");
             }
         });
         var timeout = TimeoutOption.Create(TimeSpan.FromMinutes(10));
@@ -33,13 +33,15 @@ internal static class WaitCommand
         var command = new OperatorCommand(
             "wait",
             """
-            Wait until the running operator reports that a cluster matches git, and show its progress. The command keeps waiting
-            for a blocked cluster, since most blockers pass. It exits at once if only a commit can help: a document or a rule has an
-            error, an approval is missing, or the cluster is suspended.
+            Wait until the running operator reports that a cluster matches Git, and show the progress.
+
+            If the cluster is blocked, the command keeps waiting, because most blockers are temporary. The command exits
+            immediately if a new commit is required. That is the case if a manifest or rule has an error, an approval is
+            missing, or the cluster is suspended.
             """,
             OperatorCommand.Exit(ExitCode.Success, "converged"),
-            OperatorCommand.Exit(ExitCode.Progressing, "still progressing at the timeout"),
-            OperatorCommand.Exit(ExitCode.Blocked, "a commit is needed or still blocked at the timeout")
+            OperatorCommand.Exit(ExitCode.Progressing, "timed out while progressing"),
+            OperatorCommand.Exit(ExitCode.Blocked, "a new commit is required or the wait timed out while blocked")
         )
         {
             revision,
@@ -95,7 +97,7 @@ internal static class WaitCommand
         {
             var age = AgeText.Format(TimeProvider.System.GetElapsedTime(last.At));
             throw new UnansweredException(
-                $"{silent.Message.TrimEnd('.')}. Its last answer, {age} ago: {MarkdownText.Printable(last.Text)}"
+                $"{silent.Message.TrimEnd('.')}. Last reported status ({age} ago): {MarkdownText.Printable(last.Text)}"
             );
         }
         finally
@@ -112,7 +114,7 @@ internal static class WaitCommand
                 _ => TextColor.Red,
             }
         );
-        Console.WriteLine($"{text} ({(progress.IsFinal ? "after" : "still so after")} {line.Elapsed})");
+        Console.WriteLine($"{text} ({(progress.IsFinal ? "after" : "timed out after")} {line.Elapsed})");
         foreach (var fault in progress.LeftOut)
         {
             Console.WriteLine($"  {MarkdownText.Printable(fault)}");

@@ -1,0 +1,53 @@
+namespace GitOpsOperator.Operator.Commands.Running;
+
+/// <summary>Chooses column widths so that a table fits in a terminal.</summary>
+internal static class ColumnWidths
+{
+    /// <summary>The number of spaces between two columns.</summary>
+    public const int Gap = 3;
+
+    /// <summary>Optional columns are hidden before any column is truncated below this width.</summary>
+    private const int Comfortable = 16;
+
+    /// <summary>The first column is truncated before any other column is truncated below this width. Every phase name fits.</summary>
+    private const int Readable = 11;
+
+    /// <summary>
+    /// Returns the width of each column, or 0 for a hidden column. The widest columns are truncated first. The first column is kept intact
+    /// for as long as possible, because users copy names from it.
+    /// </summary>
+    /// <param name="natural">The length of the longest cell in each column.</param>
+    /// <param name="optional">The indexes of the columns that may be hidden, least important first.</param>
+    public static int[] Fit(int[] natural, int limit, IEnumerable<int> optional)
+    {
+        int[] widths = [.. natural];
+        foreach (var column in optional)
+        {
+            if (Total(widths.Select((width, index) => index == 0 ? width : Math.Min(width, Comfortable))) > limit)
+            {
+                widths[column] = 0;
+            }
+        }
+
+        Shrink(widths, limit, first: 1, minimum: Readable);
+        Shrink(widths, limit, first: 0, minimum: 1);
+        return widths;
+    }
+
+    /// <param name="first">The index of the first column that may be truncated.</param>
+    private static void Shrink(int[] widths, int limit, int first, int minimum)
+    {
+        for (var excess = Total(widths) - limit; excess > 0; excess--)
+        {
+            var widest = widths.Skip(first).DefaultIfEmpty().Max();
+            if (widest <= minimum)
+            {
+                return;
+            }
+
+            widths[Array.IndexOf(widths, widest, first)]--;
+        }
+    }
+
+    private static int Total(IEnumerable<int> widths) => widths.Where(width => width > 0).Sum(width => width + Gap) - Gap;
+}

@@ -1,0 +1,66 @@
+using GitOpsOperator.Operator.Commands.Coloring;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Operator.Commands.Running;
+
+/// <summary>Lists the errors and blockers that <c>status</c> prints above the table. These lines are never truncated.</summary>
+internal static class StatusProblems
+{
+    /// <summary>The maximum number of clusters to name for a blocker that affects several clusters.</summary>
+    private const int MaxNames = 3;
+
+    /// <summary>Lists problems with the operator and its repositories, then blocked clusters, and then manifest errors.</summary>
+    public static List<string> List(OperatorStatusDto status, TerminalColors colors)
+    {
+        var lines = new List<string>();
+        var repositories = status.Repositories ?? [];
+        Add("STOPPED", status.Operator?.Stopped);
+        foreach (var repository in repositories)
+        {
+            Add($"repository {repository.Name}", repository.Error);
+            Add($"repository {repository.Name}", repository.StatusError);
+            Add($"rollout of {repository.Name} stopped", repository.Rollout?.Stopped);
+        }
+
+        var blocked = status
+            .Reports.Where(IsBlocked)
+            .Order(ReportOrder.ByTrouble)
+            .GroupBy(report => (report.Phase, report.Doing, report.Remedy), report => report.Cluster.ToString());
+        foreach (var same in blocked)
+        {
+            Add($"{JoinNames([.. same])}: {same.Key.Phase}", same.Key.Doing);
+            if (same.Key.Remedy is { Length: > 0 } remedy)
+            {
+                lines.Add($"  {MarkdownText.Printable(remedy)}");
+            }
+        }
+
+        foreach (var repository in repositories)
+        {
+            var errors = StatusFindings.ListFindings(status, repository).Where(StatusFindings.IsError);
+            var skipped = StatusFindings.ListLeftOut(status, repository, status.Clusters ?? []);
+            lines.AddRange(errors.Concat(skipped).Select(MarkdownText.Printable));
+        }
+
+        return lines;
+
+        void Add(string subject, string? problem)
+        {
+            if (problem is not null)
+            {
+                lines.Add($"{colors.Write(MarkdownText.Printable(subject), TextColor.Red)}: {MarkdownText.Printable(problem)}");
+            }
+        }
+    }
+
+    /// <summary>Excludes clusters whose repository is unreadable, because their blocker only repeats the repository's error.</summary>
+    private static bool IsBlocked(ClusterReport report) =>
+        report is { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker }
+        && blocker.Rule != ReconcileBlockers.DocumentUnread.Id;
+
+    private static string JoinNames(List<string> names) =>
+        string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
+}
