@@ -25,7 +25,7 @@ internal static class DisabledDomains
             document.Location,
             "",
             $"the operator ignores this manifest, because {module.Options?.Section}.enabled is false or missing in the configuration. "
-            + "If the setting is missing, a Kustomize component in your installation may still enable it",
+                + "If the setting is missing, a Kustomize component in your installation may still enable it",
             Rule.Id,
             document.Key
         );

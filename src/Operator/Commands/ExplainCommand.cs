@@ -134,7 +134,7 @@ internal static class ExplainCommand
         {
             await Console.Error.WriteLineAsync(
                 $"Cannot explain {named} from its manifest, because this kind requires a running cluster. Omit the path, or run "
-                + $"gitops-operator validate {path} to check the manifest"
+                    + $"gitops-operator validate {path} to check the manifest"
             );
             return ExitCode.Error;
         }

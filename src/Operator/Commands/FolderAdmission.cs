@@ -45,7 +45,7 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
         if (limit > 0 && (folder.Documents.Length > limit || !folder.Gone.IsEmpty))
         {
             yield return $"Not checked: the limit on the number of clusters that one commit may change ({limit}). "
-            + "Use plan --revision to check this limit.";
+                + "Use plan --revision to check this limit.";
         }
 
         var doubtful = folder.Documents.Where(entry => running.ContainsKey(entry.Cluster) && !IsOwn(folder.Place, entry)).ToList();

@@ -73,7 +73,7 @@ internal static partial class InitCommand
                     Find(templates, named).Schema?.Invoke()
                     ?? throw new CommandException(
                         $"No schema is available for {named}, because these manifests use another operator's format. Download the schema "
-                        + "from that operator's project, or check the manifests with gitops-operator validate"
+                            + "from that operator's project, or check the manifests with gitops-operator validate"
                     );
                 await parsed.InvocationConfiguration.Output.WriteAsync(schema.AsMemory(), cancellationToken);
                 return ExitCode.Success;

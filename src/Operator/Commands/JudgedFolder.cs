@@ -36,7 +36,7 @@ internal sealed record JudgedFolder(DesiredState State, ImmutableArray<string> R
         {
             [] => null,
             [var guessed] when IsGuessed => $"Validated with the settings of repository {guessed}. This repository is a guess, because "
-            + "no Git remote of the folder matches a configured URL. Use --repository to specify the repository",
+                + "no Git remote of the folder matches a configured URL. Use --repository to specify the repository",
             _ => $"Validated with the settings of repository {string.Join(" and repository ", Repositories)}",
         };
 }

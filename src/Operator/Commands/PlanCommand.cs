@@ -47,6 +47,7 @@ internal static class PlanCommand
                 + "do not support this simulation are skipped",
         };
         whatIf.AcceptOnlyFromAmong([.. Losses.Keys]);
+        var verbose = new Option<bool>("--verbose") { Description = "Include the details of the fault analysis in the text output" };
         var render = new RenderOption();
         var color = new ColorOption();
         var command = new OperatorCommand(
@@ -76,6 +77,7 @@ internal static class PlanCommand
             repository,
             documentsOnly,
             whatIf,
+            verbose,
             render,
             color,
         };
@@ -115,7 +117,7 @@ internal static class PlanCommand
                         !isLive,
                         cancellationToken
                     );
-                    review.Print(format, colors);
+                    (review with { IsVerbose = parsed.GetValue(verbose) }).Print(format, colors);
                     return review.Code;
                 }
 
@@ -132,7 +134,7 @@ internal static class PlanCommand
                     : await PlanNewestAsync(options, parsed, loss, cancellationToken);
                 await AnswerOutput.PrintWarningsAsync(answers, format);
                 await answers.PrintAsync();
-                Write(answers, format, colors);
+                Write(answers, format, colors, parsed.GetValue(verbose));
                 return answers.Code;
             }
         );
@@ -160,9 +162,14 @@ internal static class PlanCommand
             : await OperatorAnswers.AskAsync(running, AnswerRoutes.Plan, cancellationToken);
     }
 
-    private static void Write(ClusterAnswers answers, string output, TerminalColors colors)
+    private static void Write(ClusterAnswers answers, string output, TerminalColors colors, bool isVerbose)
     {
-        var text = AnswerOutput.Write(answers, output, "\n\n", answer => ColoredText.Format(answer.Verdict, answer.Text, colors));
+        var text = AnswerOutput.Write(
+            answers,
+            output,
+            "\n\n",
+            answer => ColoredText.Format(answer.Verdict, (isVerbose ? answer.VerboseText : null) ?? answer.Text, colors)
+        );
         Console.Write(text.Length == 0 ? "" : $"{text}\n");
     }
 }

@@ -114,7 +114,7 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         {
             await Console.Error.WriteLineAsync(
                 $"{configuration.File} differs from the settings of the operator {running.Name} in {string.Join(", ", differing)}. "
-                + "The values in the file take precedence"
+                    + "The values in the file take precedence"
             );
         }
 

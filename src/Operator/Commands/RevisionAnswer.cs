@@ -14,6 +14,9 @@ namespace GitOpsOperator.Operator.Commands;
 /// <param name="Ignored">Warnings for changed manifests that the operator ignores.</param>
 internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ignored)
 {
+    /// <summary>Whether the text output includes the details of the fault analysis.</summary>
+    public bool IsVerbose { get; init; }
+
     /// <summary>The maximum length of the Markdown output. Text of this length fits in a comment on every major Git provider.</summary>
     private const int MaxTextLength = 65_536 - PlanComment.MaxMarkerLength;
 
@@ -69,9 +72,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
     }
 
     private IEnumerable<string> Unplanned =>
-        Review
-            .Clusters.Where(cluster => cluster.Error is not null)
-            .Select(cluster => $"cannot plan {cluster.Cluster}: {cluster.Error}");
+        Review.Clusters.Where(cluster => cluster.Error is not null).Select(cluster => $"cannot plan {cluster.Cluster}: {cluster.Error}");
 
     private static ExitCode CodeOf(ClusterReview cluster) =>
         cluster switch
@@ -123,7 +124,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
         + string.Concat(Review.Waves.Select(wave => $"{wave}\n"))
         + $"{ReviewMessages.Verdict(Review)}.\n";
 
-    private static string TextOf(ClusterReview cluster, TerminalColors colors)
+    private string TextOf(ClusterReview cluster, TerminalColors colors)
     {
         if (cluster.Change == DocumentChange.Removed)
         {
@@ -131,7 +132,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
         }
 
         return cluster.Plan is { } plan
-            ? ColoredText.Format(plan.Verdict, PlanText.Write(plan), colors)
+            ? ColoredText.Format(plan.Verdict, PlanText.Write(plan, IsVerbose), colors)
             : $"{cluster.Cluster}\n{string.Concat(cluster.Fields.Select(field => $"  {Line(field)}\n"))}";
     }
 

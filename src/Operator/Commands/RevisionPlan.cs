@@ -83,7 +83,7 @@ internal static class RevisionPlan
             (_, var all) => all.FirstOrDefault(repository => repository.Name == name)
                 ?? throw new ConfigurationException([
                     $"--repository: unknown repository {name}. Configured repositories: "
-                    + string.Join(", ", all.Select(repository => repository.Name)),
+                        + string.Join(", ", all.Select(repository => repository.Name)),
                 ]),
         };
 

@@ -76,7 +76,7 @@ internal static class SyncCommand
         {
             throw new IOException(
                 "Cannot acquire the Lease, because another operator with the same ID is active in this Kubernetes cluster. "
-                + "Let that operator reconcile the clusters, or stop it and try again. See the Lease message above for details"
+                    + "Let that operator reconcile the clusters, or stop it and try again. See the Lease message above for details"
             );
         }
     }

@@ -129,7 +129,7 @@ internal static class ValidateCommand
         if (repository is not null && read.Files.IsEmpty && !outside.IsEmpty)
         {
             throw new ConfigurationException([
-            $"--repository {repository}: {path} has no manifests under {place!.Followed}, the repository's configured path",
+                $"--repository {repository}: {path} has no manifests under {place!.Followed}, the repository's configured path",
             ]);
         }
 

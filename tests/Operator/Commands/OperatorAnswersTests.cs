@@ -219,7 +219,11 @@ public sealed class OperatorAnswersTests
     private PlanView NothingToDo(ClusterKey cluster)
     {
         var verdict = _stop is null ? PlanVerdict.NothingToDo : PlanVerdict.Waits;
-        var plan = new PlanForecast(cluster, "", Commit, [], [], default, [], verdict, _stop) { Noun = "member", LeftOut = [.. _leftOut.Select(message => new SkippedResource(message))] };
+        var plan = new PlanForecast(cluster, "", Commit, [], [], default, [], verdict, _stop)
+        {
+            Noun = "member",
+            LeftOut = [.. _leftOut.Select(message => new SkippedResource(message))],
+        };
         return PlanView.Create(plan, new("", Commit));
     }
 }

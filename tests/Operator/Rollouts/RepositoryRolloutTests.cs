@@ -194,7 +194,10 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         _git.Commit("Another threshold", ("rules.yaml", Rule("common", "up == bool(")));
         await FollowAsync();
         Converge(Canary, SkippedResource.Create("rules.yaml:1", "PrometheusRule monitoring/other", "it never was right"));
-        Converge(Canary, SkippedResource.Create("rules.yaml:1", "PrometheusRule monitoring/common", "promtool refuses it", keepsLastKnownGood: true));
+        Converge(
+            Canary,
+            SkippedResource.Create("rules.yaml:1", "PrometheusRule monitoring/common", "promtool refuses it", keepsLastKnownGood: true)
+        );
 
         await FollowAsync();
 

@@ -189,7 +189,6 @@ internal static class KeptSnapshots
 
         return $". If the volume of PVC {context.Names.SnapshotClaim} is lost or full, you can replace the PVC, which deletes its "
             + $"snapshots. To approve this, add the annotation {new Cure.Approve(context.Digests.ReplaceSnapshotVolume(claim.Uid))} "
- + "to the manifest in "
-            + $"{context.Desired.Source.Path}";
+            + $"to the manifest in {context.Desired.Source.Path}";
     }
 }

@@ -59,7 +59,7 @@ internal static class EventsCommand
                 {
                     await Console.Error.WriteLineAsync(
                         $"The operator started {AgeText.Format(status.At - started)} ago. Earlier events are shown only if they were "
-                        + "written to the status branch in Git"
+                            + "written to the status branch in Git"
                     );
                 }
 

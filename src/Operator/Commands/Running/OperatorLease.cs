@@ -54,7 +54,7 @@ internal sealed class OperatorLease(
         var others = await ListOthersAsync(cancellationToken);
         throw new NoOperatorException(
             $"Cannot find operator {named} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{others}. "
-            + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes"
+                + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes"
         );
     }
 
@@ -95,9 +95,7 @@ internal sealed class OperatorLease(
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            throw new CommandException(
-                new KubernetesCallException($"read the operator's Lease {@namespace}/{name}", e).Message
-            );
+            throw new CommandException(new KubernetesCallException($"read the operator's Lease {@namespace}/{name}", e).Message);
         }
     }
 

@@ -82,7 +82,7 @@ internal static class ReconcileCommand
         {
             await Console.Error.WriteLineAsync(
                 $"The request was saved in ConfigMap {map}, but the operator did not complete it within {Patience.TotalSeconds:0} s. "
-                + "The operator may be busy with an earlier request, or a newer request may have replaced yours"
+                    + "The operator may be busy with an earlier request, or a newer request may have replaced yours"
             );
             return ExitCode.Progressing;
         }

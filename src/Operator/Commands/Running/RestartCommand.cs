@@ -49,7 +49,7 @@ internal static class RestartCommand
         {
             await Console.Error.WriteLineAsync(
                 $"Cannot restart {cluster}, because the operator does not change clusters in the {known.Phase} phase. "
-                + "Resume the cluster or restore its manifest in Git first"
+                    + "Resume the cluster or restore its manifest in Git first"
             );
             return ExitCode.Blocked;
         }

@@ -183,7 +183,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
                     await AskAsync(path, cancellationToken)
                         ?? throw new CommandException(
                             $"The operator at {Connection.Address} has no status endpoint. Either the operator is older than this CLI, or "
-                            + "http.page is false in its configuration"
+                                + "http.page is false in its configuration"
                         ),
                     OperatorStatusDto.Json
                 ) ?? throw new JsonException("the response is empty");
@@ -312,7 +312,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         if (pods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.PodOf(holder)) is not { } active)
         {
             throw new CommandException(
-            $"Cannot find a pod for operator {named} ({holder}) in namespace {@namespace}. Check the logs on the host where it runs"
+                $"Cannot find a pod for operator {named} ({holder}) in namespace {@namespace}. Check the logs on the host where it runs"
             );
         }
 

@@ -48,7 +48,7 @@ internal static class StatusFindings
     /// <summary>Divides a cluster's findings by severity. A skipped resource counts as an error.</summary>
     public static (List<string> Errors, List<string> Warnings) SplitBySeverity(ClusterReport report)
     {
-        var errors = report.Findings.Where(IsError).Concat(report.LeftOut).Distinct().ToList();
+        var errors = report.Findings.Where(IsError).Concat(report.LeftOut.Select(resource => resource.Message)).Distinct().ToList();
         var warnings = report.Findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
         return (errors, warnings);
     }

@@ -14,7 +14,7 @@ internal static class TimeoutOption
     public static Option<TimeSpan> Create(TimeSpan otherwise, string meaning = "How long to wait") =>
         new("--timeout")
         {
-            Description = $"{meaning}, in seconds or as a duration such as 90s or 15m. Defaults to {Duration.Write(otherwise)}",
+            Description = $"{meaning}, in seconds or as a duration such as 90s or 15m",
             DefaultValueFactory = _ => otherwise,
             CustomParser = result =>
             {

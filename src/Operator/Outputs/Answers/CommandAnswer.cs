@@ -14,6 +14,13 @@ internal sealed record CommandAnswer(PlanVerdict Verdict, string Text, string Ma
     /// <summary>Whether the cluster is unmanaged because no manifest defines it anymore.</summary>
     public bool IsUnmanaged { get; init; }
 
+    /// <summary>The text with the details of the fault analysis. Null if the plan has no fault analysis.</summary>
+    public string? VerboseText { get; init; }
+
     public static CommandAnswer FromPlan(PlanView plan) =>
-        new(plan.Verdict, plan.Text, plan.Markdown, plan.Json) { NeedsCommit = plan.Forecast.NeedsCommit };
+        new(plan.Verdict, plan.Text, plan.Markdown, plan.Json)
+        {
+            NeedsCommit = plan.Forecast.NeedsCommit,
+            VerboseText = plan.Forecast.Faults is null ? null : PlanText.Write(plan.Forecast, verbose: true),
+        };
 }

@@ -83,7 +83,13 @@ public sealed class StatusTreeTests
     {
         Written(Prometheus);
         var report = _state.Clusters.Find(Repository, Prometheus)!;
-        _state.Clusters.Report(Repository, report with { LeftOut = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")] });
+        _state.Clusters.Report(
+            Repository,
+            report with
+            {
+                LeftOut = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
+            }
+        );
         _tree.Update([Prometheus], FirstSeen.In([]));
 
         Assert.Contains("| 1 part refused or left out |\n", Summary(), StringComparison.Ordinal);
@@ -99,7 +105,13 @@ public sealed class StatusTreeTests
     {
         Written(Prometheus);
         var report = _state.Clusters.Find(Repository, Prometheus)!;
-        _state.Clusters.Report(Repository, report with { LeftOut = [.. Enumerable.Range(0, 1005).Select(index => new SkippedResource($"part {index}"))] });
+        _state.Clusters.Report(
+            Repository,
+            report with
+            {
+                LeftOut = [.. Enumerable.Range(0, 1005).Select(index => new SkippedResource($"part {index}"))],
+            }
+        );
         _tree.Update([Prometheus], FirstSeen.In([]));
 
         Assert.Contains("| 1005 parts refused or left out |\n", Summary(), StringComparison.Ordinal);
