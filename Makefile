@@ -22,16 +22,16 @@ binaries: ## download etcd, Prometheus, Alertmanager, kubectl, Kustomize, Helm a
 	scripts/binaries.sh
 
 github-api: ## download GitHub's API description to .cache/ (without it, the pull request tests that need it are skipped)
-	@scripts/github-api.sh || echo "the tests that need it will be skipped"
+	@scripts/github-api.sh || echo "the tests that need GitHub's API description will be skipped"
 
 browser: ## download a headless browser and axe-core to .cache/ (without them, the browser tests of the web UI are skipped)
-	@scripts/browser.sh || echo "the tests that need it will be skipped"
+	@scripts/browser.sh || echo "the browser tests will be skipped"
 
 demo: build tools binaries ## run a two-minute local demo with real etcd (ALL=1 runs all twelve steps, KEEP=1 keeps the demo running)
 	out/tools/gitops-demo local $(if $(ALL),--all) $(if $(KEEP),--keep)
 
 demo-in-cluster: build tools binaries ## run a demo that deploys, kills and reinstalls the operator (for your own cluster, set KUBECONFIG=FILE, IMAGE=NAME and optionally SANDBOX_IMAGE=NAME)
-	out/tools/gitops-demo in-cluster $(if $(filter command,$(origin KUBECONFIG)),--kubeconfig $(KUBECONFIG) --image $(or $(IMAGE),$(error IMAGE=the operator's image as that cluster pulls it: make image builds it)) $(if $(SANDBOX_IMAGE),--sandbox-image $(SANDBOX_IMAGE)))
+	out/tools/gitops-demo in-cluster $(if $(filter command,$(origin KUBECONFIG)),--kubeconfig $(KUBECONFIG) --image $(or $(IMAGE),$(error missing IMAGE: set it to an operator image that the cluster can pull. To build the image, run make image)) $(if $(SANDBOX_IMAGE),--sandbox-image $(SANDBOX_IMAGE)))
 
 check: ## run the linters and the in-process tests (use this before each commit)
 	@scripts/test.sh --tier check

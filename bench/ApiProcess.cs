@@ -78,7 +78,7 @@ internal sealed class ApiProcess : IAsyncDisposable
     {
         if (await _process.StandardOutput.ReadLineAsync() is null)
         {
-            throw new IOException("The API server of the bench has ended; what it said of that stands above");
+            throw new IOException("The benchmark's API server exited unexpectedly. See its output above");
         }
     }
 }

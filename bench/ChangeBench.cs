@@ -25,9 +25,9 @@ internal static class ChangeBench
         var folder = Directory.CreateTempSubdirectory("bench-change-").FullName;
         var (growByHand, rollByHand) = await ByHandAsync(Path.Combine(folder, "by-hand"), limit.Token);
         var (grow, roll) = await ByOperatorAsync(folder, limit.Token);
-        Console.WriteLine("\n### A change of one cluster\n\n| what | etcdctl script | the operator | ratio |\n|---|--:|--:|--:|");
-        Print("3 → 5 members", growByHand, grow);
-        Print($"5 members from {Older} to {Newer}", rollByHand, roll);
+        Console.WriteLine("\n### Scaling and upgrading one cluster\n\n| case | etcdctl script | the operator | ratio |\n|---|--:|--:|--:|");
+        Print("scaling from 3 to 5 members", growByHand, grow);
+        Print($"upgrading 5 members from {Older} to {Newer}", rollByHand, roll);
         Directory.Delete(folder, recursive: true);
     }
 

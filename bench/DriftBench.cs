@@ -33,9 +33,9 @@ internal static class DriftBench
             _ = Differing(desired, live, Facts) + Differing(desired, live, AsText);
         }
 
-        Measure.Head($"Drift of {Clusters} clusters of {Members} members ({Clusters * Members} StatefulSets)");
-        var all = Measure.Print("all, compared by field", () => Differing(desired, live, Facts));
-        Measure.Print("all, compared as text", () => Differing(desired, live, AsText), all, "all");
+        Measure.Head($"Detecting drift in {Clusters} clusters with {Members} members each ({Clusters * Members} StatefulSets)");
+        var all = Measure.Print("all clusters, compared by field", () => Differing(desired, live, Facts));
+        Measure.Print("all clusters, compared as text", () => Differing(desired, live, AsText), all, "all");
         live[500][1].Spec.Replicas = 0;
         Measure.Print("one cluster, after a watch event", () => Differing(desired[500..501], live[500..501], Facts), all, "all");
     }
@@ -69,6 +69,9 @@ internal static class DriftBench
         List<List<V1StatefulSet>> live,
         Func<V1StatefulSet, V1StatefulSet, int> compare
     ) =>
-        $"{desired.Zip(live).Sum(cluster => Render(cluster.First).Zip(cluster.Second).Sum(pair => compare(pair.First, pair.Second)))}"
-        + " differences";
+        desired.Zip(live).Sum(cluster => Render(cluster.First).Zip(cluster.Second).Sum(pair => compare(pair.First, pair.Second))) switch
+        {
+            1 => "1 difference",
+            var count => $"{count} differences",
+        };
 }

@@ -45,7 +45,7 @@ internal static class GeneratedRepository
         await git.WaitForExitAsync();
         if (git.ExitCode != 0)
         {
-            throw new InvalidOperationException($"git fast-import has ended with {git.ExitCode}");
+            throw new InvalidOperationException($"git fast-import exited with code {git.ExitCode}");
         }
     }
 

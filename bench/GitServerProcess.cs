@@ -69,7 +69,7 @@ internal sealed class GitServerProcess : IAsyncDisposable
 
     private static async Task<string> ReadLineAsync(Process process) =>
         await process.StandardOutput.ReadLineAsync()
-        ?? throw new IOException("The git server of the bench has ended; what it said of that stands above");
+        ?? throw new IOException("The benchmark's Git server exited unexpectedly. See its output above");
 
     private sealed class CountingRelay : IDisposable
     {

@@ -50,7 +50,7 @@ internal static class IdleBench
 
         await CompareAsync(repository, followed, running);
         Console.WriteLine(
-            $"\n### An hour in which nothing happens to {LoadBench.Clusters} clusters\n\n| what | count or time |\n|---|--:|"
+            $"\n### One idle hour with {LoadBench.Clusters} clusters\n\n| measurement | value |\n|---|--:|"
         );
         GC.Collect();
         var before = running.Processor;
@@ -74,7 +74,7 @@ internal static class IdleBench
 
         Console.WriteLine($"| polls of the repository | {(int)Hour.TotalSeconds / Interval} |");
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| operator CPU time | {used.Own.TotalSeconds:0.0} s |"));
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| git CPU time | {used.Children.TotalSeconds:0.0} s |"));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| Git CPU time | {used.Children.TotalSeconds:0.0} s |"));
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| operator memory | {Environment.WorkingSet / 1e6:0} MB |"));
     }
 
@@ -87,7 +87,7 @@ internal static class IdleBench
         await ProgramRun.OutputAsync(["git", "clone", "-q", repository.FileUrl, clone], null, CancellationToken.None);
         string[] diff = [TurnedOperator.Kubectl, "--kubeconfig", running.Kubeconfig, "diff", "-f", Path.Combine(clone, "clusters")];
         Console.WriteLine(
-            $"\n### A sync in which nothing has changed, of {LoadBench.Clusters} clusters\n\n| what | CPU | ratio |\n|---|--:|--:|"
+            $"\n### Syncing {LoadBench.Clusters} unchanged clusters\n\n| case | CPU | ratio |\n|---|--:|--:|"
         );
         var before = running.Processor;
         await ProgramRun.OutputAsync(["git", "-C", clone, "fetch", "-q"], null, CancellationToken.None);
@@ -105,7 +105,7 @@ internal static class IdleBench
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"| git fetch && kubectl diff | {theirs.TotalMilliseconds:0.0} ms | |\n"
-                    + $"| the operator, including git | {ours.TotalMilliseconds:0.0} ms | {ours / theirs:0.0000} |"
+                    + $"| the operator, including Git | {ours.TotalMilliseconds:0.0} ms | {ours / theirs:0.0000} |"
             )
         );
     }

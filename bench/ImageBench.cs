@@ -26,7 +26,7 @@ internal static class ImageBench
             var files = new DirectoryInfo(root).EnumerateFiles("*", WithoutLinks).ToList();
             var parts = files.ToLookup(file => PartOf(Path.GetRelativePath(root, file.FullName), added, ofSsh));
 
-            Console.WriteLine("\n### The image without the operator\n\n| what | size | compressed |\n|---|--:|--:|");
+            Console.WriteLine("\n### Image size, excluding the operator\n\n| component | size | compressed |\n|---|--:|--:|");
             foreach (var part in parts.OrderBy(part => part.Key, StringComparer.Ordinal))
             {
                 Print(part.Key, [.. part]);

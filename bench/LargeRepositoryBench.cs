@@ -37,16 +37,16 @@ internal static class LargeRepositoryBench
                 CultureInfo.InvariantCulture,
                 $"""
 
-                ### The first status of one folder in a repository of 500 MB
+                ### First sync of one folder in a 500 MB repository
 
-                | what | count, time or size |
+                | measurement | value |
                 |---|--:|
-                | objects | {objects.Single(line => line[0] == "in-pack")[1]} |
+                | Git objects | {objects.Single(line => line[0] == "in-pack")[1]} |
                 | transferred | {transferred / 1e6:0} MB |
-                | on the operator's disk | {disk.Sum(file => file.Length) / 1e6:0} MB |
-                | git CPU time | {(used - own).TotalSeconds:0.0} s |
+                | operator disk usage | {disk.Sum(file => file.Length) / 1e6:0} MB |
+                | Git CPU time | {(used - own).TotalSeconds:0.0} s |
                 | operator CPU time, including startup | {own.TotalSeconds:0.0} s |
-                | peak memory of the operator and git, excluding mapped files | {most / 1e6:0} MB |
+                | peak memory of the operator and Git, excluding mapped files | {most / 1e6:0} MB |
                 """
             )
         );

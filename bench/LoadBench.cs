@@ -43,8 +43,8 @@ internal static partial class LoadBench
         await using var api = await ApiServer.StartAsync(Unforgetting, CancellationToken.None);
         using var client = new Kubernetes(api.ClientConfiguration());
         Console.WriteLine(
-            $"\n### An operator with {Clusters} clusters in one repository\n\n| what | time | calls to Kubernetes | CPU | "
-                + "memory | excluding program files | ratio |\n|---|--:|--:|--:|--:|--:|--:|"
+            $"\n### Managing {Clusters} clusters from one repository\n\n| case | time | calls to Kubernetes | CPU | "
+                + "memory | memory excluding program files | ratio |\n|---|--:|--:|--:|--:|--:|--:|"
         );
         var clock = Stopwatch.StartNew();
         await using var running = await OperatorProcess.StartAsync(api, repository);

@@ -49,7 +49,7 @@ internal static class Measure
     }
 
     public static void Head(string title) =>
-        Console.WriteLine($"\n### {title}\n\n| what | best of {Rounds} | CPU | allocated | ratio | result |\n|---|--:|--:|--:|---|---|");
+        Console.WriteLine($"\n### {title}\n\n| case | best of {Rounds} | CPU | allocated | ratio | result |\n|---|--:|--:|--:|---|---|");
 
     /// <summary>Returns the CPU time of this process and its children, including children that have exited.</summary>
     private static TimeSpan Processor()

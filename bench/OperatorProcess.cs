@@ -63,12 +63,12 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
         {
             if (_process.HasExited)
             {
-                throw new InvalidOperationException($"An operator has ended with {_process.ExitCode}");
+                throw new InvalidOperationException($"The operator exited with code {_process.ExitCode}");
             }
 
             if (clock.Elapsed > TimeSpan.FromMinutes(10))
             {
-                throw new TimeoutException("Nothing came of it in ten minutes");
+                throw new TimeoutException("Timed out after ten minutes waiting for the operator");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(200));
@@ -115,7 +115,7 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
         if (_process.HasExited)
         {
             await File.WriteAllTextAsync("out/operator.log", await _said + await _complained);
-            Console.WriteLine($"An operator has ended with {_process.ExitCode}; what it said stands in out/operator.log");
+            Console.WriteLine($"The operator exited with code {_process.ExitCode}. See out/operator.log for its output");
         }
 
         _process.Kill(entireProcessTree: true);

@@ -49,9 +49,9 @@ internal static class OverlayBench
             cached.Add(() => Read(mirror, reader, unrelated));
         }
 
-        Console.WriteLine($"\n### An overlay of {GeneratedOverlay.Resources} resources\n");
-        Console.WriteLine("| what | elapsed | ratio | CPU | ratio | CPU without Kustomize | processes |\n|---|--:|--:|--:|--:|--:|--:|");
-        baseline.Print("`kustomize build` alone", baseline);
+        Console.WriteLine($"\n### Building a Kustomize overlay with {GeneratedOverlay.Resources} resources\n");
+        Console.WriteLine("| case | elapsed | ratio | CPU | ratio | CPU without Kustomize | processes |\n|---|--:|--:|--:|--:|--:|--:|");
+        baseline.Print("baseline: `kustomize build`", baseline);
         cold.Print("the operator, cold cache", baseline);
         cached.Print("the operator, after an unrelated commit", baseline);
 
@@ -89,7 +89,7 @@ internal static class OverlayBench
         };
         using var process = Process.Start(start)!;
         process.WaitForExit();
-        return process.ExitCode == 0 ? 1 : throw new InvalidOperationException($"kustomize build exited with {process.ExitCode}");
+        return process.ExitCode == 0 ? 1 : throw new InvalidOperationException($"kustomize build exited with code {process.ExitCode}");
     }
 
     private sealed class Samples

@@ -44,7 +44,9 @@ internal sealed partial class PerformancePage(string path)
             var place = Section().Matches(page).SingleOrDefault(section => section.Groups["title"].Value == title)?.Groups["table"];
             if (place is null)
             {
-                throw new InvalidOperationException($"{path} has no table below the heading '### {title}': write one with any row");
+                throw new InvalidOperationException(
+                    $"Missing table under '### {title}' in {path}. Add the heading and a placeholder table"
+                );
             }
 
             page = page[..place.Index] + table + page[(place.Index + place.Length)..];

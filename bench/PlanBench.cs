@@ -25,11 +25,11 @@ internal static class PlanBench
     public static void Run()
     {
         var live = Scene.AtRestAsRendered(Scene.Desired(3));
-        Measure.Head("The planner alone, on clusters of three");
+        Measure.Head("Planning for three-member clusters");
         var idle = Measure.Print($"{AtRest} converged clusters", () => Plan(3, AtRest, live));
-        Measure.Print($"{Growing} scaling to 5 members", () => Plan(5, Growing, live), idle * Growing / AtRest, "converged");
+        Measure.Print($"{Growing} clusters scaling to 5 members", () => Plan(5, Growing, live), idle * Growing / AtRest, "converged");
 
-        Measure.Head($"A pull request on {Reviewed} clusters");
+        Measure.Head($"Reviewing a pull request that changes {Reviewed} clusters");
         var plans = Measure.Print("plans, 3 → 5 members", () => Plan(5, Reviewed, live));
         var review = new Review
         {

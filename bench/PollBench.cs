@@ -19,8 +19,8 @@ internal static class PollBench
         await using var server = await GitServerProcess.StartAsync(repository);
         using var network = new GitNetwork(TimeProvider.System);
         Console.WriteLine(
-            $"\n### A poll of a repository with {GeneratedRepository.Refs} refs in which nothing has changed\n\n"
-                + "| what | CPU | ratio | bytes |\n|---|--:|--:|--:|"
+            $"\n### Polling an unchanged repository with {GeneratedRepository.Refs} refs\n\n"
+                + "| case | CPU | ratio | bytes |\n|---|--:|--:|--:|"
         );
 
         var baseline = await MeasureAsync(
@@ -41,7 +41,7 @@ internal static class PollBench
                 {
                     if (await mirror.PollAsync(CancellationToken.None) is not PollResult.Unchanged and var other)
                     {
-                        throw new InvalidOperationException($"A poll has ended with {other}");
+                        throw new InvalidOperationException($"Unexpected poll result: {other}");
                     }
                 }
             );

@@ -20,11 +20,11 @@ internal static class PrometheusBench
         var files = Files().ToList();
         var turn = 0;
 
-        Measure.Head($"A Prometheus with {Monitors} ServiceMonitors and {Rules} PrometheusRules");
+        Measure.Head($"Configuring Prometheus with {Monitors} ServiceMonitors and {Rules} PrometheusRules");
         var cold = await Measure.PrintAsync("cold cache", () => new Desk().WorkAsync(files));
         using var desk = new Desk();
         await desk.WorkAsync(files);
-        await Measure.PrintAsync("nothing changed", () => desk.WorkAsync(files), cold, "cold");
+        await Measure.PrintAsync("no changes", () => desk.WorkAsync(files), cold, "cold");
         await Measure.PrintAsync("one resource changed", () => desk.WorkAsync(Changed()), cold, "cold");
 
         // Each round changes a different monitor, so that the change is never cached.
@@ -56,7 +56,8 @@ internal static class PrometheusBench
             var bytes = done.Jobs.Sum(jobs => jobs.Text.Length) + done.Shards.Sum(shard => shard.Text.Length);
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{bytes / 1e6:0.0} MB in {done.Jobs.Length + 1} Secrets, {done.Rules.Length} ConfigMaps of rules"
+                $"{bytes / 1e6:0.0} MB in {done.Jobs.Length + 1} Secrets, "
+                + $"{done.Rules.Length} rule {(done.Rules.Length == 1 ? "ConfigMap" : "ConfigMaps")}"
             );
         }
     }

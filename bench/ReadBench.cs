@@ -15,7 +15,7 @@ internal static class ReadBench
         var files = Enumerable.Range(0, Documents).Select(number => File(number, 3)).ToList();
         var changed = files.Select((file, number) => number == 5000 ? File(number, 5) : file).ToList();
 
-        Measure.Head($"{Documents} documents in as many files");
+        Measure.Head($"Reading {Documents} manifests, one per file");
         var cold = Measure.Print("cold cache", () => Read(new DocumentReader(Modules.AllKinds), files));
         var reader = new DocumentReader(Modules.AllKinds);
         reader.Read(files);
@@ -23,7 +23,7 @@ internal static class ReadBench
         Measure.Print("one manifest changed", () => Read(reader, (turn = !turn) ? changed : files), cold, "cold");
     }
 
-    private static string Read(DocumentReader reader, List<SourceFile> files) => $"{reader.Read(files).Documents.Length} documents";
+    private static string Read(DocumentReader reader, List<SourceFile> files) => $"{reader.Read(files).Documents.Length} manifests";
 
     private static SourceFile File(int number, int size)
     {

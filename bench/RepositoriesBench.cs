@@ -54,12 +54,12 @@ internal static class RepositoriesBench
                 CultureInfo.InvariantCulture,
                 $"""
 
-                ### An hour in which nothing happens in {Repositories} repositories
+                ### One idle hour with {Repositories} repositories
 
-                | what | count or time |
+                | measurement | value |
                 |---|--:|
                 | polls | {polls} |
-                | git CPU time | {used.Children.TotalSeconds:0.0} s |
+                | Git CPU time | {used.Children.TotalSeconds:0.0} s |
                 | operator CPU time | {used.Own.TotalSeconds:0.0} s |
                 """
             )

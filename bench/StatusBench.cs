@@ -26,7 +26,7 @@ internal static class StatusBench
         );
         var round = 0;
 
-        Measure.Head($"{Statuses} statuses in one commit");
+        Measure.Head($"Writing {Statuses} status files in one commit");
         var git = Measure.Print(
             "git add, commit, push",
             () => repository.Commit("statuses", [.. Files(++round).Select(file => (file.Key, (string?)file.Value))])[..8]
@@ -47,7 +47,7 @@ internal static class StatusBench
         // Blocking is safe here, because no other work depends on this thread.
         return branch.WriteAsync(status, CancellationToken.None).GetAwaiter().GetResult() is StatusWriteResult.Written written
             ? written.Commit[..8]
-            : throw new InvalidOperationException("The statuses were not written");
+            : throw new InvalidOperationException("Cannot write the status files");
     }
 
     private static ImmutableSortedDictionary<string, string> Files(int round) =>

@@ -10,7 +10,7 @@ internal static class DemoCommands
     public static RootCommand Create() =>
         new(
             """
-            Shows the operator at work, on a small cluster that it makes on this machine or on one that is there already.
+            Demonstrates the operator in a local sandbox or on an existing Kubernetes cluster.
             """
         )
         {
@@ -24,17 +24,17 @@ internal static class DemoCommands
         var @operator = Operator();
         var example = Example();
         var deploy = Deploy();
-        var keep = new Option<bool>("--keep") { Description = "Leave all running at the end, until interrupted" };
-        var all = new Option<bool>("--all") { Description = "Show every step, and not the main ones alone" };
+        var keep = new Option<bool>("--keep") { Description = "Keep the demo running after the last step, until you press Ctrl-C" };
+        var all = new Option<bool>("--all") { Description = "Run all steps instead of only the main steps" };
         var kube = new Option<string?>("--kube-assets")
         {
             Description =
-                "Folder of kube-apiserver, kube-controller-manager and etcd: run on this real API server, not on the sandbox's "
-                + "own. scripts/kube.sh fetches them",
+                "Folder that contains kube-apiserver, kube-controller-manager and etcd. The demo uses them instead of the sandbox's "
+                + "built-in API server. To download them, run scripts/kube.sh",
         };
         var command = new Command(
             "local",
-            "Run the demo on this machine: commits that change a size, real etcd that follows, status that comes back."
+            "Run the demo locally. Commits resize a real etcd cluster, and the operator writes the status back to Git."
         )
         {
             directory,
@@ -77,19 +77,21 @@ internal static class DemoCommands
         var deploy = Deploy();
         var kubeconfig = new Option<string?>("--kubeconfig")
         {
-            Description = "Of a cluster that is there already, to run the demo on; without, a sandbox is made for it",
+            Description = "Kubeconfig of an existing cluster to run the demo on. If omitted, the demo creates a local sandbox",
         };
         var image = new Option<string?>("--image")
         {
-            Description = "With --kubeconfig: the operator's image, as that cluster pulls it or its nodes have it. `make image` builds it",
+            Description =
+                "Operator image to use with --kubeconfig. The cluster must be able to pull the image or already have it on its nodes. "
+                + "To build the image, run `make image`",
         };
         var tools = new Option<string?>("--sandbox-image")
         {
             Description =
-                "With --kubeconfig: the sandbox's image, of which a client is run; `make sandbox-image` builds it. Default: "
-                + "gitops-sandbox beside the operator's, with the same tag",
+                "Image of the demo's etcd client, for use with --kubeconfig. To build the image, run `make sandbox-image`. "
+                + "The default is gitops-sandbox, with the same registry path and tag as --image",
         };
-        var command = new Command("in-cluster", "Run the operator as pods of the cluster: deployed, killed, removed and deployed again.")
+        var command = new Command("in-cluster", "Install the operator in a cluster, then kill, uninstall and reinstall it.")
         {
             directory,
             @operator,
@@ -104,13 +106,13 @@ internal static class DemoCommands
             if (result.GetValue(kubeconfig) is null != result.GetValue(image) is null)
             {
                 result.AddError(
-                    "--kubeconfig needs --image, the operator's image as that cluster pulls it, and --image is of use with it alone"
+                    "--kubeconfig and --image must be used together. Set --image to an operator image that the cluster can pull"
                 );
             }
 
             if (result.GetValue(tools) is not null && result.GetValue(kubeconfig) is null)
             {
-                result.AddError("--sandbox-image is of use with --kubeconfig alone");
+                result.AddError("--sandbox-image requires --kubeconfig");
             }
         });
         command.SetAction(
@@ -149,22 +151,30 @@ internal static class DemoCommands
     }
 
     private static Option<string> Directory(string name) =>
-        new("--directory") { Description = "Folder that is emptied and used", DefaultValueFactory = _ => Path.Combine("out", name) };
+        new("--directory")
+        {
+            Description = "Working folder. Its contents are deleted when the demo starts",
+            DefaultValueFactory = _ => Path.Combine("out", name),
+        };
 
     private static Option<string> Operator() =>
         new("--operator")
         {
-            Description = "The operator's program",
+            Description = "Path to the operator executable",
             DefaultValueFactory = _ => Path.Combine("out", DemoPrograms.OperatorName),
         };
 
     private static Option<string> Example() =>
-        new("--example") { Description = "Repository to start from", DefaultValueFactory = _ => Path.Combine("examples", "repo") };
+        new("--example")
+        {
+            Description = "Folder with the initial contents of the Git repository",
+            DefaultValueFactory = _ => Path.Combine("examples", "repo"),
+        };
 
     private static Option<string> Deploy() =>
         new("--deploy")
         {
-            Description = "Folder with the operator's manifests, which say what it may do",
+            Description = "Folder with the operator's installation manifests, including its RBAC permissions",
             DefaultValueFactory = _ => "deploy",
         };
 }

@@ -62,14 +62,14 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
         if (differences.Count > 0)
         {
             IsAsPlanned = false;
-            Terminal.Bad($"not as planned\n{string.Join('\n', differences)}");
+            Terminal.Bad($"the executed steps differ from the plan\n{string.Join('\n', differences)}");
             return;
         }
 
-        Terminal.Good($"as planned: {Planned.InWords}");
+        Terminal.Good($"the operator followed the plan ({Planned.InWords})");
     }
 
-    private PlannedChange Planned => _planned ?? throw new InvalidOperationException("No plan was shown");
+    private PlannedChange Planned => _planned ?? throw new InvalidOperationException("No plan has been shown yet");
 
     private async Task<string> PlanAsync(IReadOnlyList<string> arguments, string output, CancellationToken cancellationToken)
     {

@@ -31,15 +31,16 @@ internal class GitContext(Terminal terminal, DesiredStateClone clone)
     {
         var clock = Stopwatch.StartNew();
         var status = await StatusUntilAsync(
-            $"{size} healthy voters at commit {commit[..7]}",
+            $"{size} healthy voting members at commit {commit[..7]}",
             status =>
                 status.Phase == "Converged" && status.Revision == commit && status.HealthyVoters == size && status.Members.Count == size,
             cancellationToken
         );
-        terminal.Good(string.Create(CultureInfo.InvariantCulture, $"git says: {status.Summary} ({clock.Elapsed.TotalSeconds:F0} s)"));
+        terminal.Good(string.Create(CultureInfo.InvariantCulture, $"status in Git: {status.Summary} ({clock.Elapsed.TotalSeconds:F0} s)"));
     }
 
-    public Task<StatusFile> StatusAsync(CancellationToken cancellationToken) => StatusUntilAsync("a status", _ => true, cancellationToken);
+    public Task<StatusFile> StatusAsync(CancellationToken cancellationToken) =>
+        StatusUntilAsync("the cluster's status", _ => true, cancellationToken);
 
     public async Task<StatusFile> StatusUntilAsync(string expected, Func<StatusFile, bool> holds, CancellationToken cancellationToken) =>
         StatusFile.Parse(await FileUntilAsync(StatusPath, expected, text => holds(StatusFile.Parse(text)), cancellationToken));
@@ -67,7 +68,8 @@ internal class GitContext(Terminal terminal, DesiredStateClone clone)
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new DemoFailedException(
-                $"After {StepDeadline.TotalSeconds} s there is no word in git of {expected}. {path} says:\n{seen ?? "nothing"}"
+                $"Timed out after {StepDeadline.TotalSeconds} s waiting for {expected}. "
+                + (seen is null ? $"The status branch has no file {path}." : $"Contents of {path}:\n{seen}")
             );
         }
     }

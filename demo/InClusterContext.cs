@@ -54,7 +54,7 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
                         !name.StartsWith(OperatorAccess.Namespace + " ", StringComparison.Ordinal)
                         && !name.EndsWith(".gitops-operator.dev", StringComparison.Ordinal)
                     ),
-            "the end of the operator's pods and definitions",
+            "the operator's pods and CRDs to be deleted",
             cancellationToken
         );
         return output;
@@ -68,7 +68,7 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
         {
             if (deadline.IsCancellationRequested)
             {
-                throw new DemoFailedException($"After {Deadline.TotalSeconds} s there is still not {what}");
+                throw new DemoFailedException($"Timed out after {Deadline.TotalSeconds} s waiting for {what}");
             }
 
             await Task.Delay(100, cancellationToken);

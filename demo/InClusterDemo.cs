@@ -12,11 +12,11 @@ public static class InClusterDemo
 {
     private static readonly (string Title, Func<InClusterContext, CancellationToken, Task> RunAsync)[] Steps =
     [
-        ("kubectl apply -k deploy/", DeployAsync),
-        ("A commit: an etcd cluster of three members", BeginAsync),
-        ("size: 5, and the operator that leads is killed in the middle of it", LeaderKilledAsync),
-        ("kubectl delete -k deploy/: the operator is gone, with its definitions; then every member is killed", OperatorRemovedAsync),
-        ("kubectl apply -k deploy/ again: it takes over what it finds, and writes nothing", TakenOverAsync),
+        ("Install the operator with kubectl apply -k deploy/", DeployAsync),
+        ("Create a three-member etcd cluster with a commit", BeginAsync),
+        ("Scale to five members, and kill the active operator pod during the change", LeaderKilledAsync),
+        ("Uninstall the operator and its CRDs with kubectl delete -k deploy/, then kill each etcd member", OperatorRemovedAsync),
+        ("Reinstall the operator, which resumes managing the etcd cluster without modifying it", TakenOverAsync),
     ];
 
     /// <summary>Runs the demo in a new sandbox.</summary>
@@ -29,7 +29,7 @@ public static class InClusterDemo
             async terminal =>
             {
                 await using var sandbox = await SandboxEnvironment.StartAsync(options.Environment, _ => { }, cancellationToken);
-                terminal.Say("A cluster on this machine. The operator's pods run its program as it was built here.");
+                terminal.Say("Started a local sandbox cluster. The operator's pods run your local build.");
                 return await RunAsync(
                     terminal,
                     new(sandbox.Kubectl, sandbox.Kubeconfig, "gitops-operator:sandbox", "gitops-sandbox:sandbox", sandbox.KillAsync)
@@ -65,7 +65,7 @@ public static class InClusterDemo
                     Directory.Delete(folder, recursive: true);
                 }
 
-                terminal.Say($"The cluster of {cluster.Kubeconfig}.");
+                terminal.Say($"Using the Kubernetes cluster from {cluster.Kubeconfig}.");
                 return RunAsync(
                     terminal,
                     new(cluster.Kubectl, cluster.Kubeconfig, cluster.Image, cluster.SandboxImage, KillAsync: null),
@@ -126,7 +126,7 @@ public static class InClusterDemo
             cancellationToken
         );
         var context = new InClusterContext(new(terminal, clone), environment, overlay);
-        terminal.Say($"A git server at {environment.Git}, which pods reach as {ClusterEnvironment.GitInside}.");
+        terminal.Say($"The Git repository is at {environment.Git}. Pods access it at {ClusterEnvironment.GitInside}.");
         try
         {
             foreach (var (index, step) in Steps.Index())
@@ -153,12 +153,12 @@ public static class InClusterDemo
         {
             await context.RemoveOperatorAsync(CancellationToken.None);
             await context.Environment.ClearAsync(CancellationToken.None);
-            context.Terminal.Say("The operator, its definitions, the cluster and its volumes are removed.");
+            context.Terminal.Say("Removed the operator, its CRDs, and the etcd cluster with its volumes.");
         }
         catch (DemoFailedException failure)
         {
             // The exception is not rethrown, because it would hide the original failure.
-            context.Terminal.Bad($"Not all that was made could be removed: {failure.Message}");
+            context.Terminal.Bad($"Cannot remove all of the demo's resources: {failure.Message}");
         }
     }
 
@@ -166,8 +166,8 @@ public static class InClusterDemo
     {
         context.Terminal.Quote(await context.KubectlAsync(["apply", "-k", context.Overlay], cancellationToken));
         await context.RolledOutAsync(cancellationToken);
-        var leader = await context.LeaderAsync(_ => true, "an operator that leads", cancellationToken);
-        context.Terminal.Good($"two pods are ready; {leader} is active, the other is on standby");
+        var leader = await context.LeaderAsync(_ => true, "an operator pod to acquire the Lease", cancellationToken);
+        context.Terminal.Good($"both operator pods are ready: {leader} is active and the other pod is on standby");
     }
 
     private static async Task BeginAsync(InClusterContext context, CancellationToken cancellationToken)
@@ -178,25 +178,25 @@ public static class InClusterDemo
         await context.ShownAsync(cancellationToken);
         await context.Environment.GiveCertificatesAsync(cancellationToken);
         await context.Environment.GoesOnWritingAsync(cancellationToken);
-        context.Terminal.Say("From here on a client writes to it, without a pause, to the end.");
+        context.Terminal.Say("A client now writes to etcd continuously for the rest of the demo.");
     }
 
     private static async Task LeaderKilledAsync(InClusterContext context, CancellationToken cancellationToken)
     {
-        var leader = await context.LeaderAsync(_ => true, "an operator that leads", cancellationToken);
+        var leader = await context.LeaderAsync(_ => true, "an operator pod to acquire the Lease", cancellationToken);
         var learners = await context.CountEventsAsync("AddLearner", cancellationToken);
         await context.Git.WriteSizeAsync(3, 5, cancellationToken);
         var commit = await context.Git.PushSizeAsync(3, 5, cancellationToken);
         await InClusterContext.UntilAsync(
             async () => await context.CountEventsAsync("AddLearner", cancellationToken) > learners,
-            "a learner that was added",
+            "the operator to add a learner",
             cancellationToken
         );
         await context.Environment.KillAsync($"{InClusterContext.Namespace}/{InClusterContext.PodOf(leader)}", cancellationToken);
         var clock = Stopwatch.StartNew();
-        context.Terminal.Say($"A learner is on its way. {InClusterContext.PodOf(leader)} is {context.Environment.Killing}.");
-        var next = await context.LeaderAsync(holder => holder != leader, "another operator that leads", cancellationToken);
-        context.Terminal.Say(string.Create(CultureInfo.InvariantCulture, $"{next} leads after {clock.Elapsed.TotalSeconds:F0} s."));
+        context.Terminal.Say($"A learner is joining. Pod {InClusterContext.PodOf(leader)} was {context.Environment.Killing}.");
+        var next = await context.LeaderAsync(holder => holder != leader, "a new leader to acquire the Lease", cancellationToken);
+        context.Terminal.Say(string.Create(CultureInfo.InvariantCulture, $"{next} took over after {clock.Elapsed.TotalSeconds:F0} s."));
         await context.Git.ConvergedAsync(commit, 5, cancellationToken);
         await context.ShownAsync(cancellationToken);
     }
@@ -211,7 +211,7 @@ public static class InClusterDemo
             await context.Environment.KillAsync($"default/{pod}", cancellationToken);
             await InClusterContext.UntilAsync(
                 async () => await context.LifeAsync(pod, cancellationToken) != life && await context.IsReadyAsync(pod, cancellationToken),
-                $"{pod}, started again and ready",
+                $"pod {pod} to restart and become ready",
                 cancellationToken
             );
         }
@@ -219,13 +219,13 @@ public static class InClusterDemo
         var after = await context.DataAsync(cancellationToken);
         if (!after.SameAs(before))
         {
-            throw new DemoFailedException($"The data is not what it was.\nbefore: {before}\nafter:  {after}");
+            throw new DemoFailedException($"The pods, volumes or member IDs have changed.\nbefore: {before}\nafter:  {after}");
         }
 
         await context.Environment.GoesOnWritingAsync(cancellationToken);
         context.Terminal.Good(
-            $"{before.Pods.Count} members were {context.Environment.Killing} and are back, with the same {before.Volumes.Count} "
-                + "volumes and the same ids; the client goes on"
+            $"{before.Pods.Count} members were {context.Environment.Killing} and restarted with the same {before.Volumes.Count} "
+            + "volumes and the same member IDs. The client is still writing"
         );
     }
 
@@ -236,16 +236,16 @@ public static class InClusterDemo
         await context.RolledOutAsync(cancellationToken);
         await InClusterContext.UntilAsync(
             async () => await context.PhaseAsync(cancellationToken) == "Converged",
-            "the cluster, converged, in kubectl get",
+            "EtcdCluster orders to reach phase Converged",
             cancellationToken
         );
         await context.ShownAsync(cancellationToken);
         var after = await context.VersionsAsync(cancellationToken);
         if (after != before)
         {
-            throw new DemoFailedException($"It has written.\nbefore:\n{before}\nafter:\n{after}");
+            throw new DemoFailedException($"The reinstalled operator modified existing objects.\nbefore:\n{before}\nafter:\n{after}");
         }
 
-        context.Terminal.Good($"not one of {before.Split('\n').Length} objects was written");
+        context.Terminal.Good($"all {before.Split('\n').Length} objects are unchanged");
     }
 }

@@ -24,28 +24,28 @@ public static partial class LocalDemo
     /// <summary>The main steps, which take about two minutes.</summary>
     private static readonly (string Title, Func<DemoContext, CancellationToken, Task> RunAsync)[] Main =
     [
-        ("An etcd cluster of three members, from a commit", BeginAsync),
-        ("A pull request with its plan, size: 5, and the merge", (context, token) => PullRequestStep.RunAsync(context, 3, 5, token)),
-        ("A member is killed and its volume wiped: it is replaced", FailureSteps.MemberWipedAsync),
-        ("What git says of all this", EndAsync),
+        ("Create a three-member etcd cluster with a commit", BeginAsync),
+        ("Scale to five members with a pull request", (context, token) => PullRequestStep.RunAsync(context, 3, 5, token)),
+        ("Kill a member and wipe its volume to trigger a replacement", FailureSteps.MemberWipedAsync),
+        ("View the status in Git", EndAsync),
     ];
 
     private static readonly (string Title, Func<DemoContext, CancellationToken, Task> RunAsync)[] All =
     [
-        ("An etcd cluster of three members, declared in git", BeginAsync),
-        ("size: 5: learners join one at a time and are promoted", (context, token) => context.ResizeAsync(3, 5, token)),
+        ("Create a three-member etcd cluster with a commit", BeginAsync),
+        ("Scale to five members, adding one learner at a time", (context, token) => context.ResizeAsync(3, 5, token)),
         (
-            "A pull request, size: 3: the reviewer reads the plan; the leader moves away first, members leave one by one",
+            "Scale back to three members with a pull request. The operator transfers leadership and removes one member at a time",
             (context, token) => PullRequestStep.RunAsync(context, 5, 3, token)
         ),
-        ("A member is killed and its volume wiped", FailureSteps.MemberWipedAsync),
-        ("size: 0 is refused, and nothing is touched", InvalidDocumentStep.RunAsync),
-        ("Somebody scales a member to nothing by hand", ManualEditStep.RunAsync),
-        ("The operator is killed in the middle of a scale-up", FailureSteps.OperatorKilledAsync),
-        ("A Prometheus finds the members by itself, and a rule joins by a commit", PrometheusSteps.RunAsync),
-        ("A rule written in haste is refused, alone", PrometheusSteps.BadRuleAsync),
-        ("An alert reaches its receiver once, though every Alertmanager is restarted", AlertmanagerSteps.RunAsync),
-        ("What git says of all this", EndAsync),
+        ("Kill a member and wipe its volume to trigger a replacement", FailureSteps.MemberWipedAsync),
+        ("Commit an invalid size, which the operator rejects", InvalidDocumentStep.RunAsync),
+        ("Scale a member's StatefulSet to zero with kubectl", ManualEditStep.RunAsync),
+        ("Kill the operator during a scale-up", FailureSteps.OperatorKilledAsync),
+        ("Deploy Prometheus to monitor the members, then add a recording rule", PrometheusSteps.RunAsync),
+        ("Commit an invalid PrometheusRule, which the operator skips", PrometheusSteps.BadRuleAsync),
+        ("Restart every Alertmanager replica without losing or duplicating a notification", AlertmanagerSteps.RunAsync),
+        ("View the status in Git", EndAsync),
     ];
 
     /// <returns>0 if every step succeeded, every change matched its plan and no acknowledged write was lost. Otherwise, 1.</returns>
@@ -75,14 +75,15 @@ public static partial class LocalDemo
             await clone.UseEtcdAsync(environment.EtcdReleases[^1], cancellationToken);
             var context = new DemoContext(terminal, environment, clone, isBrief: !options.All);
             var page = environment.ShowPage(PageInside);
-            terminal.Say($"The operator's page, from the first step on: {page}");
+            terminal.Say($"Web UI (available once the operator starts in step 1): {page}");
             terminal.Say(
                 options.All
-                    ? "Twelve steps, some six minutes."
-                    : "Four steps, some two minutes; `make demo ALL=1` shows twelve, and `make demo KEEP=1` leaves all running."
+                    ? "The demo has twelve steps and takes about six minutes."
+                    : "The demo has four steps and takes about two minutes. Use `make demo ALL=1` to run all twelve steps, "
+                    + "or `make demo KEEP=1` to keep the demo running afterward."
             );
             terminal.Say(
-                $"A git server at {environment.Git}, a cluster on this machine, and an operator that reads the one and keeps the other."
+                $"The operator reads manifests from the Git repository at {environment.Git} and applies them to a local sandbox cluster."
             );
             var steps = options.All ? All : Main;
             foreach (var (index, step) in steps.Index())
@@ -94,7 +95,7 @@ public static partial class LocalDemo
             var nothingLost = await VerifyAsync(context, cancellationToken);
             if (options.All)
             {
-                terminal.Step(steps.Length + 1, "A disaster: all members but one lose their data");
+                terminal.Step(steps.Length + 1, "Recover after all members except one lose their data");
                 await DisasterStep.RunAsync(context, cancellationToken);
                 nothingLost &= await VerifyAsync(context, cancellationToken);
             }
@@ -145,18 +146,18 @@ public static partial class LocalDemo
         await context.AsPlannedAsync(cancellationToken);
         await context.Environment.TakeCertificatesAsync(cancellationToken);
         await context.Environment.StartWriterAsync(cancellationToken);
-        context.Terminal.Say("From now on a client writes through the Service orders-client and reads back what it wrote.");
+        context.Terminal.Say("A client now writes continuously through the orders-client Service and verifies its writes.");
     }
 
     private static async Task EndAsync(DemoContext context, CancellationToken cancellationToken)
     {
         if (context.IsBrief)
         {
-            context.Terminal.Say($"{Overview}, on the branch {DemoContext.StatusBranch}:");
+            context.Terminal.Say($"{Overview} on branch {DemoContext.StatusBranch}:");
             context.Terminal.Quote(
                 await context.FileUntilAsync(
                     Overview,
-                    "five members",
+                    "five healthy members",
                     text => text.Contains("5/5 healthy", StringComparison.Ordinal),
                     cancellationToken
                 )
@@ -166,7 +167,7 @@ public static partial class LocalDemo
 
         context.Terminal.Quote(await context.Clone.StatusLogAsync(cancellationToken));
         context.Terminal.Say($"\n{DemoContext.StatusPath}:");
-        context.Terminal.Quote(await context.FileUntilAsync(DemoContext.StatusPath, "the cluster", _ => true, cancellationToken));
+        context.Terminal.Quote(await context.FileUntilAsync(DemoContext.StatusPath, "the status file", _ => true, cancellationToken));
     }
 
     /// <summary>Returns whether the cluster has every write that was acknowledged so far.</summary>
@@ -184,8 +185,8 @@ public static partial class LocalDemo
         context.Terminal.Say(
             $"""
 
-            All is left running until you press Ctrl-C.
-              the operator's page: {page}
+            The demo keeps running until you press Ctrl-C.
+              Web UI: {page}
               git clone {context.Environment.Git}
               kubectl --kubeconfig {folder}/kubeconfig get pods
               kubectl --kubeconfig {folder}/kubeconfig exec orders-0-0 -- etcdctl member list -w table

@@ -37,7 +37,7 @@ internal sealed class OperatorOutput(Action<string> retell)
         }
         catch (TimeoutException)
         {
-            throw new DemoFailedException($"The operator did not say '{what}' within {deadline.TotalSeconds} s");
+            throw new DemoFailedException($"The operator did not log '{what}' within {deadline.TotalSeconds} s");
         }
         finally
         {

@@ -16,7 +16,7 @@ internal sealed class PlannedChange
     public string InWords =>
         _steps.Values.Sum(steps => steps.Length) switch
         {
-            0 => "nothing was to be done, and nothing was",
+            0 => "no changes",
             1 => "1 step",
             var count => $"{count} steps",
         };
@@ -38,7 +38,7 @@ internal sealed class PlannedChange
         var events = await UntilAsync(events => events.SelectMany(one => one).Any(one => one.Reason == kind), patience, cancellationToken);
         if (!events.SelectMany(one => one).Any(one => one.Reason == kind))
         {
-            throw new DemoFailedException($"After {patience.TotalSeconds} s Kubernetes has no Event {kind}");
+            throw new DemoFailedException($"Timed out after {patience.TotalSeconds} s waiting for an event with reason {kind}");
         }
     }
 
@@ -90,7 +90,13 @@ internal sealed class PlannedChange
     private static IEnumerable<string> Differences(string cluster, string[] planned, string[] done) =>
         planned.SequenceEqual(done, StringComparer.Ordinal)
             ? []
-            : [$"{cluster}, planned:", .. planned.Select(step => $"  {step}"), $"{cluster}, done:", .. done.Select(step => $"  {step}")];
+            :
+            [
+                $"Planned steps for {cluster}:",
+                .. planned.Select(step => $"  {step}"),
+                $"Executed steps for {cluster}:",
+                .. done.Select(step => $"  {step}"),
+            ];
 
     private static string NameOf(JsonElement plan)
     {

@@ -15,7 +15,7 @@ internal static class ProgramRun
             RedirectStandardError = true,
             WorkingDirectory = folder ?? "",
         };
-        using var process = Process.Start(start) ?? throw new InvalidOperationException($"{command[0]} could not be started");
+        using var process = Process.Start(start) ?? throw new InvalidOperationException($"Cannot start {command[0]}");
         try
         {
             var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
@@ -37,7 +37,7 @@ internal static class ProgramRun
         return result.ExitCode == 0
             ? result.Output
             : throw new DemoFailedException(
-                $"`{string.Join(' ', command)}` ended with {result.ExitCode}: {result.Error.Trim()} {result.Output.Trim()}"
+                $"`{string.Join(' ', command)}` exited with code {result.ExitCode}: {result.Error.Trim()} {result.Output.Trim()}"
             );
     }
 }

@@ -30,7 +30,7 @@ fail() {
   exit 1
 }
 
-mkdir -p "$cache" || fail "cannot write to $cache; set GITOPS_SANDBOX_BINARIES to a folder of yours"
+mkdir -p "$cache" || fail "cannot write to $cache. Set GITOPS_SANDBOX_BINARIES to a writable folder"
 work=$(mktemp -d "$cache/.work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
@@ -59,19 +59,19 @@ place() {
   rm -rf "$target"
   mv "$4" "$target"
   record "$1" "$2" "$3"
-  echo "binaries.sh: $1 $3 ($2)"
+  echo "binaries.sh: unpacked $1 $3 ($2)"
 }
 
 etcd_from_debian() { # SUITE ROLE MAX_DAYS
   cached etcd "$2" "$3" && return 0
   local tree=$work/etcd-$1
-  fetch_deb "$1" etcd-server "$tree/server" || fail "cannot fetch etcd-server of Debian $1 (see the lines above); or set GITOPS_ETCD_RELEASES"
-  fetch_deb "$1" etcd-client "$tree/client" || fail "cannot fetch etcd-client of Debian $1 (see the lines above); or set GITOPS_ETCD_RELEASES"
+  fetch_deb "$1" etcd-server "$tree/server" || fail "cannot fetch etcd-server from Debian $1 (see the output above). To use official etcd releases instead, set GITOPS_ETCD_RELEASES"
+  fetch_deb "$1" etcd-client "$tree/client" || fail "cannot fetch etcd-client from Debian $1 (see the output above). To use official etcd releases instead, set GITOPS_ETCD_RELEASES"
   mkdir -p "$tree/bin"
   find "$tree/server/usr/bin" "$tree/client/usr/bin" -type f -name 'etcd*' -exec cp {} "$tree/bin/" \;
   local version
   version=$("$tree/bin/etcd" --version | sed -n 's/^etcd Version: *//p')
-  [ -n "$version" ] || fail "etcd of Debian $1 does not run here: $("$tree/bin/etcd" --version 2>&1 | head -3)"
+  [ -n "$version" ] || fail "cannot run etcd from Debian $1 on this machine: $("$tree/bin/etcd" --version 2>&1 | head -3)"
   place etcd "$2" "$version" "$tree/bin"
 }
 
@@ -83,9 +83,9 @@ etcd_from_releases() {
   for folder in "$GITOPS_ETCD_RELEASES"/*/; do
     if [ ! -x "$folder/etcd" ] || [ ! -x "$folder/etcdctl" ]; then continue; fi
     version=$("$folder/etcd" --version | sed -n 's/^etcd Version: *//p')
-    [ -n "$version" ] || fail "$folder/etcd does not run here"
+    [ -n "$version" ] || fail "cannot run $folder/etcd on this machine"
     ln -sfn "$(realpath "$folder")" "$view/etcd/$version"
-    echo "binaries.sh: etcd $version (of $folder)"
+    echo "binaries.sh: using etcd $version from $folder"
   done
   [ "$(find "$view/etcd" -mindepth 1 | wc -l)" -ge 3 ] \
     || fail "GITOPS_ETCD_RELEASES=$GITOPS_ETCD_RELEASES needs three subfolders with etcd and etcdctl, such as 3.5.33, 3.6.14 and 3.7.1"
@@ -94,43 +94,43 @@ etcd_from_releases() {
 prometheus_from_debian() { # SUITE ROLE MAX_DAYS
   cached prometheus "$2" "$3" && return 0
   local tree=$work/prometheus-$1
-  fetch_deb "$1" prometheus "$tree/server" || fail "cannot fetch prometheus of Debian $1 (see the lines above)"
+  fetch_deb "$1" prometheus "$tree/server" || fail "cannot fetch prometheus from Debian $1 (see the output above)"
   # Newer suites ship promtool in a separate package.
   if [ ! -e "$tree/server/usr/bin/promtool" ]; then
-    fetch_deb "$1" promtool "$tree/client" || fail "cannot fetch promtool of Debian $1 (see the lines above)"
+    fetch_deb "$1" promtool "$tree/client" || fail "cannot fetch promtool from Debian $1 (see the output above)"
   fi
   mkdir -p "$tree/bin"
   find "$tree" -type f \( -path '*/usr/bin/prometheus' -o -path '*/usr/bin/promtool' \) -exec cp {} "$tree/bin/" \;
   local version
   version=$("$tree/bin/prometheus" --version 2>&1 | sed -n 's/^prometheus, version \([0-9.]*[0-9]\).*/\1/p')
-  [ -n "$version" ] || fail "prometheus of Debian $1 does not run here"
+  [ -n "$version" ] || fail "cannot run prometheus from Debian $1 on this machine"
   place prometheus "$2" "$version" "$tree/bin"
 }
 
 alertmanager_from_debian() { # SUITE ROLE MAX_DAYS
   cached alertmanager "$2" "$3" && return 0
   local tree=$work/alertmanager-$1 version
-  fetch_deb "$1" prometheus-alertmanager "$tree/server" || fail "cannot fetch prometheus-alertmanager of Debian $1 (see the lines above)"
+  fetch_deb "$1" prometheus-alertmanager "$tree/server" || fail "cannot fetch prometheus-alertmanager from Debian $1 (see the output above)"
   # Debian's build reads the default templates from /usr/share. Official builds embed them.
   mkdir -p "$tree/bin/share/prometheus/alertmanager"
   cp "$tree/server/usr/bin/prometheus-alertmanager" "$tree/bin/alertmanager"
   cp "$tree/server/usr/bin/amtool" "$tree/bin/amtool"
   cp "$tree/server/usr/share/prometheus/alertmanager/"*.tmpl "$tree/bin/share/prometheus/alertmanager/"
   version=$("$tree/bin/alertmanager" --version 2>&1 | sed -n 's/^alertmanager, version \([0-9.]*[0-9]\).*/\1/p')
-  [ -n "$version" ] || fail "alertmanager of Debian $1 does not run here"
+  [ -n "$version" ] || fail "cannot run alertmanager from Debian $1 on this machine"
   place alertmanager "$2" "$version" "$tree/bin"
 }
 
 tool() { # PROGRAM SUITE PACKAGE
   [ -x "$cache/tools/$1" ] && return 0
   local tree=$work/$3 found
-  fetch_deb "$2" "$3" "$tree" || fail "cannot fetch $3 of Debian $2 (see the lines above)"
+  fetch_deb "$2" "$3" "$tree" || fail "cannot fetch $3 from Debian $2 (see the output above)"
   found=$(find "$tree" -type f -path "*bin/$1" | head -1)
-  [ -n "$found" ] || fail "Debian's package $3 ($2) has no program $1"
+  [ -n "$found" ] || fail "Debian package $3 ($2) does not contain $1"
   mkdir -p "$cache/tools"
   cp "$found" "$cache/tools/$1.new"
   mv "$cache/tools/$1.new" "$cache/tools/$1"
-  echo "binaries.sh: $1"
+  echo "binaries.sh: unpacked $1"
 }
 
 # Downloads OpenSSH for the tests of Git over SSH. Includes libwrap, which may be missing on a machine without an SSH server.
@@ -139,14 +139,14 @@ ssh_programs() {
   local tree=$work/ssh target=$work/ssh-programs
   mkdir -p "$target"
   for package in openssh-server openssh-client libwrap0; do
-    fetch_deb bookworm "$package" "$tree/$package" || fail "cannot fetch $package of Debian bookworm (see the lines above)"
+    fetch_deb bookworm "$package" "$tree/$package" || fail "cannot fetch $package from Debian bookworm (see the output above)"
   done
   find "$tree" -type f \( -path '*/sbin/sshd' -o -path '*/bin/ssh' -o -path '*/bin/ssh-keygen' \) -exec cp {} "$target/" \;
   find "$tree" -name 'libwrap.so*' -exec cp -P {} "$target/" \;
   mkdir -p "$cache/tools"
   rm -rf "$cache/tools/ssh"
   mv "$target" "$cache/tools/ssh"
-  echo "binaries.sh: sshd, ssh"
+  echo "binaries.sh: unpacked sshd, ssh"
 }
 
 # Downloads strace and its libraries for the slow-disk fault.
@@ -155,7 +155,7 @@ strace_program() {
   local tree=$work/strace target=$work/strace-program
   mkdir -p "$target"
   for package in strace libunwind8 liblzma5; do
-    fetch_deb bookworm "$package" "$tree/$package" || fail "cannot fetch $package of Debian bookworm (see the lines above)"
+    fetch_deb bookworm "$package" "$tree/$package" || fail "cannot fetch $package from Debian bookworm (see the output above)"
   done
   find "$tree" \( -name 'libunwind*.so*' -o -name 'liblzma.so*' -o -path '*/bin/strace' \) -exec cp -P {} "$target/" \;
   mkdir -p "$cache/tools"
@@ -165,17 +165,17 @@ strace_program() {
   printf '%s\n' '#!/bin/sh' 'here=$(dirname "$0")/strace.d' 'LD_LIBRARY_PATH=$here exec "$here/strace" "$@"' >"$cache/tools/strace.new"
   chmod +x "$cache/tools/strace.new"
   mv "$cache/tools/strace.new" "$cache/tools/strace"
-  echo "binaries.sh: strace"
+  echo "binaries.sh: unpacked strace"
 }
 
 # Downloads libfaketime, which storms preload to shift a program's wall clock. It works only with dynamically linked programs.
 clock_library() {
   [ -e "$cache/tools/libfaketime.so.1" ] && return 0
-  fetch_deb bookworm libfaketime "$work/libfaketime" || fail "cannot fetch libfaketime of Debian bookworm (see the lines above)"
+  fetch_deb bookworm libfaketime "$work/libfaketime" || fail "cannot fetch libfaketime from Debian bookworm (see the output above)"
   mkdir -p "$cache/tools"
   find "$work/libfaketime" -name libfaketimeMT.so.1 -exec cp {} "$cache/tools/libfaketime.new" \;
   mv "$cache/tools/libfaketime.new" "$cache/tools/libfaketime.so.1"
-  echo "binaries.sh: libfaketime"
+  echo "binaries.sh: unpacked libfaketime"
 }
 
 # Debian does not package Helm, so it is downloaded from conda-forge. The chart tests are skipped if the download fails.
@@ -183,13 +183,13 @@ helm_program() { # NAME VERSION
   local stamp=$cache/tools/.helm-$2
   [ -x "$cache/tools/$1" ] && [ -f "$stamp" ] && return 0
   if ! fetch_conda "$work/$1" "kubernetes-helm=$2" helm; then
-    echo "binaries.sh: no helm $2 (see the lines above). Tests that need it will be skipped" >&2
+    echo "binaries.sh: cannot fetch Helm $2 (see the output above). Tests that need Helm will be skipped" >&2
     return 0
   fi
   mkdir -p "$cache/tools"
   mv -f "$work/$1/helm" "$cache/tools/$1"
   touch "$stamp"
-  echo "binaries.sh: helm $2"
+  echo "binaries.sh: unpacked helm $2"
 }
 
 for product in "$@"; do
@@ -229,7 +229,7 @@ for product in "$@"; do
       ;;
     shellcheck) tool shellcheck bookworm shellcheck ;;
     actionlint) [ -x "$cache/tools/actionlint" ] || fetch_conda "$cache/tools" actionlint=1.7.12 actionlint ;;
-    *) fail "unknown product $product; known: etcd, prometheus, alertmanager, tools, helm, shellcheck, actionlint" ;;
+    *) fail "unknown product $product: use etcd, prometheus, alertmanager, tools, helm, shellcheck or actionlint" ;;
   esac
 done
 

@@ -18,22 +18,22 @@ fail() {
   exit 1
 }
 
-command -v npm >/dev/null || fail "there is no npm here"
-command -v dpkg >/dev/null || fail "there are no Debian packages here"
+command -v npm >/dev/null || fail "npm is not installed"
+command -v dpkg >/dev/null || fail "dpkg is not installed. This script requires Debian"
 suite=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
-[ -n "$suite" ] || fail "/etc/os-release names no release of Debian"
+[ -n "$suite" ] || fail "cannot determine the Debian release: /etc/os-release has no VERSION_CODENAME"
 mkdir -p "$target"
 work=$(mktemp -d "$target/.work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
-(cd "$work" && npm pack --silent --ignore-scripts "axe-core@$axe" >/dev/null) || fail "cannot fetch axe-core $axe (see the lines above)"
-tar xzf "$work"/axe-core-*.tgz -C "$work" package/axe.min.js || fail "the package axe-core has no axe.min.js"
+(cd "$work" && npm pack --silent --ignore-scripts "axe-core@$axe" >/dev/null) || fail "cannot fetch axe-core $axe (see the output above)"
+tar xzf "$work"/axe-core-*.tgz -C "$work" package/axe.min.js || fail "the axe-core package does not contain axe.min.js"
 
 refresh_suite "$suite"
 mkdir -p "$work/packages/partial"
 suite_apt "$suite" apt-get install --download-only --yes --no-install-recommends \
   -o Dir::State::status=/var/lib/dpkg/status -o Dir::Cache::archives="$work/packages" \
-  chromium-headless-shell fonts-inter fonts-jetbrains-mono > "$work/apt.log" 2>&1 || { cat "$work/apt.log" >&2; fail "Debian $suite does not give its browser"; }
+  chromium-headless-shell fonts-inter fonts-jetbrains-mono > "$work/apt.log" 2>&1 || { cat "$work/apt.log" >&2; fail "cannot fetch Chromium from Debian $suite"; }
 for package in "$work"/packages/*.deb; do dpkg -x "$package" "$work/root"; done
 
 # Use fixed fonts so that screenshots look the same on every machine.
@@ -59,4 +59,4 @@ chmod +x "$work/chromium"
 rm -rf "$target/root"
 mv "$work/root" "$target/root"
 mv "$work/package/axe.min.js" "$work/chromium" "$target/"
-echo "browser.sh: $("$target/chromium" --version), axe-core $axe"
+echo "browser.sh: unpacked $("$target/chromium" --version), axe-core $axe"

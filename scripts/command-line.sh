@@ -9,7 +9,7 @@
 #   gitops.yaml                              the krew manifest for the plugin
 set -euo pipefail
 
-folder=${1:?FOLDER is missing}
+folder=${1:?missing argument FOLDER}
 mkdir -p "$folder"
 folder=$(cd "$folder" && pwd)
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -33,7 +33,7 @@ for architecture in ${ARCHITECTURES:-amd64 arm64}; do
   case $architecture in
     amd64) runtime=linux-x64 ;;
     arm64) runtime=linux-arm64 ;;
-    *) echo "command-line.sh: no build for $architecture: amd64 and arm64 are known" >&2 && exit 1 ;;
+    *) echo "command-line.sh: unsupported architecture $architecture: use amd64 or arm64" >&2 && exit 1 ;;
   esac
   program=$work/kubectl-gitops-$architecture
   dotnet publish "$project" "${options[@]}" -r "$runtime" --self-contained -o "$program"

@@ -23,7 +23,7 @@ cat >"$to/compiler.proj" <<'PROJECT'
 PROJECT
 compiler=$(dotnet msbuild "$to/compiler.proj" -restore -t:Where -nologo -v:minimal | awk 'END { print $1 }')
 if [ ! -x "$compiler" ]; then
-  echo "compile-ahead.sh: no compiler ($compiler); the tests take longer" >&2
+  echo "compile-ahead.sh: cannot find the ahead-of-time compiler ($compiler). The tests will run more slowly" >&2
   exit 0
 fi
 
@@ -42,7 +42,7 @@ compile() {
   [ ! -f "$to/$1.sum" ] || [ "$(cat "$to/$1.sum")" != "$sum" ] || return 0
   rm -f "$to/$1.sum" "$to/$1.dll"
   if ! "$compiler" "$from/$1.dll" -o "$to/$1.dll" -O "${references[@]}" >/dev/null; then
-    echo "compile-ahead.sh: $1 was not compiled; the tests take longer" >&2
+    echo "compile-ahead.sh: cannot compile $1 ahead of time. The tests will run more slowly" >&2
     rm -f "$to/$1.dll"
     return 0
   fi

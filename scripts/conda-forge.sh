@@ -9,7 +9,7 @@ fetch_conda() {
   local target=$1 package=$2 client program; shift 2
   for client in micromamba mamba conda ''; do
     if [ -z "$client" ]; then
-      echo "conda-forge: neither micromamba nor mamba nor conda is installed" >&2
+      echo "conda-forge: cannot find a conda client. Install micromamba, mamba or conda" >&2
       return 1
     fi
     if command -v "$client" > /dev/null; then break; fi
@@ -19,7 +19,7 @@ fetch_conda() {
   local work
   work=$(mktemp -d "$target/.work.XXXXXX")
   if ! "$client" create --yes --quiet --no-deps --override-channels --channel conda-forge --prefix "$work/root" "$package" > "$work/log" 2>&1; then
-    echo "conda-forge: $package cannot be fetched; $client said:" >&2
+    echo "conda-forge: cannot fetch $package. Output of $client:" >&2
     cat "$work/log" >&2
     rm -rf "$work"
     return 1

@@ -18,7 +18,7 @@ debian_base() {
   base=$(apt-get update --print-uris -o Dir::State::Lists="$PACKAGE_CACHE/none" -o Acquire::Languages=none 2>/dev/null |
     sed -n "s#^'\(.*\)/dists/[a-z0-9.]*/main/binary-[a-z0-9]*/Packages.*#\1#p" | head -n 1) || true
   if [ -z "$base" ]; then
-    echo "debian-packages: apt knows no Debian archive: apt-get update --print-uris names no .../dists/SUITE/main; add one to /etc/apt/sources.list.d, or point the BINARIES variables at folders of release binaries" >&2
+    echo "debian-packages: no Debian archive is configured (apt-get update --print-uris lists no .../dists/SUITE/main URL). Add an archive to /etc/apt/sources.list.d, or set GITOPS_SANDBOX_BINARIES to a folder that already contains the programs" >&2
     return 1
   fi
   printf '%s\n' "$base"
@@ -47,7 +47,7 @@ refresh_suite() {
     : > "$home/status"
     printf 'deb %s%s %s main\n' "$signed" "$base" "$suite" > "$home/sources.list"
     if ! suite_apt "$suite" apt-get update -o APT::Update::Error-Mode=any > "$home/update.log" 2>&1; then
-      echo "debian-packages: the lists of Debian $suite cannot be fetched; apt said:" >&2
+      echo "debian-packages: cannot fetch the package lists for Debian $suite. Output of apt:" >&2
       cat "$home/update.log" >&2
       exit 1
     fi
@@ -73,7 +73,7 @@ fetch_deb() {
     mv -T "$download/unpacked" "$destination" 2>/dev/null || [ -d "$destination" ]
     rm -rf "$download"
   else
-    echo "debian-packages: package $package of Debian $suite cannot be fetched:" >&2
+    echo "debian-packages: cannot fetch package $package from Debian $suite:" >&2
     cat "$download/download.log" >&2
     # The package list may be outdated, so force a refresh on the next attempt.
     rm -rf "$download" "$PACKAGE_CACHE/$suite/fetched"

@@ -13,4 +13,4 @@ target=$PROJECT_CACHE/gitea
 [ -f "$target/$version" ] && exit 0
 fetch_conda "$target" "gitea=$version" gitea
 touch "$target/$version"
-echo "gitea.sh: Gitea $version"
+echo "gitea.sh: unpacked Gitea $version"

@@ -14,11 +14,11 @@ fail() {
   exit 1
 }
 
-command -v npm >/dev/null || fail "there is no npm here; fetch @octokit/openapi $version elsewhere and name its api.github.com.json in GITOPS_GITHUB_OPENAPI"
+command -v npm >/dev/null || fail "npm is not installed. Download @octokit/openapi $version manually, and set GITOPS_GITHUB_OPENAPI to the path of its api.github.com.json"
 mkdir -p "$target"
 work=$(mktemp -d "$target/.work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
-(cd "$work" && npm pack --silent --ignore-scripts "@octokit/openapi@$version" >/dev/null) || fail "cannot fetch @octokit/openapi $version (see the lines above)"
-tar xzf "$work"/*.tgz -C "$work" package/generated/api.github.com.json || fail "the package has no generated/api.github.com.json"
+(cd "$work" && npm pack --silent --ignore-scripts "@octokit/openapi@$version" >/dev/null) || fail "cannot fetch @octokit/openapi $version (see the output above)"
+tar xzf "$work"/*.tgz -C "$work" package/generated/api.github.com.json || fail "the @octokit/openapi package does not contain generated/api.github.com.json"
 mv "$work/package/generated/api.github.com.json" "$target/api.github.com.json"
-echo "github-api.sh: GitHub's API description $version"
+echo "github-api.sh: unpacked GitHub's API description $version"

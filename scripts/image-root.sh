@@ -7,9 +7,9 @@ root=$1
 scripts=$(dirname "$0")
 
 for program in dpkg git ssh ssh-keygen; do
-  command -v "$program" >/dev/null || { echo "image-root.sh: $program is not installed; a Debian or Ubuntu with git and openssh-client is needed" >&2; exit 1; }
+  command -v "$program" >/dev/null || { echo "image-root.sh: $program is not installed. This script requires Debian or Ubuntu with the git and openssh-client packages" >&2; exit 1; }
 done
-[ -d /usr/share/zoneinfo ] || { echo "image-root.sh: the package tzdata is not installed" >&2; exit 1; }
+[ -d /usr/share/zoneinfo ] || { echo "image-root.sh: the tzdata package is not installed" >&2; exit 1; }
 
 # Debian's build of Kustomize replaces the official release, so that this script needs no download.
 kustomize=${GITOPS_SANDBOX_BINARIES:-${PROJECT_CACHE:-$scripts/../.cache}/binaries}/tools/kustomize

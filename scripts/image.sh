@@ -25,7 +25,7 @@ unusable() {
 case ${IMAGE_BUILDER:-} in
   '') builders=(docker podman buildah) ;;
   docker | podman | buildah) builders=("$IMAGE_BUILDER") ;;
-  *) fail "IMAGE_BUILDER is '$IMAGE_BUILDER'; known: docker, podman, buildah" ;;
+  *) fail "invalid IMAGE_BUILDER '$IMAGE_BUILDER': use docker, podman or buildah" ;;
 esac
 
 reasons=
@@ -42,8 +42,8 @@ for builder in "${builders[@]}"; do
     buildah) buildah build --layers --tag "$image" "$@" . ;;
   esac
   echo "image.sh: built $image" >&2
-  [ "$builder" = buildah ] || echo "try: $builder run --rm $image --help" >&2
+  [ "$builder" = buildah ] || echo "To test the image, run: $builder run --rm $image --help" >&2
   exit 0
 done
 
-fail "no builder for images is usable here:$reasons"$'\n'"Install one of them, or start docker's daemon."
+fail "cannot find a working image builder:$reasons"$'\n'"Install one of these builders, or start the Docker daemon."

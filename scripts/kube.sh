@@ -19,7 +19,7 @@ flock 9
 
 if [ ! -x "$bin/kube-apiserver" ]; then
   fetch_conda "$bin" "kubernetes-server=$version" kube-controller-manager kube-apiserver || {
-    echo "kube.sh: there is no Kubernetes $version; install micromamba, or name a folder of envtest in KUBEBUILDER_ASSETS" >&2
+    echo "kube.sh: cannot fetch Kubernetes $version. Install micromamba, or set KUBEBUILDER_ASSETS to a folder of envtest binaries" >&2
     exit 1
   }
 fi

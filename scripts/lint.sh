@@ -28,14 +28,14 @@ sources() { find . \( -name obj -o -name bin -o -name .cache -o -name out \) -pr
 longest=$(sed -n 's/^max_line_length = //p' .editorconfig)
 # The UTF-8 locale makes grep count characters instead of bytes.
 rule "lines longer than $longest characters" < <(sources | LC_ALL=C.UTF-8 xargs -0 grep -HnE "^.{$((longest + 1))}")
-rule 'a CancellationToken that is not called cancellationToken' < <(
+rule 'CancellationToken parameters must be named cancellationToken' < <(
   sources | xargs -0 grep -HnE '\bCancellationToken\?? [a-z][A-Za-z]*( = default| = null)?[,)]' | grep -vE '\bCancellationToken\?? cancellationToken\b'
 )
-rule 'ConfigureAwait has no use here: there is no synchronization context' < <(sources | xargs -0 grep -HnE 'ConfigureAwait\((true|false)\)')
+rule 'ConfigureAwait is unnecessary, because this project has no synchronization context' < <(sources | xargs -0 grep -HnE 'ConfigureAwait\((true|false)\)')
 
 # The backticks match Markdown code spans and are not command substitutions.
 # shellcheck disable=SC2016
-rule 'CONTRIBUTING.md names what is not there' < <(
+rule 'CONTRIBUTING.md mentions paths that do not exist' < <(
   grep -oE '`[a-zA-Z.]+/[^` ]*`|`[A-Z][A-Za-z.]+\.(sln|props)`' CONTRIBUTING.md | tr -d '`' | while read -r path; do
     [ "$path" = .cache/ ] || [ -e "$path" ] || echo "CONTRIBUTING.md: $path"
   done
@@ -48,7 +48,7 @@ if [ "${SHELLCHECK:-}" != none ]; then
   if [ -x "$shellcheck" ]; then
     "$shellcheck" -x scripts/*.sh .ci/* >&2 || wrong=1
   else
-    echo "lint: there is no shellcheck: install it, or name one in SHELLCHECK; SHELLCHECK=none leaves it out" >&2
+    echo "lint: cannot find shellcheck. Install it, or set SHELLCHECK to its path. To skip this check, set SHELLCHECK=none" >&2
     wrong=1
   fi
 fi
@@ -61,12 +61,12 @@ if [ "${ACTIONLINT:-}" != none ]; then
     "$actionlint" -shellcheck "${shellcheck:-}" .github/workflows/*.yaml >&2 || wrong=1
   else
     # Like every tool from conda-forge, actionlint is optional.
-    echo "skipped: actionlint is missing: install it or micromamba, or name the program in ACTIONLINT" >&2
+    echo "skipped: actionlint is missing. Install actionlint or micromamba, or set ACTIONLINT to the path of actionlint" >&2
   fi
 fi
 
 if ! dotnet tool restore --verbosity quiet >/dev/null || ! dotnet csharpier check --use-cache . >&2; then
-  echo "lint: not formatted; make format does it" >&2
+  echo "lint: some files are not formatted. Run make format" >&2
   wrong=1
 fi
 exit $wrong

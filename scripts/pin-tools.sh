@@ -10,7 +10,7 @@ fail() {
   exit 1
 }
 
-deploy=${1:?FOLDER is missing: a copy of deploy/}
+deploy=${1:?missing argument FOLDER: specify a copy of deploy/}
 [ "$deploy" != --list ] || deploy=$(dirname "${BASH_SOURCE[0]}")/../deploy
 patches=("$deploy/prometheus/promtool.yaml" "$deploy/alertmanager/amtool.yaml")
 
@@ -19,7 +19,7 @@ declare -A containers digests
 while read -r container image; do
   containers[${image%@*}]=$container
 done < <(awk '$1 == "-" && $2 == "name:" { name = $3 } $1 == "image:" { print name, $2 }' "${patches[@]}")
-[ "${#containers[@]}" -gt 0 ] || fail "$deploy names no image with promtool or amtool"
+[ "${#containers[@]}" -gt 0 ] || fail "cannot find a promtool or amtool image in $deploy"
 
 if [ "$1" = --list ]; then
   printf '%s\n' "${!containers[@]}" | sort
@@ -27,8 +27,8 @@ if [ "$1" = --list ]; then
 fi
 
 for pin in ${PINS:-}; do
-  [[ $pin =~ ^[^@]+@sha256:[0-9a-f]{64}$ ]] || fail "PINS has '$pin', which is not NAME:TAG@sha256: with 64 hexadecimal digits"
-  [ -n "${containers[${pin%@*}]:-}" ] || fail "PINS has ${pin%@*}, which deploy/ does not name; it names ${!containers[*]}"
+  [[ $pin =~ ^[^@]+@sha256:[0-9a-f]{64}$ ]] || fail "invalid PINS entry '$pin': use NAME:TAG@sha256: followed by 64 hexadecimal digits"
+  [ -n "${containers[${pin%@*}]:-}" ] || fail "unknown image ${pin%@*} in PINS. The images in deploy/ are: ${!containers[*]}"
   digests[${pin%@*}]=${pin#*@}
 done
 
@@ -36,10 +36,10 @@ missing=
 for image in "${!containers[@]}"; do
   [ -n "${digests[$image]:-}" ] || missing+=" $image"
 done
-[ -z "$missing" ] || fail "PINS has no digest of$missing. Give each as NAME:TAG@sha256:…; skopeo inspect docker://NAME:TAG prints it"
+[ -z "$missing" ] || fail "PINS has no digest for$missing. Specify each image as NAME:TAG@sha256:DIGEST. To find a digest, run skopeo inspect docker://NAME:TAG"
 
 for image in "${!containers[@]}"; do
   sed -i "s#^\( *image: $image\)\(@.*\)\{0,1\}\$#\1@${digests[$image]}#" "${patches[@]}"
   sed -i "s#^  ${containers[$image]}: \(\"\"\|sha256:.*\)\$#  ${containers[$image]}: ${digests[$image]}#" "$deploy/chart/values.yaml"
-  grep -qxF "  ${containers[$image]}: ${digests[$image]}" "$deploy/chart/values.yaml" || fail "the chart has no toolDigests.${containers[$image]}"
+  grep -qxF "  ${containers[$image]}: ${digests[$image]}" "$deploy/chart/values.yaml" || fail "missing toolDigests.${containers[$image]} in the values of the Helm chart"
 done

@@ -5,7 +5,7 @@
 # A ? marks a scalar that is a pointer in Go. For all other scalars, zero means that the field is absent.
 #   scripts/protobuf-fields.sh ../api ../apimachinery > sandbox/Api/Protobuf/fields.txt
 set -euo pipefail
-api=${1:?the folder of kubernetes/api} machinery=${2:?the folder of kubernetes/apimachinery}
+api=${1:?missing path to a checkout of kubernetes/api} machinery=${2:?missing path to a checkout of kubernetes/apimachinery}
 
 # The types that `kubectl drain` sends, and the types that the manual and the operator's messages create with `kubectl create`.
 roots="core.Namespace core.ConfigMap core.Secret core.ServiceAccount rbac.Role rbac.RoleBinding authentication.TokenRequest

@@ -18,32 +18,32 @@ fail() {
   exit 1
 }
 
-version=${1:?VERSION is missing: make release VERSION=1.2.3; PINS gives the digests of the tools, or is none for a trial}
+version=${1:?missing VERSION. Run make release VERSION=1.2.3 with PINS set to the digests of the tool images, or with PINS=none for a trial build}
 folder=${2:-out/release}
 project=$(sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
-[ "$version" = "$project" ] || fail "Directory.Build.props has version $project, not $version: the program would say another one than its release. Change it there first"
+[ "$version" = "$project" ] || fail "Directory.Build.props has version $project, not $version. The operator would report the wrong version. Update Directory.Build.props first"
 
 image=${IMAGE:-gitops-operator}
 name=${image%%@*} digest=
 case $image in
   *@sha256:*) digest=${image#*@} ;;
-  *@*) fail "IMAGE is '$image'; after the @ stands a digest: sha256:…" ;;
+  *@*) fail "invalid IMAGE '$image': the @ must be followed by sha256:DIGEST" ;;
 esac
 # Check only the last path component, because a registry's port also contains a colon.
-[[ ${name##*/} != *:* ]] || fail "IMAGE is '$image'; give it without a tag: a release is named by its version or by a digest"
+[[ ${name##*/} != *:* ]] || fail "invalid IMAGE '$image': omit the tag. A release refers to the image by VERSION or by digest"
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cp -r deploy "$work/deploy"
 if [ "${PINS:-}" != none ]; then
-  scripts/pin-tools.sh "$work/deploy" || fail "a release names promtool and amtool by digest; for a trial with an image of your own, give PINS=none"
+  scripts/pin-tools.sh "$work/deploy" || fail "cannot pin the promtool and amtool images by digest, which a release requires. For a trial build with your own image, set PINS=none"
 elif [ -n "$digest" ]; then
-  fail "PINS=none is for a trial; a release that names its IMAGE by digest names promtool and amtool so, too"
+  fail "PINS=none is for a trial build only. If IMAGE has a digest, you must also pin the promtool and amtool images in PINS"
 fi
 
 tools=${GITOPS_SANDBOX_BINARIES:-${PROJECT_CACHE:-.cache}/binaries}/tools
 program() {
-  if [ -x "$tools/$1" ]; then echo "$tools/$1"; else command -v "$1" || fail "there is no $1: install it, or have make binaries fetch it"; fi
+  if [ -x "$tools/$1" ]; then echo "$tools/$1"; else command -v "$1" || fail "cannot find $1. Install it, or run make binaries"; fi
 }
 kubectl=$(program kubectl)
 helm=$(program helm)
@@ -51,7 +51,7 @@ helm=$(program helm)
 if [ "$folder" = out/release ]; then
   rm -rf "$folder"
 elif [ -n "$(ls -A "$folder" 2>/dev/null)" ]; then
-  fail "$folder is not empty; name a new folder, since nothing in it is deleted"
+  fail "$folder is not empty. Specify a new or empty folder, because this script does not delete your files"
 fi
 mkdir -p "$folder"
 folder=$(cd "$folder" && pwd)
@@ -67,13 +67,13 @@ mv "$work/kustomization.yaml" "$work/release/"
 sed -i -e "s#^  repository: .*#  repository: $name#" -e "s#^  digest: .*#  digest: \"$digest\"#" "$work/deploy/chart/values.yaml"
 "$helm" package "$work/deploy/chart" --version "$version" --app-version "$version" --destination "$folder" >/dev/null
 
-scripts/command-line.sh "$folder" >"$work/command-line.log" || fail "command-line.sh ended with an error: $(tail -n 20 "$work/command-line.log")"
+scripts/command-line.sh "$folder" >"$work/command-line.log" || fail "command-line.sh failed: $(tail -n 20 "$work/command-line.log")"
 
 dotnet tool restore --verbosity quiet >/dev/null
 dotnet restore src/Operator/Operator.csproj --locked-mode --verbosity quiet
 dotnet dotnet-CycloneDX src/Operator/Operator.csproj --disable-package-restore --set-name gitops-operator --set-version "$version" \
-  --output "$folder" --filename gitops-operator.cdx.json --output-format Json >"$work/sbom.log" || fail "CycloneDX ended with an error: $(tail -n 20 "$work/sbom.log")"
+  --output "$folder" --filename gitops-operator.cdx.json --output-format Json >"$work/sbom.log" || fail "CycloneDX failed: $(tail -n 20 "$work/sbom.log")"
 
 (cd "$folder" && sha256sum -- * >"$work/SHA256SUMS" && mv "$work/SHA256SUMS" .)
-[ -n "$digest" ] || echo "release.sh: the image is named by its tag, $name:$version, which can be moved; IMAGE=NAME@sha256:… names one that was pushed" >&2
-echo "release.sh: $folder: $(cd "$folder" && echo *)"
+[ -n "$digest" ] || echo "release.sh: the release refers to the image by the mutable tag $name:$version. To pin a pushed image, set IMAGE=NAME@sha256:DIGEST" >&2
+echo "release.sh: wrote these files to $folder: $(cd "$folder" && echo *)"

@@ -14,7 +14,7 @@ cd "$(dirname "$0")/.." || exit
 tiers=${1:-} resume=${RESUME:-same}
 [[ $tiers == long || $tiers == storm ]] || abort "Usage: test-shards.sh long|storm [--list]"
 [[ $resume =~ ^(same|any|none)$ ]] || abort "Invalid RESUME \"$resume\": use same, any or none."
-[[ -z ${SHARD:-} || -n ${AREA:-} ]] || abort "SHARD needs AREA, for example AREA=EndToEnd SHARD=3."
+[[ -z ${SHARD:-} || -n ${AREA:-} ]] || abort "SHARD requires AREA, for example AREA=EndToEnd SHARD=3."
 
 # Raise a count when the area's long shards take more than 10 minutes. tests/TestKit/Tiers/TestShard.cs distributes the tests.
 count_shards() {
@@ -53,7 +53,7 @@ if [ "${2:-}" = --list ]; then
   exit 0
 fi
 
-git rev-parse --git-dir >/dev/null || abort "Cannot identify the code under test: run this command in a git clone."
+git rev-parse --git-dir >/dev/null || abort "Cannot identify the code under test: run this command in a Git clone."
 code=$(fingerprint)
 results=out/test-results/$tiers
 progress=$results/progress # "SHARD FINGERPRINT" for each shard whose latest run passed

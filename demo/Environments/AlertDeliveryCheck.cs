@@ -64,7 +64,7 @@ internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, Cancellatio
             - alert: OrdersHasMembers
               expr: sum(etcd_server_has_leader) > 0
               labels: {namespace: default}
-            # Another one every five seconds, so that some begin while an Alertmanager is restarted.
+            # Fires a new alert every five seconds, so that some alerts start during an Alertmanager restart.
             - alert: TestAlert
               expr: count_values("number", floor(vector(time() / 5)))
               keep_firing_for: 10m
@@ -81,7 +81,9 @@ internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, Cancellatio
         {
             if (TimeProvider.System.GetElapsedTime(began) > Deadline)
             {
-                throw new DemoFailedException($"The receiver was not notified of {alerts} alerts within {Deadline.TotalSeconds} s");
+                throw new DemoFailedException(
+                $"Timed out after {Deadline.TotalSeconds} s waiting for the receiver to get {alerts} {(alerts == 1 ? "alert" : "alerts")}"
+                );
             }
 
             await Task.Delay(500, cancellationToken);

@@ -67,7 +67,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
     public string Repository => Path.Combine(_folder, "git", "clusters.git");
 
     /// <summary>A description of the effect of <see cref="KillAsync"/> for the demo's output.</summary>
-    public string Killing => _access.KillAsync is null ? "deleted without grace" : "killed with SIGKILL";
+    public string Killing => _access.KillAsync is null ? "force-deleted" : "killed with SIGKILL";
 
     /// <exception cref="DemoFailedException">
     /// The cluster already has an operator or an etcd cluster with the demo's name. The demo would modify and delete it.
@@ -138,7 +138,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         var result = await AskClientAsync(cancellationToken);
         return result.ExitCode is 0 or 3
             ? (result.ExitCode == 0, result.Output.Trim())
-            : throw new DemoFailedException($"What was written could not be verified: {result.Error}{result.Output}");
+            : throw new DemoFailedException($"Cannot verify the client's writes: {result.Error}{result.Output}");
     }
 
     /// <summary>Copies the client certificate Secret from the etcd cluster's namespace to the client's namespace.</summary>
@@ -188,7 +188,8 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new DemoFailedException(
-                $"After {Deadline.TotalSeconds} s the client has written nothing more. It says: {result.Output}{result.Error}"
+                $"Timed out after {Deadline.TotalSeconds} s waiting for a new write from the client. "
+                    + $"Last output: {result.Output}{result.Error}"
             );
         }
     }
@@ -234,8 +235,8 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         if (found.Trim().Length > 0)
         {
             throw new DemoFailedException(
-                "The demo makes an operator and an etcd cluster and removes them again, but this Kubernetes cluster has such "
-                    + $"already: {found.Trim().ReplaceLineEndings(", ")}. Give it one without."
+                $"Cannot run the demo, because these resources already exist: {found.Trim().ReplaceLineEndings(", ")}. "
+                + "The demo would modify and delete them. Use a different Kubernetes cluster."
             );
         }
     }
@@ -286,7 +287,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         {
             try
             {
-                await log.WriteLineAsync($"ended: {await RelayOnceAsync(cancellationToken)}");
+                await log.WriteLineAsync($"relay exited: {await RelayOnceAsync(cancellationToken)}");
                 await Task.Delay(RelayPause, cancellationToken);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested) { }
@@ -318,7 +319,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
                     RedirectStandardOutput = true,
                     RedirectStandardError = true,
                 }
-            ) ?? throw new InvalidOperationException($"{_access.Kubectl} could not be started");
+            ) ?? throw new InvalidOperationException($"Cannot start {_access.Kubectl}");
         try
         {
             var error = relay.StandardError.ReadToEndAsync(cancellationToken);

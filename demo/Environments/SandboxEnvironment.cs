@@ -222,7 +222,8 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     public async Task KillOperatorAsync()
     {
         // The field is cleared first, so that FindUnexpectedExit does not report this exit.
-        await using var program = Interlocked.Exchange(ref _operator, null) ?? throw new InvalidOperationException("No operator runs");
+        await using var program =
+            Interlocked.Exchange(ref _operator, null) ?? throw new InvalidOperationException("The operator is not running");
         await program.KillAsync();
     }
 
@@ -291,7 +292,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     public async Task StopWriterAsync(CancellationToken cancellationToken)
     {
         await ThrowIfWriterEndedAsync(cancellationToken);
-        await (_writer ?? throw new InvalidOperationException("No writer runs")).DisposeAsync();
+        await (_writer ?? throw new InvalidOperationException("The writer is not running")).DisposeAsync();
         _writer = null;
     }
 
@@ -311,7 +312,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         );
         return result.ExitCode is 0 or 3
             ? (result.ExitCode == 0, result.Output.Trim())
-            : throw new DemoFailedException($"What was written could not be verified: {result.Error}{result.Output}");
+            : throw new DemoFailedException($"Cannot verify the client's writes: {result.Error}{result.Output}");
     }
 
     /// <summary>
@@ -336,7 +337,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new DemoFailedException($"The Service orders-client has no ready member behind it after {NameDeadline.TotalSeconds} s");
+            throw new DemoFailedException($"Service orders-client still has no ready endpoints after {NameDeadline.TotalSeconds} s");
         }
     }
 
@@ -403,7 +404,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     }
 
     private SandboxState Running =>
-        SandboxState.Running(SandboxFolder) ?? throw new InvalidOperationException($"No sandbox runs in {SandboxFolder}");
+        SandboxState.Running(SandboxFolder) ?? throw new InvalidOperationException($"No sandbox is running in {SandboxFolder}");
 
     private string[] WithCertificates() => Certificates is { } folder ? ["--certificates", folder] : [];
 
@@ -418,7 +419,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         if (_writer is { Running: false })
         {
             var log = await File.ReadAllTextAsync(Path.Combine(_folder, "writer.log"), cancellationToken);
-            throw new DemoFailedException($"The writer ended before its time:\n{log}");
+            throw new DemoFailedException($"The writer exited unexpectedly:\n{log}");
         }
     }
 

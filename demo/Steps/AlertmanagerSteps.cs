@@ -16,7 +16,7 @@ internal static class AlertmanagerSteps
         spec:
           version: v0.25.0
           replicas: 3
-          # One replica notifies; the next one does where it has not heard of that after 5 s, the last after 10 s.
+          # The first replica sends each notification. If it fails to, the second sends it after 5 s and the third after 10 s.
           clusterPeerTimeout: 5s
           alertmanagerConfigSelector: {}
         ---
@@ -36,26 +36,26 @@ internal static class AlertmanagerSteps
         var manifest = context.Environment.Kubeconfig + ".receiver.yaml";
         await File.WriteAllTextAsync(manifest, AlertDeliveryCheck.Receiver, cancellationToken);
         await context.Environment.KubectlAsync(["apply", "-f", manifest], cancellationToken);
-        await CommitAsync(context, "alertmanager", Alertmanagers + AlertDeliveryCheck.Route, "Tell somebody of alerts", cancellationToken);
+        await CommitAsync(context, "alertmanager", Alertmanagers + AlertDeliveryCheck.Route, "Add Alertmanager", cancellationToken);
         await ConvergedAsync(context, cancellationToken);
         await context.AsPlannedAsync(cancellationToken);
 
         var check = new AlertDeliveryCheck(context.Environment.ExecuteAsync);
-        await CommitAsync(context, "alerts", AlertDeliveryCheck.Rule, "Alert on orders", cancellationToken);
+        await CommitAsync(context, "alerts", AlertDeliveryCheck.Rule, "Add alerts for orders", cancellationToken);
         await check.NotifiedAsync(1, cancellationToken);
         await context.AsPlannedAsync(cancellationToken);
-        context.Terminal.Good("An alert has come from Prometheus by way of an Alertmanager to its receiver");
+        context.Terminal.Good("Prometheus fired an alert, and Alertmanager delivered it to the receiver");
 
         await CommitAsync(
             context,
             "alertmanager",
             Alertmanagers.Replace("  replicas: 3", "  replicas: 3\n  logFormat: json", StringComparison.Ordinal) + AlertDeliveryCheck.Route,
-            "Have the Alertmanagers log as JSON",
+            "Switch Alertmanager logs to JSON",
             cancellationToken
         );
         await context.FileUntilAsync(
             StatusPath,
-            "a rolling change",
+            "the rolling restart to begin",
             text => !text.Contains("phase: Converged", StringComparison.Ordinal),
             cancellationToken
         );
@@ -69,12 +69,12 @@ internal static class AlertmanagerSteps
         if (delivery.Lost.Count + delivery.Repeated.Count > 0)
         {
             throw new DemoFailedException(
-                "The receiver was not notified once of each alert.\n"
+                "The receiver did not get exactly one notification for each alert.\n"
                     + $"lost: {string.Join(' ', delivery.Lost)}\nrepeated: {string.Join(' ', delivery.Repeated)}"
             );
         }
 
-        context.Terminal.Good($"Each Alertmanager was restarted, one after the other; {delivery}");
+        context.Terminal.Good($"all Alertmanager replicas were restarted, one at a time ({delivery})");
     }
 
     private static async Task CommitAsync(
@@ -95,10 +95,10 @@ internal static class AlertmanagerSteps
     {
         await context.FileUntilAsync(
             StatusPath,
-            "three Alertmanagers",
+            "three ready Alertmanager replicas",
             text => text.Contains("phase: Converged", StringComparison.Ordinal) && text.Contains("3/3 ready", StringComparison.Ordinal),
             cancellationToken
         );
-        context.Terminal.Good("git says: three Alertmanagers run its configuration and are connected to each other");
+        context.Terminal.Good("status in Git: three Alertmanager replicas have loaded the configuration and formed a cluster");
     }
 }

@@ -10,18 +10,18 @@ internal static partial class DisasterStep
     public static async Task RunAsync(DemoContext context, CancellationToken cancellationToken)
     {
         var members = (await context.StatusAsync(cancellationToken)).Members.Select(member => member.Name).ToArray();
-        context.Terminal.Say($"The volumes of {string.Join(", ", members[1..])} are emptied. etcd serves nobody any more.");
+        context.Terminal.Say($"Wiping the volumes of {string.Join(", ", members[1..])}. etcd will lose quorum and stop serving clients.");
         foreach (var member in members[1..])
         {
             await context.Environment.WipeAsync($"{member}-0", cancellationToken);
         }
 
         var lost = await context.StatusUntilAsync(
-            "the loss, and what can be done",
+            "the quorum-lost blocker and its approval digest",
             status => status.Blocked is { Rule: "quorum-lost" } && Approval().IsMatch(status.Blocked.Remediation),
             cancellationToken
         );
-        context.Terminal.Say("git says what can be done, and what that would cost:");
+        context.Terminal.Say("The status in Git explains how to recover and which data could be lost:");
         context.Terminal.Quote(lost.Blocked!.Remediation);
 
         await context.Clone.ReplaceAsync(
@@ -32,15 +32,15 @@ internal static partial class DisasterStep
         );
         context.Terminal.Diff(await context.Clone.DiffAsync(cancellationToken));
         await context.ShowPlanAsync(cancellationToken);
-        await context.Clone.PushAsync($"Go on with what {members[0]} has stored", cancellationToken);
+        await context.Clone.PushAsync($"Recover orders from the data on {members[0]}", cancellationToken);
         var status = await context.StatusUntilAsync(
-            "a cluster that serves again",
+            "the recovered cluster to become ready",
             status =>
                 status.Members.All(member => !members.Contains(member.Name))
                 && status.Conditions.Any(condition => condition is { Type: "Ready", Status: "True" }),
             cancellationToken
         );
-        context.Terminal.Good($"git says: {status.Summary}");
+        context.Terminal.Good($"status in Git: {status.Summary}");
         await context.AsPlannedAsync(cancellationToken);
     }
 

@@ -7,17 +7,17 @@ internal static class FailureSteps
     {
         var before = await context.StatusAsync(cancellationToken);
         var victim = before.Members.First(member => member.Role == "voter").Name;
-        context.Terminal.Say($"{victim} is killed with SIGKILL and its volume emptied.");
+        context.Terminal.Say($"Killing {victim} with SIGKILL and wiping its volume.");
         await context.Environment.WipeAsync($"{victim}-0", cancellationToken);
         var status = await context.StatusUntilAsync(
-            $"{victim} replaced by a member with a new index",
+            $"a new member to replace {victim}",
             status =>
                 status.Phase == "Converged"
                 && status.HealthyVoters == before.HealthyVoters
                 && status.Members.All(member => member.Name != victim),
             cancellationToken
         );
-        context.Terminal.Good($"git says: {status.Summary}");
+        context.Terminal.Good($"status in Git: {status.Summary}");
     }
 
     public static async Task OperatorKilledAsync(DemoContext context, CancellationToken cancellationToken)
@@ -27,7 +27,7 @@ internal static class FailureSteps
         // Wait for the step's Event first, because a restarted operator does not write the Events of earlier steps.
         await context.UntilDoneAsync("AddLearner", cancellationToken);
         await context.Environment.KillOperatorAsync();
-        context.Terminal.Say("The operator is dead (SIGKILL). It is started again, and looks at what is there.");
+        context.Terminal.Say("Killed the operator with SIGKILL. After a restart, it reads the live state and resumes the scale-up.");
         context.Environment.StartOperator();
         await context.ConvergedAsync(commit, 5, cancellationToken);
         await context.AsPlannedAsync(cancellationToken);

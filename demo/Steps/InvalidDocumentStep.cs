@@ -8,9 +8,9 @@ internal static class InvalidDocumentStep
         await context.Clone.ReplaceAsync(DemoContext.File, "size: 3", "size: 0", cancellationToken);
         context.Terminal.Diff(await context.Clone.DiffAsync(cancellationToken));
         await context.ShowPlanAsync(cancellationToken);
-        await context.Clone.PushAsync("Scale orders to nothing", cancellationToken);
+        await context.Clone.PushAsync("Scale orders to 0", cancellationToken);
         var refused = await context.StatusUntilAsync(
-            "the document refused with rule, file and line",
+            "the validation error with its rule, file and line",
             status => status.Findings.Any(finding => finding.StartsWith($"{DemoContext.File}:", StringComparison.Ordinal)),
             cancellationToken
         );
@@ -21,11 +21,13 @@ internal static class InvalidDocumentStep
 
         if (refused.HealthyVoters != 3)
         {
-            throw new DemoFailedException($"The live cluster was touched: {refused.HealthyVoters} healthy voters are left of 3");
+            throw new DemoFailedException(
+                $"The cluster changed unexpectedly: expected 3 healthy voting members, got {refused.HealthyVoters}"
+            );
         }
 
         await context.AsPlannedAsync(cancellationToken);
-        context.Terminal.Good("3 healthy voters, as before; the next good commit works:");
+        context.Terminal.Good("the cluster still has 3 healthy voting members. The next commit corrects the manifest:");
         await context.Clone.ReplaceAsync(DemoContext.File, "size: 0", "size: 3", cancellationToken);
         await context.ShowPlanAsync(cancellationToken);
         var commit = await context.Clone.PushAsync("Scale orders back to 3", cancellationToken);

@@ -6,6 +6,7 @@ namespace GitOpsOperator.Demo.Steps;
 internal static class ManualEditStep
 {
     private const string DriftPath = "drift/default/orders.md";
+    private const string DriftDataPath = "drift/default/orders.yaml";
 
     public static async Task RunAsync(DemoContext context, CancellationToken cancellationToken)
     {
@@ -14,25 +15,25 @@ internal static class ManualEditStep
         context.Terminal.Say($"$ kubectl {string.Join(' ', edit)}");
         await context.Environment.KubectlAsync(edit, cancellationToken);
 
-        var drift = await context.FileUntilAsync(
-            DriftPath,
-            "the edit, with who made it, and that it is cured",
-            text =>
-                text.Split('\n')
-                    .Any(line =>
-                        line.Contains("replicas", StringComparison.Ordinal)
-                        && line.Contains("kubectl", StringComparison.Ordinal)
-                        && line.Contains("cured", StringComparison.Ordinal)
-                    ),
+        await context.FileUntilAsync(
+            DriftDataPath,
+            "the operator to revert the edit and report its author",
+            text => DriftFile.Parse(text).Drifts.Any(IsRevertedEdit),
             cancellationToken
         );
+        var drift = await context.FileUntilAsync(DriftPath, "the drift report", _ => true, cancellationToken);
         context.Terminal.Say($"{DriftPath} on the status branch:");
         context.Terminal.Quote(drift);
         var status = await context.StatusUntilAsync(
-            $"{member} back",
+            $"{member} to become healthy again",
             status => status.Phase == "Converged" && status.HealthyVoters == 3,
             cancellationToken
         );
-        context.Terminal.Good($"git says: {status.Summary}");
+        context.Terminal.Good($"status in Git: {status.Summary}");
     }
+
+    private static bool IsRevertedEdit(DriftFile.Entry entry) =>
+        entry.CuredAt is not null
+        && entry.Path.Contains("replicas", StringComparison.Ordinal)
+        && entry.ChangedBy.Contains("kubectl", StringComparison.Ordinal);
 }

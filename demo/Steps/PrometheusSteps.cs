@@ -1,10 +1,11 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.Demo.Steps;
 
 /// <summary>Deploys a Prometheus from Git that monitors the etcd cluster, using prometheus-operator's monitor and rule kinds.</summary>
-internal static class PrometheusSteps
+internal static partial class PrometheusSteps
 {
     public const string Pod = "prometheus-main-0";
     private const string StatusPath = "status/default/prometheus-main.yaml";
@@ -25,7 +26,7 @@ internal static class PrometheusSteps
               alerting:
                 alertmanagers:
                 - {name: alertmanager-operated, port: web}
-              # An Alertmanager that was restarted gets the alerts that fire within this time.
+              # A restarted Alertmanager receives all firing alerts again within this delay.
               rules:
                 alert: {resendDelay: 10s}
               storage:
@@ -72,23 +73,23 @@ internal static class PrometheusSteps
             context,
             "main.yaml",
             Documents(context.Environment.NewestPrometheus),
-            "Watch orders by a Prometheus",
+            "Monitor orders with Prometheus",
             cancellationToken
         );
-        await ConvergedAsync(context, "a Prometheus that runs what git says", cancellationToken);
+        await ConvergedAsync(context, "Prometheus has loaded the configuration", cancellationToken);
         await context.AsPlannedAsync(cancellationToken);
         var address = (
             await context.Environment.KubectlAsync(["get", "pod", Pod, "-o", "jsonpath={.status.podIP}"], cancellationToken)
         ).Trim();
-        context.Terminal.Say($"Its own pages are inside the sandbox at http://{address}:9090.");
+        context.Terminal.Say($"The Prometheus web UI is available inside the sandbox at http://{address}:9090.");
         var up = await UntilAsync(context, address, "count(up{job=\"default/orders\"}==1)", cancellationToken);
-        context.Terminal.Good($"Prometheus says: {up} members of orders scraped");
+        context.Terminal.Good($"Prometheus is scraping {up} of the etcd members");
 
         await WriteAsync(context, "rule.yaml", Rule, "Count members that have a leader", cancellationToken);
         var value = await UntilAsync(context, address, "orders:members_with_leader:sum", cancellationToken);
-        await ConvergedAsync(context, "the rule confirmed by Prometheus itself", cancellationToken);
+        await ConvergedAsync(context, "Prometheus has loaded the rule", cancellationToken);
         await context.AsPlannedAsync(cancellationToken);
-        context.Terminal.Good($"Prometheus says: orders:members_with_leader:sum = {value}; its process was not restarted");
+        context.Terminal.Good($"the new rule is active without a restart: orders:members_with_leader:sum = {value}");
     }
 
     /// <summary>Commits an invalid rule and checks that the operator excludes only that rule.</summary>
@@ -96,19 +97,18 @@ internal static class PrometheusSteps
     {
         var bad = Rule.Replace("name: orders", "name: careless", StringComparison.Ordinal)
             .Replace("sum(etcd_server_has_leader)", "sum(etcd_server_has_leader", StringComparison.Ordinal);
-        await WriteAsync(context, "careless.yaml", bad, "Add a rule in haste", cancellationToken);
-        const string finding = "PrometheusRule default/careless is left out";
+        await WriteAsync(context, "careless.yaml", bad, "Add a rule with a syntax error", cancellationToken);
         var status = await context.FileUntilAsync(
             StatusPath,
-            "the bad rule refused",
-            text => text.Contains(finding, StringComparison.Ordinal) && text.Contains("phase: Converged", StringComparison.Ordinal),
+            "the operator to skip the invalid rule",
+            text => SkippedRule().IsMatch(text) && text.Contains("phase: Converged", StringComparison.Ordinal),
             cancellationToken
         );
-        context.Terminal.Quote(status.Split('\n').First(line => line.Contains(finding, StringComparison.Ordinal)).Trim());
+        context.Terminal.Quote(status.Split('\n').First(line => SkippedRule().IsMatch(line)).Trim());
         await context.AsPlannedAsync(cancellationToken);
-        context.Terminal.Good("The other rules and every target are at work as before.");
+        context.Terminal.Good("all other rules and all targets are still active");
         File.Delete(Path.Combine(context.Clone.Folder, Folder, "careless.yaml"));
-        await context.Clone.PushAsync("Take the hasty rule back", cancellationToken);
+        await context.Clone.PushAsync("Remove the invalid rule", cancellationToken);
     }
 
     private static async Task WriteAsync(DemoContext context, string file, string text, string subject, CancellationToken cancellationToken)
@@ -119,15 +119,15 @@ internal static class PrometheusSteps
         await context.Clone.PushAsync(subject, cancellationToken);
     }
 
-    private static async Task ConvergedAsync(DemoContext context, string expected, CancellationToken cancellationToken)
+    private static async Task ConvergedAsync(DemoContext context, string outcome, CancellationToken cancellationToken)
     {
         await context.FileUntilAsync(
             StatusPath,
-            expected,
+            $"confirmation that {outcome}",
             text => text.Contains("phase: Converged", StringComparison.Ordinal),
             cancellationToken
         );
-        context.Terminal.Good($"git says: {expected}");
+        context.Terminal.Good($"status in Git: {outcome}");
     }
 
     /// <summary>Repeats a query until it has a result, and returns the value.</summary>
@@ -155,7 +155,11 @@ internal static class PrometheusSteps
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new DemoFailedException($"Prometheus gave no value of {query} within 120 s");
+            throw new DemoFailedException($"Prometheus returned no result for {query} within 120 s");
         }
     }
+
+    /// <summary>Matches the location and name that start the finding for the invalid rule.</summary>
+    [GeneratedRegex(@"careless\.yaml:[0-9]+: PrometheusRule default/careless ")]
+    private static partial Regex SkippedRule();
 }

@@ -9,6 +9,11 @@ namespace GitOpsOperator.Sandbox.Storm;
 /// </summary>
 internal sealed partial class StormPerson(StormScene scene, Random random)
 {
+    private const string MemberName = DesiredCluster.Name + "-[0-9]+";
+
+    /// <summary>The group is atomic, so that backtracking cannot split one list into two.</summary>
+    private const string MemberList = "(?>" + MemberName + "(?:, " + MemberName + ")*)";
+
     private static readonly TimeSpan OfTruth = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan OfNodes = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan OfTheRest = TimeSpan.FromSeconds(60);
@@ -65,7 +70,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
         if (
             minority is not null
             && random.Next(2) == 0
-            && Keeping().Matches(blocked.Remediation).FirstOrDefault(match => !match.Groups[2].Value.Split(", ").Contains(minority))
+            && HistoryOffer().Matches(blocked.Remediation).FirstOrDefault(match => !match.Groups[2].Value.Split(", ").Contains(minority))
                 is { } kept
         )
         {
@@ -160,9 +165,13 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
     [GeneratedRegex("gitops-operator.dev/approve: \"([0-9a-f]+)\"")]
     private static partial Regex Approval();
 
-    [GeneratedRegex("\"([0-9a-f]{16})\"[^\"]*? keeps (?:that|the history) of ([^;(]*?) \\(")]
-    private static partial Regex Keeping();
+    /// <summary>
+    /// Matches an approval digest (group 1), followed by the members to keep (group 2) and then the members to discard. The status has no
+    /// typed field for these values, so the pattern relies on their order and ignores the words between them.
+    /// </summary>
+    [GeneratedRegex("\"([0-9a-f]{16})\"[^\"]*?(" + MemberList + ")[^\"]*?" + MemberList)]
+    private static partial Regex HistoryOffer();
 
-    [GeneratedRegex(DesiredCluster.Name + "-[0-9]+")]
+    [GeneratedRegex(MemberName)]
     private static partial Regex Member();
 }
