@@ -30,7 +30,8 @@ internal static class ServerMutants
             : wish.Decide(live);
 
     public static Decision<ServerStep> RestartsWithoutWaiting(ServerWish wish, ServersLive live) =>
-        wish.Decide(live) is Decision<ServerStep>.Progress progress && progress.Expected.Contains("is restarted", StringComparison.Ordinal)
+        wish.Decide(live) is Decision<ServerStep>.Progress progress
+        && progress.Expected.Contains("before restarting", StringComparison.Ordinal)
             ? RestartOutdated(wish, live, _ => true) ?? progress
             : wish.Decide(live);
 

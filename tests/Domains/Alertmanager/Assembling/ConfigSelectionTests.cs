@@ -29,7 +29,7 @@ public sealed class ConfigSelectionTests
 
         Assert.Equal(isIn, Assert.Single(rendered.Selection).IsIn);
         Assert.Equal(isIn, rendered.Files!.Text.Contains("pay/team/web", StringComparison.Ordinal));
-        Assert.Equal(isReported, rendered.Notes.Any(note => note.Contains("labels of namespaces", StringComparison.Ordinal)));
+        Assert.Equal(isReported, rendered.Notes.Any(note => note.Contains("namespace labels", StringComparison.Ordinal)));
     }
 
     /// <summary>The tokens of a config's receivers go to whoever selects it.</summary>

@@ -66,8 +66,10 @@ public sealed class UnreadConfigTests
         foreach (var life in (AlertmanagerDocument[])[AlertmanagerDomain.KeepingBroken(damaged, before), damaged])
         {
             // So nobody takes the commit for carried out.
-            var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut?.Message).OfType<string>();
-            Assert.Contains("AlertmanagerConfig team-a/alerts stays as it was last at work", Assert.Single(told), StringComparison.Ordinal);
+            var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut);
+            var kept = Assert.Single(told, item => item is not null)!;
+            Assert.Equal("AlertmanagerConfig team-a/alerts", kept.Name);
+            Assert.True(kept.KeepsLastKnownGood);
         }
 
         var after = await RenderAsync(damaged, atWork);

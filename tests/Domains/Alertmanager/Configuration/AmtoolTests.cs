@@ -65,7 +65,7 @@ public sealed class AmtoolTests
 
         Assert.Null(rendered.Refusal);
         Assert.True(Assert.Single(rendered.Selection).IsIn, string.Join('\n', rendered.Notes));
-        Assert.Contains(rendered.Notes, note => note.Contains("msteamsConfigs is left out", StringComparison.Ordinal));
+        Assert.Contains(rendered.Notes, note => note.Contains("msteamsConfigs is ignored", StringComparison.Ordinal));
         Assert.Contains("webex_configs", rendered.Files!.Text, StringComparison.Ordinal);
     }
 
@@ -124,7 +124,8 @@ public sealed class AmtoolTests
         );
 
         Assert.Equal(
-            "AlertmanagerConfig monitoring/mail: forceImplicitTLS is left out: Alertmanager 0.25.0 does not know it, 0.31.0 and newer do",
+            "AlertmanagerConfig monitoring/mail: forceImplicitTLS is ignored, because it requires Alertmanager 0.31.0 or later "
+                + "(current version: 0.25.0)",
             Assert.Single(rendered.Notes)
         );
         Assert.Null(rendered.Refusal);
@@ -147,7 +148,7 @@ public sealed class AmtoolTests
         Assert.DoesNotContain("monitoring/bad/web", rendered.Files.Text, StringComparison.Ordinal);
         var note = Assert.Single(rendered.Notes);
         Assert.StartsWith(
-            "clusters/main.yaml:8: AlertmanagerConfig monitoring/bad is left out: amtool refuses it: ",
+            "clusters/main.yaml:8: AlertmanagerConfig monitoring/bad is skipped: amtool validation failed: ",
             note,
             StringComparison.Ordinal
         );
@@ -180,7 +181,7 @@ public sealed class AmtoolTests
         Assert.Equal(live.Confirmed, rendered.Files);
         Assert.Contains(
             rendered.Notes,
-            note => note.Contains("AlertmanagerConfig monitoring/bad stays as it was last at work: ", StringComparison.Ordinal)
+            note => note.Contains("AlertmanagerConfig monitoring/bad keeps its last known good version: ", StringComparison.Ordinal)
         );
     }
 

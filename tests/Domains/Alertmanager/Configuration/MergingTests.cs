@@ -171,16 +171,16 @@ public sealed class MergingTests
     {
         var rendered = await RenderAsync(Desired("replicas: 1"), text: null);
         Assert.Contains("receiver: \"null\"", rendered.Files!.Text, StringComparison.Ordinal);
-        Assert.Contains("alerts go to nobody", Assert.Single(rendered.Notes), StringComparison.Ordinal);
+        Assert.Contains("sent only to receivers", Assert.Single(rendered.Notes), StringComparison.Ordinal);
 
         var ordinary = await RenderAsync(Desired("alertmanagerConfigSelector: {}", Config("monitoring", "a", Spec)), text: null);
-        Assert.DoesNotContain(ordinary.Notes, note => note.Contains("alerts go to nobody", StringComparison.Ordinal));
+        Assert.DoesNotContain(ordinary.Notes, note => note.Contains("sent only to receivers", StringComparison.Ordinal));
 
         var routeless = await RenderAsync(
             Desired("alertmanagerConfigSelector: {}", Config("monitoring", "a", "inhibitRules: []")),
             text: null
         );
-        Assert.Contains(routeless.Notes, note => note.Contains("alerts go to nobody", StringComparison.Ordinal));
+        Assert.Contains(routeless.Notes, note => note.Contains("sent only to receivers", StringComparison.Ordinal));
 
         var named = await RenderAsync(Desired("configSecret: missing"));
         Assert.Null(named.Files);
@@ -199,7 +199,7 @@ public sealed class MergingTests
         Assert.Contains("pay/good/web", rendered.Files!.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("pay/bad/web", rendered.Files.Text, StringComparison.Ordinal);
         Assert.Equal(
-            "clusters/main.yaml:8: AlertmanagerConfig pay/bad is left out: Secret pay/missing, key url is missing",
+            "clusters/main.yaml:8: AlertmanagerConfig pay/bad is skipped: cannot find Secret pay/missing, key url",
             Assert.Single(rendered.Notes)
         );
     }
@@ -270,20 +270,24 @@ public sealed class MergingTests
 
             Assert.Equal(before.Files, rendered.Files);
             Assert.Equal(before.Files!.Sources, rendered.Files!.Sources);
-            Assert.Equal(
-                "clusters/main.yaml:8: AlertmanagerConfig pay/a stays as it was last at work: Kubernetes refused to read Secret pay/hook: "
-                    + $"{(int)answer} without a reason"
-                    + (answer == HttpStatusCode.Forbidden ? "; Secret pay/hook may not be read by this operator" : ""),
-                Assert.Single(rendered.Notes)
+            Assert.StartsWith(
+                $"clusters/main.yaml:8: AlertmanagerConfig pay/a keeps its last known good version: {CannotRead("pay/hook")}",
+                Assert.Single(rendered.Notes),
+                StringComparison.Ordinal
             );
         }
 
         // What was never at work is left out alone, and a base that cannot be read is none that is missing.
         var first = await assembly.RenderAsync(desired.Document, live, TestContext.Current.CancellationToken);
-        Assert.Contains("AlertmanagerConfig pay/a is left out: Kubernetes refused", Assert.Single(first.Notes), StringComparison.Ordinal);
+        Assert.Contains($"pay/a is skipped: {CannotRead("pay/hook")}", Assert.Single(first.Notes), StringComparison.Ordinal);
         objects.IsBaseRefused = true;
         var refused = await assembly.RenderAsync(desired.Document, live, TestContext.Current.CancellationToken);
-        Assert.StartsWith("Kubernetes refused to read Secret monitoring/alertmanager-main", refused.Refusal, StringComparison.Ordinal);
+        Assert.StartsWith(CannotRead("monitoring/alertmanager-main"), refused.Refusal, StringComparison.Ordinal);
+
+        string CannotRead(string secret) =>
+            answer == HttpStatusCode.Forbidden
+                ? $"cannot read Secret {secret}: the operator needs the get permission"
+                : $"Kubernetes refused to read Secret {secret}: {(int)answer}";
     }
 
     [Fact]
@@ -320,8 +324,8 @@ public sealed class MergingTests
         Assert.Equal([true, false, false, true], rendered.Selection.Select(config => config.IsIn));
         Assert.Equal([secrets["a"], secrets["c"]], rendered.Files!.Others.Values);
         Assert.Contains(
-            "clusters/main.yaml:17: AlertmanagerConfig big/hooks is left out: with it the configuration and its files would be larger than "
-                + "1000 KiB, which a Secret cannot hold",
+            "clusters/main.yaml:17: AlertmanagerConfig big/hooks is skipped: this resource would make the configuration and its files "
+                + "exceed the Secret size limit of 1000 KiB",
             rendered.Notes
         );
     }
@@ -344,7 +348,12 @@ public sealed class MergingTests
 
         Assert.Equal(atWork, rendered.Files);
         Assert.Equal([true, true, false], rendered.Selection.Select(config => config.IsIn));
-        Assert.Contains(rendered.Notes, note => note.Contains("a/hooks stays as it was last at work: with it", StringComparison.Ordinal));
+        Assert.Contains(
+            rendered.Notes,
+            note =>
+                note.Contains("a/hooks keeps its last known good version", StringComparison.Ordinal)
+                && note.Contains("size limit", StringComparison.Ordinal)
+        );
     }
 
     /// <summary>Alerts would end at a receiver whose integrations this release does not have, and reach nobody.</summary>
@@ -372,8 +381,8 @@ public sealed class MergingTests
         // The route below goes on to work, and what it does not take has the receiver of the base.
         Assert.DoesNotContain("receiver: pay/below/teams", rendered.Files.Text, StringComparison.Ordinal);
         Assert.Contains("receiver: pay/below/web", rendered.Files.Text, StringComparison.Ordinal);
-        Assert.Contains(rendered.Notes, note => note.Contains("pay/all is left out: receiver teams", StringComparison.Ordinal));
-        Assert.Contains(rendered.Notes, note => note.Contains("receiver teams has no integration left", StringComparison.Ordinal));
+        Assert.Contains(rendered.Notes, note => note.Contains("pay/all is skipped: receiver teams", StringComparison.Ordinal));
+        Assert.Contains(rendered.Notes, note => note.Contains("receiver teams has no supported integrations", StringComparison.Ordinal));
 
         var above = await RenderAsync(
             Desired(
@@ -381,7 +390,7 @@ public sealed class MergingTests
                 Config("monitoring", "base", $"route: {{receiver: teams}}\n{receivers}")
             )
         );
-        Assert.Contains("receiver teams would notify nobody", above.Refusal, StringComparison.Ordinal);
+        Assert.Contains("receiver teams cannot send", above.Refusal, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class ProcessOutputTests
                 member with
                 {
                     StartError = $"unsupported scheme in {UrlOf(source)}",
-                    NotReadyReason = $"its process ended with 1: unsupported scheme in {UrlOf(source)}",
+                    NotReadyReason = $"the process exited with code 1: unsupported scheme in {UrlOf(source)}",
                 }
         );
 
@@ -47,7 +47,7 @@ public sealed class ProcessOutputTests
             .Replicas[0];
 
         Assert.Equal("unsupported scheme in (secret)", member.StartError);
-        Assert.Equal("its process ended with 1: unsupported scheme in (secret)", member.NotReadyReason);
+        Assert.Equal("the process exited with code 1: unsupported scheme in (secret)", member.NotReadyReason);
     }
 
     private static string UrlOf(string source) => $"ftp://{source}.example/token";

@@ -185,11 +185,8 @@ public sealed class AlertmanagerPlannerTests
         var refused = Assert.IsType<Decision<ServerStep>.Refused>(
             AlertmanagerPlanner.Decide(desired, await live.SeenByAsync(desired, text: null)).Decision
         );
-        Assert.StartsWith(
-            "Secret monitoring/alertmanager-main is missing, and without it nobody",
-            refused.By.Reason,
-            StringComparison.Ordinal
-        );
+        Assert.StartsWith("Secret monitoring/alertmanager-main is missing", refused.By.Reason, StringComparison.Ordinal);
+        Assert.Contains("last known good", refused.By.Reason, StringComparison.Ordinal);
 
         // Where nobody was told before either, there is nothing to keep.
         var first = await new AlertmanagerLive { Cluster = desired.Cluster }.SeenByAsync(desired, text: null);
@@ -352,7 +349,7 @@ public sealed class AlertmanagerPlannerTests
         live = model.Advance(live).With(2, member => member with { IsPodReady = false, NotReadyReason = "container proxy: Error" });
 
         var waits = Assert.IsType<Decision<ServerStep>.Progress>(AlertmanagerPlanner.Decide(desired, live).Decision);
-        Assert.Contains("(container proxy: Error) before alertmanager-main-1 is restarted", waits.Expected, StringComparison.Ordinal);
+        Assert.Contains("(container proxy: Error) before restarting alertmanager-main-1", waits.Expected, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -488,7 +485,7 @@ public sealed class AlertmanagerPlannerTests
         var end = Follow(approved, live, steps);
 
         Assert.Equal("silences-in-pod", blocker.Rule);
-        Assert.Contains("replicas: 2 in a commit before", blocker.Reason, StringComparison.Ordinal);
+        Assert.Contains("first set replicas: 2", blocker.Reason, StringComparison.Ordinal);
         Assert.IsType<Decision<ServerStep>.Converged>(AlertmanagerPlanner.Decide(approved, end).Decision);
         Assert.Equal(replicas, end.Replicas.Length);
         Assert.All(end.Replicas, replica => Assert.False(replica.DataInPod));

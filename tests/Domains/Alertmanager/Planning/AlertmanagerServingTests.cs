@@ -58,10 +58,10 @@ public sealed class AlertmanagerServingTests
         live = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered).Apply(live, steps[0]);
 
         Assert.IsType<ServerStep.Publish>(steps[0]);
-        Assert.Contains("to have had the time", AlertmanagerPlanner.Decide(desired, live).Decision.ToString(), StringComparison.Ordinal);
+        Assert.Contains("reload automatically", AlertmanagerPlanner.Decide(desired, live).Decision.ToString(), StringComparison.Ordinal);
         live = Follow(desired, live, steps);
         Assert.DoesNotContain(steps, step => step is ServerStep.Reload);
-        Assert.Contains("nobody can ask them", steps[^1].Describe(live).Sentence, StringComparison.Ordinal);
+        Assert.Contains("unverified", steps[^1].Describe(live).Sentence, StringComparison.Ordinal);
         var report = AlertmanagerReport.Create(desired, live, AlertmanagerPlanner.Decide(desired, live).Decision, null);
         Assert.Equal("NotConfirmable", Assert.Single(report.Conditions, condition => condition.Type == "Confirmed").Reason);
     }

@@ -40,7 +40,7 @@ public sealed class RefusedPartTests
 
         var note = Assert.Single(end.Rendered.Notes);
         Assert.Contains(
-            $"AlertmanagerConfig monitoring/{bad} stays as it was last at work: a running server refuses it: alertmanager-main-",
+            $"AlertmanagerConfig monitoring/{bad} keeps its last known good version: a replica rejected this resource: alertmanager-main-",
             note,
             StringComparison.Ordinal
         );

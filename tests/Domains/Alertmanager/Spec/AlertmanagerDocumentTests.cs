@@ -83,24 +83,20 @@ public sealed class AlertmanagerDocumentTests
         Assert.Equal(expected, Faults($"route: {{receiver: web}}\nreceivers: [{{name: web, {field}}}]"));
 
     [Theory]
-    [InlineData(
-        "additionalArgs: [{name: cluster.reconnect-timeout, value: 1m}]",
-        "spec.additionalArgs[0].name",
-        "is given by the operator"
-    )]
-    [InlineData("additionalArgs: [{name: cluster.label, value: a}]", "spec.additionalArgs[0].name", "give spec.clusterLabel instead")]
-    [InlineData("logLevel: debug\nadditionalArgs: [{name: log.level, value: warn}]", "spec.additionalArgs[0].name", "give spec.logLevel")]
-    [InlineData("additionalArgs: [{name: version}]", "spec.additionalArgs[0].name", "writes something and ends")]
-    [InlineData("enableFeatures: ['classic-mode,utf8-strict-mode']", "spec.enableFeatures", "remove one of them")]
+    [InlineData("additionalArgs: [{name: cluster.reconnect-timeout, value: 1m}]", "spec.additionalArgs[0].name", "already sets")]
+    [InlineData("additionalArgs: [{name: cluster.label, value: a}]", "spec.additionalArgs[0].name", "spec.clusterLabel")]
+    [InlineData("logLevel: debug\nadditionalArgs: [{name: log.level, value: warn}]", "spec.additionalArgs[0].name", "spec.logLevel")]
+    [InlineData("additionalArgs: [{name: version}]", "spec.additionalArgs[0].name", "print output and exit")]
+    [InlineData("enableFeatures: ['classic-mode,utf8-strict-mode']", "spec.enableFeatures", "both classic-mode and utf8-strict-mode")]
     [InlineData("web: {timeout: 9223372037}", "spec.web", "out of range")]
     [InlineData("web: {timeout: -9223372037}", "spec.web", "out of range")]
-    [InlineData("portName: mesh-tcp", "spec.portName", "are taken")]
-    [InlineData("externalUrl: alerts.example.org", "spec.externalUrl", "give a URL")]
-    [InlineData("externalUrl: https://alerts example.org", "spec.externalUrl", "give a URL")]
-    [InlineData("additionalPeers: ['[2001:db8::1]:9094', other.example.org]", "spec.additionalPeers", "give a host with its port")]
-    [InlineData("additionalPeers: ['2001:db8::1']", "spec.additionalPeers", "give a host with its port")]
-    [InlineData("clusterAdvertiseAddress: 192.0.2.1", "spec.clusterAdvertiseAddress", "give an IP address with its port")]
-    [InlineData("clusterAdvertiseAddress: alerts.example.org:9094", "spec.clusterAdvertiseAddress", "give an IP address")]
+    [InlineData("portName: mesh-tcp", "spec.portName", "Reserved names")]
+    [InlineData("externalUrl: alerts.example.org", "spec.externalUrl", "a URL")]
+    [InlineData("externalUrl: https://alerts example.org", "spec.externalUrl", "a URL")]
+    [InlineData("additionalPeers: ['[2001:db8::1]:9094', other.example.org]", "spec.additionalPeers", "host and port")]
+    [InlineData("additionalPeers: ['2001:db8::1']", "spec.additionalPeers", "host and port")]
+    [InlineData("clusterAdvertiseAddress: 192.0.2.1", "spec.clusterAdvertiseAddress", "IP address and port")]
+    [InlineData("clusterAdvertiseAddress: alerts.example.org:9094", "spec.clusterAdvertiseAddress", "IP address")]
     public void What_Alertmanager_does_not_start_with_is_refused(string spec, string field, string why)
     {
         var finding = Assert.Single(FindingsOf("main", spec));
@@ -111,11 +107,11 @@ public sealed class AlertmanagerDocumentTests
 
     /// <summary>The tables of flags and features may lack one.</summary>
     [Theory]
-    [InlineData("version: v0.25.0\nadditionalArgs: [{name: cluster.label, value: a}]", "which came with 0.26")]
-    [InlineData("additionalArgs: [{name: web.timeuot, value: 1s}]", "did you mean web.timeout?")]
-    [InlineData("additionalArgs: [{name: log.silences, value: 'true'}]", "takes no value")]
-    [InlineData("additionalArgs: [{name: cluster.probe-timeout=1s}]", "give that as value")]
-    [InlineData("enableFeatures: [no-such-feature]", "has no feature \"no-such-feature\"")]
+    [InlineData("version: v0.25.0\nadditionalArgs: [{name: cluster.label, value: a}]", "added in 0.26")]
+    [InlineData("additionalArgs: [{name: web.timeuot, value: 1s}]", "mean web.timeout?")]
+    [InlineData("additionalArgs: [{name: log.silences, value: 'true'}]", "does not accept a value")]
+    [InlineData("additionalArgs: [{name: cluster.probe-timeout=1s}]", "includes a value")]
+    [InlineData("enableFeatures: [no-such-feature]", "unknown feature \"no-such-feature\"")]
     [InlineData("enableFeatures: [clasic-mode]", "did you mean \"classic-mode\"?")]
     public void What_it_probably_does_not_start_with_is_a_warning(string spec, string why)
     {

@@ -34,7 +34,7 @@ public sealed class BadNeighbourTests
             Assert.Contains(
                 rendered.Notes,
                 note =>
-                    note.StartsWith("clusters/objects.yaml:1: ServiceMonitor monitoring/bad is left out: ", StringComparison.Ordinal)
+                    note.StartsWith("clusters/objects.yaml:1: ServiceMonitor monitoring/bad is skipped: ", StringComparison.Ordinal)
                     && note.Contains(why, StringComparison.Ordinal)
             );
         }
@@ -53,7 +53,7 @@ public sealed class BadNeighbourTests
 
         Assert.Equal(before.Files, after.Files);
         Assert.Equal([(true, true), (true, false)], after.Selection.Select(item => (item.IsIn, item.Fault is not null)));
-        Assert.Contains(after.Notes, note => note.Contains("monitoring/bad stays as it was last at work: ", StringComparison.Ordinal));
+        Assert.Contains(after.Notes, note => note.Contains("monitoring/bad keeps its last known good version", StringComparison.Ordinal));
 
         // What was good for one release need not be for the next.
         var shard = before.Files!.Shards[0];
@@ -77,7 +77,7 @@ public sealed class BadNeighbourTests
         );
 
         Assert.Equal(before.Files, after.Files);
-        Assert.Contains("which a ConfigMap cannot hold", Assert.Single(after.Selection).Fault, StringComparison.Ordinal);
+        Assert.Contains("ConfigMap size limit", Assert.Single(after.Selection).Fault, StringComparison.Ordinal);
     }
 
     /// <summary>Where the memory of its container is used up, it has judged nothing.</summary>
@@ -122,8 +122,8 @@ public sealed class BadNeighbourTests
         var text = rendered.Files!.Shards[0].Text;
         Assert.Contains("job_name: serviceMonitor/monitoring/good/0", text, StringComparison.Ordinal);
         Assert.DoesNotContain("scrapeConfig/monitoring/newer", text, StringComparison.Ordinal);
-        Assert.Contains(rendered.Notes, note => note.Contains($"newer is left out: {named}: ", StringComparison.Ordinal));
-        Assert.Contains(rendered.Notes, note => note.Contains($"needs Prometheus {next}, and this is {release}", StringComparison.Ordinal));
+        Assert.Contains(rendered.Notes, note => note.Contains($"newer is skipped: {named}: ", StringComparison.Ordinal));
+        Assert.Contains(rendered.Notes, note => note.Contains($"{next} or later (current version: {release})", StringComparison.Ordinal));
         Assert.Contains(
             "scrapeConfig/monitoring/newer",
             (await RenderAsync($"v{next}", objects, "scrapeConfigSelector: {}")).Files!.Shards[0].Text,
@@ -184,7 +184,7 @@ public sealed class BadNeighbourTests
             after.Notes,
             note =>
                 note.StartsWith(
-                    "clusters/objects.yaml:1: PrometheusRule monitoring/pay stays as it was last at work: promtool refuses it: ",
+                    "clusters/objects.yaml:1: PrometheusRule monitoring/pay keeps its last known good version: promtool validation failed",
                     StringComparison.Ordinal
                 )
         );
@@ -229,7 +229,7 @@ public sealed class BadNeighbourTests
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "deep", deep) + Rule("monitoring", "pay", "vector(1)"));
 
         Assert.Equal([false, true], rendered.Selection.Select(item => item.IsIn));
-        Assert.Matches("reading it takes more than .* of (memory|processor time)", rendered.Selection[0].Fault);
+        Assert.Matches("needs more than .* of (memory|CPU time)", rendered.Selection[0].Fault);
     }
 
     /// <summary>A Secret holds 1 MiB, and certificates lie in the one of the configuration.</summary>
@@ -250,8 +250,8 @@ public sealed class BadNeighbourTests
         Assert.Equal([false, true, true, true], rendered.Selection.Select(item => item.IsIn));
         Assert.Equal(2, rendered.Files!.Shards[0].Assets.Count);
         Assert.Contains(
-            "clusters/objects.yaml:1: ServiceMonitor monitoring/big is left out: with it the configuration and its certificates would be "
-                + "larger than 1000 KiB, which a Secret cannot hold",
+            "clusters/objects.yaml:1: ServiceMonitor monitoring/big is skipped: this resource would make the configuration and its "
+                + "certificates exceed the Secret size limit of 1000 KiB",
             rendered.Notes
         );
 
@@ -274,7 +274,9 @@ public sealed class BadNeighbourTests
         Assert.Equal(2, grown.Files!.Shards[0].Assets.Count);
         Assert.Contains(
             grown.Notes,
-            note => note.Contains("monitoring/old stays as it was last at work: with it", StringComparison.Ordinal)
+            note =>
+                note.Contains("monitoring/old keeps its last known good version", StringComparison.Ordinal)
+                && note.Contains("size limit", StringComparison.Ordinal)
         );
     }
 

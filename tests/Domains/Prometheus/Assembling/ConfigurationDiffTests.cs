@@ -148,7 +148,7 @@ public sealed class ConfigurationDiffTests
             Plan(new TextDiff("job a", [.. Enumerable.Range(0, 200).Select(line => $"+{line}")]), new TextDiff("job b", ["+b"]))
         );
 
-        Assert.Contains("# and 80 more lines of it", text, StringComparison.Ordinal);
+        Assert.Contains("# and 80 more lines", text, StringComparison.Ordinal);
         Assert.Contains("# and 1 more: job b", text, StringComparison.Ordinal);
     }
 

@@ -88,7 +88,7 @@ public sealed class GitAndClusterCopyTests
 
         var rendered = await RenderAsync(Read(Manifest("ServiceMonitor", "git")), invalid);
 
-        Assert.DoesNotContain(rendered.Notes, note => note.Contains("left out", StringComparison.Ordinal));
+        Assert.DoesNotContain(rendered.Notes, note => note.Contains("is skipped", StringComparison.Ordinal));
     }
 
     private static string Manifest(string kind, string origin) =>

@@ -146,7 +146,7 @@ public sealed class PrometheusAssemblyTests
         Assert.Contains("job_name: serviceMonitor/monitoring/open/0", rendered.Files.Shards[0].Text, StringComparison.Ordinal);
         var left = Assert.Single(rendered.Selection, item => !item.IsIn);
         Assert.Equal(("ServiceMonitor monitoring/guarded", reason), (left.Name, left.Reason));
-        Assert.Contains($"clusters/monitors.yaml:1: ServiceMonitor monitoring/guarded is left out: {reason}", rendered.Notes);
+        Assert.Contains($"clusters/monitors.yaml:1: ServiceMonitor monitoring/guarded is skipped: {reason}", rendered.Notes);
     }
 
     /// <summary>Whoever replaces a Secret may delete it first, and each alert would begin its <c>for</c> again.</summary>
@@ -169,9 +169,9 @@ public sealed class PrometheusAssemblyTests
             Assert.DoesNotContain("hunter2", rendered.Files!.Shown, StringComparison.Ordinal);
             Assert.Equal(atWork.Sources, rendered.Files.Sources);
             Assert.Contains(
-                "clusters/monitors.yaml:1: ServiceMonitor monitoring/guarded stays as it was last at work: Secret monitoring/credentials, "
-                    + "key user is missing; Secret monitoring/credentials, key password is missing, and it is left out once that has been "
-                    + "so for 5 minutes",
+                "clusters/monitors.yaml:1: ServiceMonitor monitoring/guarded keeps its last known good version: "
+                    + "Secret monitoring/credentials, key user is missing; Secret monitoring/credentials, key password is missing. "
+                    + "The resource will be skipped if the referenced object is still missing after 5 minutes",
                 rendered.Notes
             );
             time.Advance(TimeSpan.FromMinutes(1));
@@ -231,8 +231,8 @@ public sealed class PrometheusAssemblyTests
 
         Assert.Contains("job_name: serviceMonitor/monitoring/open/0", rendered.Files!.Shards[0].Text, StringComparison.Ordinal);
         Assert.Equal(
-            "Secret monitoring/client, key tls.crt may not be read by this operator; Secret monitoring/client, key tls.key may "
-                + "not be read by this operator",
+            "cannot read Secret monitoring/client: the operator needs the get permission for secrets in namespace monitoring, "
+                + "which ClusterRole gitops-operator-prometheus grants",
             Assert.Single(rendered.Selection, item => !item.IsIn).Reason
         );
     }

@@ -51,10 +51,11 @@ public sealed class SelectionCandidatesTests
         Assert.DoesNotContain("of-cluster", rendered.Files.Shards[0].Text, StringComparison.Ordinal);
         Assert.Equal(
             [
-                "+ ServiceMonitor apps/chart (in the cluster): selected: serviceMonitorSelector is empty, which selects all",
-                "+ ServiceMonitor monitoring/both (clusters/monitors.yaml:1): selected: serviceMonitorSelector is empty, which selects all",
-                "- ServiceMonitor other/elsewhere (in the cluster): not selected: serviceMonitorNamespaceSelector wants "
-                    + "team=shop of namespace other",
+                "+ ServiceMonitor apps/chart (in the cluster): selected: serviceMonitorSelector is empty, so it selects all resources",
+                "+ ServiceMonitor monitoring/both (clusters/monitors.yaml:1): selected: serviceMonitorSelector is empty, "
+                    + "so it selects all resources",
+                "- ServiceMonitor other/elsewhere (in the cluster): not selected: the labels of namespace other do not match "
+                    + "serviceMonitorNamespaceSelector (team=shop)",
             ],
             PrometheusExplanation.Lines(rendered).Where(line => line[0] != '!')
         );
@@ -66,8 +67,8 @@ public sealed class SelectionCandidatesTests
             StringComparison.Ordinal
         );
         Assert.Contains(
-            "is left out: spec.endpoints",
-            rendered.Notes.Single(note => note.Contains("left out", StringComparison.Ordinal)),
+            "is skipped: spec.endpoints",
+            rendered.Notes.Single(note => note.Contains("is skipped", StringComparison.Ordinal)),
             StringComparison.Ordinal
         );
     }
@@ -87,7 +88,7 @@ public sealed class SelectionCandidatesTests
     {
         var rendered = await RenderAsync(Cluster(watches: true, ofShop: "monitoring"));
 
-        Assert.DoesNotContain(rendered.Notes, note => note.Contains("left out", StringComparison.Ordinal));
+        Assert.DoesNotContain(rendered.Notes, note => note.Contains("is skipped", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -72,8 +72,10 @@ public sealed class UnreadFileTests
         foreach (var life in (PrometheusDocument[])[PrometheusDomain.KeepingBroken(damaged, before), damaged])
         {
             // So nobody takes the commit for carried out.
-            var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut?.Message).OfType<string>();
-            Assert.Contains($"{kind} monitoring/shop stays as it was last at work", Assert.Single(told), StringComparison.Ordinal);
+            var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut);
+            var kept = Assert.Single(told, item => item is not null)!;
+            Assert.Equal($"{kind} monitoring/shop", kept.Name);
+            Assert.True(kept.KeepsLastKnownGood);
         }
 
         // An earlier release has not written down which file each was in: then nothing goes until all can be read.

@@ -26,7 +26,7 @@ public sealed class KubeletServiceTests
             time,
             NullLogger<KubeletService>.Instance
         );
-        Assert.Contains("nothing is changed", await service.SyncAsync(Token), StringComparison.Ordinal);
+        Assert.Contains("not updated", await service.SyncAsync(Token), StringComparison.Ordinal);
 
         await client.CoreV1.CreateNodeAsync(new() { Metadata = new() { Name = "a" } }, cancellationToken: Token);
         await client.CoreV1.PatchNodeStatusAsync(

@@ -32,7 +32,7 @@ public sealed class PodMessagesTests
     )]
     [InlineData(
         "--log.format=logfmt  Output format of log messages.\n   One of: [logfmt, json]",
-        "it does not take its arguments and shows its help; its log begins with the reason (kubectl logs --previous)"
+        "invalid command-line arguments. See the start of the log for the reason (kubectl logs --previous)"
     )]
     [InlineData("2026/12/21 14:59:15 killed", "killed")]
     public void Of_what_a_process_says_at_its_end_the_first_error_counts_without_its_time(string words, string expected) =>
@@ -109,7 +109,7 @@ public sealed class PodMessagesTests
             ),
             Reason(new() { Running = new() }, end),
         ];
-        Assert.Equal($"its process ended with 1: {Said}", Assert.Single(crashing.Distinct()));
+        Assert.Equal($"the process exited with code 1: {Said}", Assert.Single(crashing.Distinct()));
 
         string?[] pulling =
         [
@@ -128,7 +128,7 @@ public sealed class PodMessagesTests
                 null
             ),
         ];
-        Assert.Equal("ErrImagePull: image prometheus:v9 cannot be pulled", Assert.Single(pulling.Distinct()));
+        Assert.Equal("ErrImagePull: cannot pull image prometheus:v9", Assert.Single(pulling.Distinct()));
     }
 
     /// <summary>A status has room for its beginning. Wherever that ends, the secrets in it are found.</summary>

@@ -80,7 +80,7 @@ public sealed class PrometheusAgentTests
         var plan = PrometheusForecast.Unfold(after, await live.SeenByAsync(after), Hashes);
 
         Assert.Equal((PlanVerdict.Changes, 2_000), (plan.Verdict, plan.Summary.Restart));
-        Assert.Contains(plan.Warnings, warning => warning.StartsWith("1950 more agents are restarted", StringComparison.Ordinal));
+        Assert.Contains(plan.Warnings, warning => warning.Contains("restarts 1950 more agents", StringComparison.Ordinal));
     }
 
     /// <summary>The autoscaler has added a node since the review.</summary>

@@ -16,14 +16,14 @@ public sealed partial class PrometheusApprovalTests
 
     [Theory]
     [Tier(Tier.Test)]
-    [InlineData("", "retention: 5d", "history beyond 5d is deleted, where 15d was kept")]
-    [InlineData("", "retention: 14d23h59m", "history beyond 14d23h59m is deleted")]
-    [InlineData("", "retentionSize: 1GB", "history beyond 15d or 1GB is deleted, where 15d was kept")]
-    [InlineData("retentionSize: 2GiB", "retentionSize: 2047MB", "history beyond 15d or 2047MB is deleted")]
-    [InlineData(Deleting, Deleting + "\nreplicas: 1", "the history of prometheus-main-1 goes with their volumes")]
-    [InlineData(NoVolumes, NoVolumes + "\nreplicas: 1", "the history of prometheus-main-1 goes with their pods")]
-    [InlineData(NoVolumes, "", "the history of prometheus-main-0, prometheus-main-1 goes with their pods: each begins anew on its volume")]
-    [InlineData("", "version: v2.53.3", "2.53.3 may be unable to read the history that 3.5.3 has written")]
+    [InlineData("", "retention: 5d", "from 15d to 5d deletes")]
+    [InlineData("", "retention: 14d23h59m", "to 14d23h59m deletes")]
+    [InlineData("", "retentionSize: 1GB", "from 15d to 15d or 1GB deletes")]
+    [InlineData("retentionSize: 2GiB", "retentionSize: 2047MB", "to 15d or 2047MB deletes")]
+    [InlineData(Deleting, Deleting + "\nreplicas: 1", "data of prometheus-main-1, because persistentVolumeClaimRetentionPolicy")]
+    [InlineData(NoVolumes, NoVolumes + "\nreplicas: 1", "data of prometheus-main-1, because the replicas have no persistent volumes")]
+    [InlineData(NoVolumes, "", "moving to persistent volumes deletes the data of prometheus-main-0, prometheus-main-1")]
+    [InlineData("", "version: v2.53.3", "2.53.3 may fail to start if it cannot read the data written by version 3.5.3")]
     public async Task Nothing_is_changed_until_it_is_approved_and_then_all_of_it_is(string before, string after, string loss)
     {
         var live = await (await RunningAsync(Desired(before))).SeenByAsync(Desired(after));
@@ -62,10 +62,10 @@ public sealed partial class PrometheusApprovalTests
     }
 
     [Theory]
-    [InlineData("retention: 5d", 12, 3600, "prometheus-main-0 holds 12 d in 3.5 GiB now, of which 7 d and about 2.1 GiB go")]
-    [InlineData("retention: 5d", 4, 3600, "prometheus-main-0 holds 4 d in 3.5 GiB now, of which nothing goes yet")]
-    [InlineData("retentionSize: 1GB", 12, 3600, "prometheus-main-0 holds 12 d in 3.5 GiB now, of which about 2.5 GiB go")]
-    [InlineData("retentionSize: 1GB", 12, 20, "prometheus-main-0 holds 12 d in 20 MiB now, of which nothing goes yet")]
+    [InlineData("retention: 5d", 12, 3600, "prometheus-main-0 stores 12 d of data in 3.5 GiB and would lose 7 d, or about 2.1 GiB")]
+    [InlineData("retention: 5d", 4, 3600, "prometheus-main-0 stores 4 d of data in 3.5 GiB and would not lose any data")]
+    [InlineData("retentionSize: 1GB", 12, 3600, "prometheus-main-0 stores 12 d of data in 3.5 GiB and would lose about 2.5 GiB")]
+    [InlineData("retentionSize: 1GB", 12, 20, "prometheus-main-0 stores 12 d of data in 20 MiB and would not lose any data")]
     public async Task What_goes_is_told_in_days_and_bytes_of_each_replica(string after, int days, long mebibytes, string told)
     {
         var live = await (await RunningAsync(Desired(""))).SeenByAsync(Desired(after));
@@ -149,11 +149,7 @@ public sealed partial class PrometheusApprovalTests
             PrometheusPlanner.Next(Desired("retention: 5d", digest), await long15.SeenByAsync(shrink))
         );
 
-        Assert.Contains(
-            $"approves {digest}, which is for something else, or was carried out before",
-            again.By.Reason,
-            StringComparison.Ordinal
-        );
+        Assert.Contains($"({digest}) is for a different change or was already used", again.By.Reason, StringComparison.Ordinal);
         Assert.NotEqual(digest, DigestIn(again));
     }
 
@@ -212,8 +208,8 @@ public sealed partial class PrometheusApprovalTests
 
     /// <summary>The volumes are still there, and nobody is left who could be asked what they hold.</summary>
     [Theory]
-    [InlineData("retention: 5d", "history beyond 5d is deleted, where 15d was kept")]
-    [InlineData("version: v2.53.3", "2.53.3 may be unable to read the history that 3.5.3 has written")]
+    [InlineData("retention: 5d", "from 15d to 5d deletes")]
+    [InlineData("version: v2.53.3", "2.53.3 may fail to start if it cannot read the data written by version 3.5.3")]
     [InlineData("retention: 30d", null)]
     public async Task What_was_kept_is_known_also_where_the_StatefulSet_and_all_pods_are_gone(string after, string? loss)
     {

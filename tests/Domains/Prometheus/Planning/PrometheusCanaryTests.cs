@@ -18,7 +18,10 @@ public sealed class PrometheusCanaryTests
             PrometheusPlanner.Next(Desired, await HalfWayAsync(new(10, 10), new(4, 4)))
         );
 
-        Assert.Equal("prometheus-main-1 of 3.6.0 to have scraped as many targets as prometheus-main-0 of 3.5.3 (4 of 10)", waits.Expected);
+        Assert.Equal(
+            "prometheus-main-1 (version 3.6.0) to scrape as many targets as prometheus-main-0 (version 3.5.3): 4 of 10 so far",
+            waits.Expected
+        );
     }
 
     [Fact]
@@ -30,7 +33,7 @@ public sealed class PrometheusCanaryTests
 
         Assert.Equal("canary-worse", blocked.By.Rule);
         Assert.StartsWith(
-            "prometheus-main-1 of 3.6.0 can scrape 8 targets, prometheus-main-0 of 3.5.3 10",
+            "prometheus-main-1 (version 3.6.0) has fewer healthy targets than prometheus-main-0 (version 3.5.3): 8 compared with 10",
             blocked.By.Reason,
             StringComparison.Ordinal
         );

@@ -40,7 +40,7 @@ public sealed class PrometheusDriftTests
 
         var left = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(reporting, live));
         Assert.Equal("report-only", left.By.Rule);
-        Assert.Contains("put StatefulSet/prometheus-main back", left.By.Reason, StringComparison.Ordinal);
+        Assert.Contains("revert StatefulSet/prometheus-main", left.By.Reason, StringComparison.Ordinal);
 
         // Its configuration stays the same, so only what git was last seen to ask for tells that this is git's own change.
         var asked = Reporting(Desired("resources: {requests: {memory: 1Gi}}"));

@@ -24,11 +24,11 @@ public sealed class PrometheusLocalTests
             [nameof(ServerStep.Publish), nameof(ServerStep.Confirm)],
             steps.Select(step => step.GetType().Name).Where(name => name != nameof(ServerStep.Begin))
         );
-        Assert.Contains("nobody can ask", steps[^1].Describe(end).Sentence, StringComparison.Ordinal);
+        Assert.Contains("unverified", steps[^1].Describe(end).Sentence, StringComparison.Ordinal);
         var report = PrometheusReport.Create(after, end, PrometheusPlanner.Next(after, end), null);
         var confirmed = Assert.Single(report.Conditions, condition => condition.Type == "Confirmed");
         Assert.Equal((null, "NotConfirmable"), (confirmed.Status, confirmed.Reason));
-        Assert.All(report.Members, member => Assert.Contains("nobody outside its pod can ask it", member.Detail, StringComparison.Ordinal));
+        Assert.All(report.Members, member => Assert.Contains("cannot be verified", member.Detail, StringComparison.Ordinal));
     }
 
     [Theory]

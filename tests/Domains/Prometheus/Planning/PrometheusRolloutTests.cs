@@ -44,7 +44,7 @@ public sealed class PrometheusRolloutTests
 
         Assert.DoesNotContain(steps, step => step is PrometheusStep.RestartReplica);
         var waits = Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.Next(changed, end));
-        Assert.Contains("somebody to delete pod prometheus-main-1", waits.Expected, StringComparison.Ordinal);
+        Assert.Contains("prometheus-main-1 to be deleted manually", waits.Expected, StringComparison.Ordinal);
     }
 
     [Fact]

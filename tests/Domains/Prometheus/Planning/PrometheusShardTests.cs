@@ -44,7 +44,7 @@ public sealed class PrometheusShardTests
             Step<ServerStep.Reload>(model.Apply(live, Step<ServerStep.Publish>(live)))
         );
         var waits = Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.Next(One, live));
-        Assert.Equal("prometheus-main-0 to find its targets before prometheus-main-shard-1 drops some", waits.Expected);
+        Assert.Equal("prometheus-main-0 to discover its targets before prometheus-main-shard-1 drops them", waits.Expected);
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class PrometheusShardTests
         Assert.Equal(warns, plan.Warnings.Any(IsAboutGaps));
     }
 
-    private static bool IsAboutGaps(string warning) => warning.Contains("some not at all", StringComparison.Ordinal);
+    private static bool IsAboutGaps(string warning) => warning.Contains("are not scraped", StringComparison.Ordinal);
 
     [Fact]
     public async Task A_plan_shows_the_lines_of_the_configuration_that_change()

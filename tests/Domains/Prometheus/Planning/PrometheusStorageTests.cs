@@ -57,7 +57,7 @@ public sealed class PrometheusStorageTests
         var desired = Desired("storage: {volumeClaimTemplate: {spec: {storageClassName: fast, resources: {requests: {storage: 1Gi}}}}}");
         var live = await (await RunningAsync(Desired())).SeenByAsync(desired);
         Assert.Contains(
-            "delete StatefulSet prometheus-main with --cascade=orphan, then these claims and their pods",
+            "delete StatefulSet prometheus-main with --cascade=orphan. Then delete the PVCs and their pods",
             PrometheusPlanner.Next(desired, live).Blocker!.Remediation,
             StringComparison.Ordinal
         );
@@ -100,7 +100,7 @@ public sealed class PrometheusStorageTests
         };
 
         Assert.Equal(
-            "Kubernetes does not get the volume of prometheus-main-0 to grow from 1Gi to 2Gi: no space",
+            "cannot expand the volume of prometheus-main-0 from 1Gi to 2Gi: no space",
             PrometheusPlanner.Next(Desired(Larger), end).Blocker?.Reason
         );
 
@@ -132,13 +132,10 @@ public sealed class PrometheusStorageTests
     }
 
     [Theory]
-    [InlineData(
-        "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 512Mi}}}}}",
-        "smaller volumes, and Kubernetes shrinks none"
-    )]
+    [InlineData("storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 512Mi}}}}}", "cannot shrink")]
     [InlineData("storage: {volumeClaimTemplate: {spec: {storageClassName: fast, resources: {requests: {storage: 1Gi}}}}}", "class fast")]
     [InlineData("storage: {volumeClaimTemplate: {metadata: {name: data}, spec: {resources: {requests: {storage: 1Gi}}}}}", "named data")]
-    [InlineData("storage: {emptyDir: {}}", "without claims")]
+    [InlineData("storage: {emptyDir: {}}", "no PVCs")]
     public async Task What_would_be_another_volume_is_refused_and_nothing_of_the_commit_is_done(string storage, string why)
     {
         var changed = Desired($"{storage}\nexternalUrl: https://prometheus.example");

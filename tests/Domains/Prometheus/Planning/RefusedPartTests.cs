@@ -35,7 +35,7 @@ public sealed class RefusedPartTests
         Assert.All(end.Rendered.Selection, item => Assert.Equal(bad.Split(' ').Contains(item.Name.Split('/')[^1]), item.Fault is not null));
         Assert.All(
             end.Rendered.Selection.Select(item => item.Fault).OfType<string>(),
-            fault => Assert.Contains("a running server refuses it: prometheus-main-", fault, StringComparison.Ordinal)
+            fault => Assert.Contains("rejected this resource: prometheus-main-", fault, StringComparison.Ordinal)
         );
 
         // Who is refused has the next word.
@@ -76,7 +76,7 @@ public sealed class RefusedPartTests
         Assert.False(IsRefused(live.Confirmed!));
         Assert.All(
             SelectedParts.Report(Team(own, bad, later), live),
-            part => Assert.Equal(!bad.Split(' ').Contains(part.Name.Split('/')[^1]), part.State == "at work")
+            part => Assert.Equal(!bad.Split(' ').Contains(part.Name.Split('/')[^1]), part.State == "active")
         );
 
         live = await FollowAsync(Team("scrapeInterval: 40s", "", later), live);

@@ -14,7 +14,7 @@ public sealed class TakeoverTests
 {
     [Theory]
     [InlineData(OtherOperatorState.Managed, "patch prometheus main")]
-    [InlineData(OtherOperatorState.Unknown, "the right to get prometheuses")]
+    [InlineData(OtherOperatorState.Unknown, "permission to get prometheuses")]
     public async Task Nothing_is_done_while_the_other_operator_may_act(OtherOperatorState hold, string remediation)
     {
         var live = await MadeByOtherAsync(Desired(), hold);
@@ -57,7 +57,7 @@ public sealed class TakeoverTests
         var live = await MadeByOtherAsync(agents, OtherOperatorState.Managed);
         var blocker = PrometheusPlanner.Next(agents, live).Blocker;
         Assert.Equal("other-operator-active", blocker?.Rule);
-        Assert.Contains("prom-agent-edge: its object PrometheusAgent monitoring/edge", blocker!.Reason, StringComparison.Ordinal);
+        Assert.Contains("prom-agent-edge, because PrometheusAgent monitoring/edge", blocker!.Reason, StringComparison.Ordinal);
         Assert.Contains("patch prometheusagent edge", blocker.Remediation, StringComparison.Ordinal);
 
         var (end, steps) = Walk(agents, live with { OtherOperator = OtherOperatorState.Released });
@@ -65,7 +65,7 @@ public sealed class TakeoverTests
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(agents, end));
         var take = Assert.Single(steps.OfType<ServerStep.TakeOver>());
         Assert.Equal(agents.OnEachNode, take.OnEachNode);
-        Assert.Contains($"take the {taken} of prom-agent-edge over", take.Describe(live).Sentence, StringComparison.Ordinal);
+        Assert.Contains($"take over the {taken} of prom-agent-edge", take.Describe(live).Sentence, StringComparison.Ordinal);
         Assert.Equal(live.Shards[0].Replicas.Length, steps.OfType<PrometheusStep.RestartReplica>().Count());
     }
 
@@ -115,7 +115,7 @@ public sealed class TakeoverTests
         Assert.Equal((PlanVerdict.Changes, 2), (plan.Verdict, plan.Summary.Restart));
         Assert.Contains(
             "is not paused",
-            Assert.Single(plan.Warnings, warning => warning.Contains("nothing is begun")),
+            Assert.Single(plan.Warnings, warning => warning.Contains("cannot start yet")),
             StringComparison.Ordinal
         );
         Assert.Contains("taken over from prometheus-operator", Assert.Single(plan.Change), StringComparison.Ordinal);

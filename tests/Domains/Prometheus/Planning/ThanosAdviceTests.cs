@@ -17,25 +17,25 @@ public sealed class ThanosAdviceTests
         var after = Desired(Uploading);
         var live = await RunningAsync(before);
 
-        Assert.Contains(Warnings(after, live), line => line.StartsWith("Prometheus compacts no more", StringComparison.Ordinal));
+        Assert.Contains(Warnings(after, live), line => line.Contains("disable local compaction", StringComparison.Ordinal));
         var (_, steps) = Walk(after, await live.SeenByAsync(after));
         Assert.Equal(2, steps.OfType<PrometheusStep.RestartReplica>().Count());
     }
 
     [Theory]
-    [InlineData("", "volumes alone, and is deleted after 15d")]
-    [InlineData("storage: {emptyDir: {}}", "it is lost with their restart")]
+    [InlineData("", "volumes and is deleted after 15d")]
+    [InlineData("storage: {emptyDir: {}}", "lost when they restart")]
     public async Task Whoever_ends_uploading_is_told_what_is_nowhere_else(string spec, string words)
     {
         var live = Uploads(await RunningAsync(Desired(spec)));
 
         Assert.Contains(Warnings(Desired(spec), live), line => line.Contains(words, StringComparison.Ordinal));
-        Assert.DoesNotContain(Warnings(Desired($"{spec}\n{Uploading}"), live), line => line.Contains("goes", StringComparison.Ordinal));
+        Assert.DoesNotContain(Warnings(Desired($"{spec}\n{Uploading}"), live), line => line.Contains(words, StringComparison.Ordinal));
     }
 
     [Theory]
-    [InlineData("retention: 5h", "give at least 6h")]
-    [InlineData("replicaExternalLabelName: \"\"", "remove spec.replicaExternalLabelName")]
+    [InlineData("retention: 5h", "at least 6h")]
+    [InlineData("replicaExternalLabelName: \"\"", "Remove spec.replicaExternalLabelName")]
     public async Task Settings_that_lose_or_damage_what_is_uploaded_are_told(string spec, string words)
     {
         var live = Uploads(await RunningAsync(Desired()));

@@ -38,15 +38,15 @@ public sealed class UpgradeAdviceTests
     {
         string[] expected =
         [
-            "from 2.53.3 go to 2.55 first",
-            "spec.enableFeatures: expand-external-labels is no feature",
-            "spec.remoteWrite[0]: version 3 uses HTTP/2 only",
-            "spec.nameValidationScheme: version 3 takes any UTF-8",
-            "spec.groups[0].rules[0].expr: holt_winters is double_exponential_smoothing",
-            "spec.groups[0].rules[1].expr: version 3 writes whole bounds of classic histograms with .0: le=\"1\" matches nothing",
-            "spec.groups[0].rules[2].expr: [1m:1m] holds one point less",
-            "spec.groups[0].rules[3].expr: a dot in a regular expression",
-            "version 3 refuses a target that does not say",
+            "from 2.53.3 to 2.55 first",
+            "spec.enableFeatures: the expand-external-labels feature flag was removed",
+            "spec.remoteWrite[0]: Prometheus 3 uses HTTP/2 only",
+            "spec.nameValidationScheme: Prometheus 3 accepts any UTF-8",
+            "spec.groups[0].rules[0].expr: Prometheus 3 renames holt_winters to double_exponential_smoothing",
+            "spec.groups[0].rules[1].expr: Prometheus 3 appends .0 to integer le and quantile values, so le=\"1\" does not match",
+            "spec.groups[0].rules[2].expr: [1m:1m] returns one fewer sample",
+            "spec.groups[0].rules[3].expr: in Prometheus 3, a dot in a regex",
+            "Content-Type",
         ];
         var advice = await AdviceAsync("v2.53.3", "v3.5.3");
 
@@ -70,7 +70,7 @@ public sealed class UpgradeAdviceTests
 
         var advice = await AdviceAsync("v2.53.3", "v3.5.3", text);
 
-        Assert.Single(advice, line => line.Contains("write 1(\\.0)? instead of 1", StringComparison.Ordinal));
+        Assert.Single(advice, line => line.Contains("1(\\.0)? instead of 1", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -84,7 +84,7 @@ public sealed class UpgradeAdviceTests
 
         Assert.Equal(
             times,
-            (await AdviceAsync(from, to, text)).Count(line => line.Contains("native-histograms does nothing", StringComparison.Ordinal))
+            (await AdviceAsync(from, to, text)).Count(line => line.Contains("native-histograms has no effect", StringComparison.Ordinal))
         );
     }
 

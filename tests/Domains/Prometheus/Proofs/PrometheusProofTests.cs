@@ -99,7 +99,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
     private static Decision<ServerStep> ReloadsWithoutWaiting(ServerWish wish, ServersLive live)
     {
         var right = wish.Decide(live);
-        if (right is not Decision<ServerStep>.Progress progress || !progress.Expected.EndsWith("drops some", StringComparison.Ordinal))
+        if (right is not Decision<ServerStep>.Progress progress || !progress.Expected.EndsWith("drops them", StringComparison.Ordinal))
         {
             return right;
         }

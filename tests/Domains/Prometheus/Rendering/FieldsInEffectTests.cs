@@ -151,7 +151,7 @@ public sealed class FieldsInEffectTests
         var objects = Enumerable
             .Range(0, desired.Shards)
             .Select(shard => PrometheusRendering.StatefulSet(desired, shard, desired.Replicas));
-        if (rendered.Notes.Any(note => path.Steps.Any(step => note.Contains($"{step.Name} is not rendered", StringComparison.Ordinal))))
+        if (rendered.Notes.Any(note => path.Steps.Any(step => note.Contains($"{step.Name} is ignored for", StringComparison.Ordinal))))
         {
             return null;
         }

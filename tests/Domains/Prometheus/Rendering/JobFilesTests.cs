@@ -92,11 +92,11 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         Assert.NotNull(near.Files);
         Assert.Contains(
             near.Notes,
-            note => note.Contains("of 1000 KiB, which is all that Prometheus 2.42.0 can have", StringComparison.Ordinal)
+            note => note.Contains("1000 KiB limit for Prometheus 2.42.0", StringComparison.Ordinal)
         );
 
         var beyond = await RenderAsync(Desired(Many, "2.42.0"), null);
-        Assert.Contains("select fewer monitors, or give a newer version", beyond.Refusal, StringComparison.Ordinal);
+        Assert.Contains("fewer monitors or use a newer", beyond.Refusal, StringComparison.Ordinal);
     }
 
     [Fact]

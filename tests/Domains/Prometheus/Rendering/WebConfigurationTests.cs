@@ -59,25 +59,25 @@ public sealed class WebConfigurationTests
     public void Who_asks_for_nothing_has_no_such_file(string spec) => Assert.Null(PrometheusServer.Web(Desired(spec).Spec));
 
     [Theory]
-    [InlineData("keySecret: {name: a, key: k}", "spec.web.tlsConfig.keySecret", "a key needs its certificate")]
-    [InlineData("minVersion: TLS12", "spec.web.tlsConfig.cert", "cannot encrypt without a certificate")]
-    [InlineData("certFile: /a", "spec.web.tlsConfig.keyFile", "a certificate needs its key")]
-    [InlineData("certFile: /a, keyFile: /b, keySecret: {name: a, key: k}", "spec.web.tlsConfig.keyFile", "contradicts keySecret")]
+    [InlineData("keySecret: {name: a, key: k}", "spec.web.tlsConfig.keySecret", "has no certificate")]
+    [InlineData("minVersion: TLS12", "spec.web.tlsConfig.cert", "cert or certFile")]
+    [InlineData("certFile: /a", "spec.web.tlsConfig.keyFile", "missing private key")]
+    [InlineData("certFile: /a, keyFile: /b, keySecret: {name: a, key: k}", "spec.web.tlsConfig.keyFile", "combined with keySecret")]
     [InlineData(
         "certFile: /a, keyFile: /b, clientAuthType: RequireAndVerifyClientCert",
         "spec.web.tlsConfig.clientAuthType",
         "kubelet's probes"
     )]
     [InlineData("certFile: /a, keyFile: /b, clientAuthType: Sometimes", "spec.web.tlsConfig.clientAuthType", "VerifyClientCertIfGiven")]
-    [InlineData("certFile: /a, keyFile: /b, clientCAFile: /c", "spec.web.tlsConfig.clientAuthType", "give VerifyClientCertIfGiven")]
-    [InlineData("certFile: /a, keyFile: /b, minVersion: TLS1.2", "spec.web.tlsConfig.minVersion", "give one of TLS10")]
+    [InlineData("certFile: /a, keyFile: /b, clientCAFile: /c", "spec.web.tlsConfig.clientAuthType", "Use VerifyClientCertIfGiven")]
+    [InlineData("certFile: /a, keyFile: /b, minVersion: TLS1.2", "spec.web.tlsConfig.minVersion", "one of TLS10")]
     [InlineData("certFile: /a, keyFile: /b, maxVersion: TLS11", "spec.web.tlsConfig.maxVersion", "kubelet's probes")]
-    [InlineData("certFile: /a, keyFile: /b, minVersion: TLS13, maxVersion: TLS12", "spec.web.tlsConfig.maxVersion", "below minVersion")]
+    [InlineData("certFile: /a, keyFile: /b, minVersion: TLS13, maxVersion: TLS12", "spec.web.tlsConfig.maxVersion", "than minVersion")]
     [InlineData("certFile: /a, keyFile: /b, curvePreferences: [P256]", "spec.web.tlsConfig.curvePreferences[0]", "CurveP256")]
     [InlineData(
         "certFile: /a, keyFile: /b, cipherSuites: [TLS_RSA_WITH_AES_128_CBC_SHA]",
         "spec.web.tlsConfig.cipherSuites[0]",
-        "none that this version of Prometheus takes"
+        "this version of Prometheus"
     )]
     public void What_would_keep_every_pod_from_being_ready_is_refused_with_the_way_out(string tls, string field, string words)
     {

@@ -31,9 +31,9 @@ public sealed class ZoneShardsTests
     [Theory]
     [InlineData(2, 4, null)]
     [InlineData(3, 3, null)]
-    [InlineData(2, 1, "give spec.shards 2 or a multiple of it")]
-    [InlineData(2, 3, "give spec.shards 2 or a multiple of it")]
-    [InlineData(0, 1, "names no zone")]
+    [InlineData(2, 1, "spec.shards to a multiple of 2")]
+    [InlineData(2, 3, "spec.shards to a multiple of 2")]
+    [InlineData(0, 1, "topology.values is empty")]
     public void What_would_leave_targets_out_is_told(int zones, int shards, string? fault)
     {
         var told = ZoneShards.Fault(Spec(zones, shards));

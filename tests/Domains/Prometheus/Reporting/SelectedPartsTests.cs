@@ -26,9 +26,9 @@ public sealed class SelectedPartsTests
 
         Assert.Equal(
             [
-                new("PrometheusRule monitoring/pay", "objects.yaml:11", true, "at work since 0123abcd"),
-                new PartReport("ServiceMonitor monitoring/api", "objects.yaml:1", true, "at work since 0123abcd"),
-                new("ServiceMonitor monitoring/web", "objects.yaml:6", true, "at work since 0123abcd"),
+                new("PrometheusRule monitoring/pay", "objects.yaml:11", true, "active since 0123abcd"),
+                new PartReport("ServiceMonitor monitoring/api", "objects.yaml:1", true, "active since 0123abcd"),
+                new("ServiceMonitor monitoring/web", "objects.yaml:6", true, "active since 0123abcd"),
             ],
             SelectedParts.Report(Before, live)
         );
@@ -42,7 +42,12 @@ public sealed class SelectedPartsTests
         var seen = await live.SeenByAsync(after);
 
         Assert.Equal(
-            ["not selected: ruleSelector wants team=pay", "not at work yet", "not at work yet", "at work since 0123abcd"],
+            [
+                "not selected: the resource's labels do not match ruleSelector (team=pay)",
+                "not loaded yet",
+                "not loaded yet",
+                "active since 0123abcd",
+            ],
             SelectedParts.Report(after, seen).Select(part => part.State)
         );
     }
@@ -51,10 +56,10 @@ public sealed class SelectedPartsTests
     public async Task What_has_a_fault_is_told_by_the_conditions_with_file_and_line()
     {
         var live = await PrometheusScene.RunningAsync(Before);
-        var fault = live.Rendered.Selection[0] with { Reason = "as it was last at work: a slip", Fault = "a slip" };
+        var fault = live.Rendered.Selection[0] with { Reason = "using the last known good version: a slip", Fault = "a slip" };
         live = live with { Rendered = live.Rendered with { Selection = live.Rendered.Selection.SetItem(0, fault) } };
 
-        Assert.Equal("as it was last at work: a slip", SelectedParts.Report(Before, live).First().State);
+        Assert.Equal("using the last known good version: a slip", SelectedParts.Report(Before, live).First().State);
         var report = PrometheusReport.Create(Before, live, PrometheusPlanner.Next(Before, live), null);
         foreach (var (type, status) in (ImmutableArray<(string, bool)>)[("Selected", false), ("Degraded", true), ("Ready", true)])
         {
@@ -62,7 +67,7 @@ public sealed class SelectedPartsTests
             Assert.Equal(status, condition.Status);
             Assert.Equal(
                 type != "Ready",
-                condition.Message.StartsWith("objects.yaml:11: PrometheusRule monitoring/pay stays", StringComparison.Ordinal)
+                condition.Message.StartsWith("objects.yaml:11: PrometheusRule monitoring/pay keeps", StringComparison.Ordinal)
             );
         }
     }
@@ -75,7 +80,7 @@ public sealed class SelectedPartsTests
 
         var findings = PrometheusReport.Create(Before, live, PrometheusPlanner.Next(Before, live), null).Findings;
 
-        Assert.Equal((101, "and 4900 more, in the file of its parts"), (findings.Length, findings[^1]));
+        Assert.Equal((101, "and 4900 more (see the selected resources on the status branch)"), (findings.Length, findings[^1]));
     }
 
     private static PrometheusDesired Desired(string objects) =>

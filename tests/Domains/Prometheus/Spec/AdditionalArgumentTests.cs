@@ -14,18 +14,18 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 public sealed class AdditionalArgumentTests
 {
     [Theory]
-    [InlineData("{name: config.file, value: a}", "", "--config.file is given by the operator")]
-    [InlineData("{name: no-web.enable-lifecycle}", "", "--no-web.enable-lifecycle is given by the operator")]
-    [InlineData("{name: query.timeout, value: 1m}", "query: {timeout: 2m}", "give spec.query.timeout instead")]
-    [InlineData("{name: web.enable-admin-api}", "enableAdminAPI: true", "give spec.enableAdminAPI instead")]
-    [InlineData("{name: log.level, value: debug}", "logLevel: warn", "give spec.logLevel instead")]
-    [InlineData("{name: web.enable-otlp-receiver}", "version: v2.53.3", "has no flag --web.enable-otlp-receiver, which came with 3.0")]
-    [InlineData("{name: storage.tsdb.retention, value: 1d}", "version: v3.5.3", "any more: 2.55 was the last")]
-    [InlineData("{name: web.enable-admin-apis}", "version: v3.5.3", "did you mean web.enable-admin-api?")]
-    [InlineData("{name: web.enable-admin-api, value: 'true'}", "version: v3.5.3", "takes no value")]
-    [InlineData("{name: web.page-title}", "version: v3.5.3", "needs a value")]
-    [InlineData("{name: storage.agent.path, value: /data}", "version: v3.5.3", "for the agent alone")]
-    [InlineData("{name: --web.cors.origin, value: a}", "", "begins with a dash")]
+    [InlineData("{name: config.file, value: a}", "", "already sets --config.file")]
+    [InlineData("{name: no-web.enable-lifecycle}", "", "already sets --no-web.enable-lifecycle")]
+    [InlineData("{name: query.timeout, value: 1m}", "query: {timeout: 2m}", "spec.query.timeout instead")]
+    [InlineData("{name: web.enable-admin-api}", "enableAdminAPI: true", "spec.enableAdminAPI instead")]
+    [InlineData("{name: log.level, value: debug}", "logLevel: warn", "spec.logLevel instead")]
+    [InlineData("{name: web.enable-otlp-receiver}", "version: v2.53.3", "--web.enable-otlp-receiver, which was added in 3.0")]
+    [InlineData("{name: storage.tsdb.retention, value: 1d}", "version: v3.5.3", "removed after 2.55")]
+    [InlineData("{name: web.enable-admin-apis}", "version: v3.5.3", "mean web.enable-admin-api?")]
+    [InlineData("{name: web.enable-admin-api, value: 'true'}", "version: v3.5.3", "does not accept a value")]
+    [InlineData("{name: web.page-title}", "version: v3.5.3", "requires a value")]
+    [InlineData("{name: storage.agent.path, value: /data}", "version: v3.5.3", "only in agent mode")]
+    [InlineData("{name: --web.cors.origin, value: a}", "", "start with a dash")]
     public void What_Prometheus_does_not_start_with_is_refused_where_it_stands(string argument, string field, string why)
     {
         var finding = Assert.Single(Findings(field, argument));
@@ -48,15 +48,15 @@ public sealed class AdditionalArgumentTests
         var finding = Assert.Single(Findings("replicas: 1", "{name: web.enable-admin-apis}"));
 
         Assert.Equal(FindingSeverity.Warning, finding.Severity);
-        Assert.Contains("did you mean web.enable-admin-api?", finding.Message, StringComparison.Ordinal);
+        Assert.Contains("mean web.enable-admin-api?", finding.Message, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("{name: log.level, value: debug}", "logLevel: warn", "give spec.thanos.logLevel instead")]
-    [InlineData("{name: grpc-address, value: ':1'}", "", "give spec.thanos.grpcListenLocal instead")]
-    [InlineData("{name: http-grace-period, value: 1m}, {name: http-grace-period, value: 2m}", "", "is there twice")]
-    [InlineData("{name: http-grace-perod, value: 1m}", "", "did you mean http-grace-period?")]
-    [InlineData("{name: shipper.upload-concurrency, value: '2'}", "version: v0.38.0", "which came with 0.41")]
+    [InlineData("{name: log.level, value: debug}", "logLevel: warn", "spec.thanos.logLevel instead")]
+    [InlineData("{name: grpc-address, value: ':1'}", "", "spec.thanos.grpcListenLocal instead")]
+    [InlineData("{name: http-grace-period, value: 1m}, {name: http-grace-period, value: 2m}", "", "duplicate flag")]
+    [InlineData("{name: http-grace-perod, value: 1m}", "", "mean http-grace-period?")]
+    [InlineData("{name: shipper.upload-concurrency, value: '2'}", "version: v0.38.0", "added in 0.41")]
     [InlineData("{name: http-grace-period, value: 1m}", "logLevel: warn", null)]
     public void What_the_sidecar_of_Thanos_does_not_start_with_is_told(string arguments, string field, string? why)
     {
@@ -80,10 +80,10 @@ public sealed class AdditionalArgumentTests
     }
 
     [Theory]
-    [InlineData("storage.tsdb.retention.time, value: 15d", "is for a server alone")]
-    [InlineData("query.timeout, value: 1m", "is for a server alone")]
-    [InlineData("no-storage.agent.wal-compression", "give spec.walCompression instead")]
-    [InlineData("agent", "is given by the operator")]
+    [InlineData("storage.tsdb.retention.time, value: 15d", "only in server mode")]
+    [InlineData("query.timeout, value: 1m", "only in server mode")]
+    [InlineData("no-storage.agent.wal-compression", "spec.walCompression instead")]
+    [InlineData("agent", "already sets")]
     [InlineData("storage.agent.retention.max-time, value: 1h", null)]
     public void What_an_agent_does_not_start_with_is_refused_for_agents(string argument, string? why)
     {

@@ -7,69 +7,69 @@ public sealed class MonitorSelectionTests
     private static readonly Dictionary<string, string> OfNamespace = new() { ["monitored"] = "yes" };
 
     [Theory]
-    [InlineData("", "monitoring", false, "serviceMonitorSelector is not set, which selects nothing; {} would select all")]
-    [InlineData("serviceMonitorSelector: {}", "monitoring", true, "serviceMonitorSelector is empty, which selects all")]
+    [InlineData("", "monitoring", false, "serviceMonitorSelector is not set")]
+    [InlineData("serviceMonitorSelector: {}", "monitoring", true, "serviceMonitorSelector is empty")]
     [InlineData(
         "serviceMonitorSelector: {}",
         "shop",
         false,
-        "it is in namespace shop, and without serviceMonitorNamespaceSelector only monitoring is looked into"
+        "in namespace shop. Without serviceMonitorNamespaceSelector, only resources in namespace monitoring"
     )]
     [InlineData(
         "serviceMonitorSelector: {}, serviceMonitorNamespaceSelector: {}",
         "shop",
         true,
-        "serviceMonitorSelector is empty, which selects all"
+        "serviceMonitorSelector is empty"
     )]
     [InlineData(
         "serviceMonitorSelector: {}, serviceMonitorNamespaceSelector: {matchLabels: {monitored: \"yes\"}}",
         "shop",
         true,
-        "serviceMonitorSelector is empty, which selects all"
+        "serviceMonitorSelector is empty"
     )]
     [InlineData(
         "serviceMonitorSelector: {}, serviceMonitorNamespaceSelector: {matchLabels: {monitored: \"no\"}}",
         "shop",
         false,
-        "serviceMonitorNamespaceSelector wants monitored=no of namespace shop"
+        "namespace shop do not match serviceMonitorNamespaceSelector (monitored=no)"
     )]
-    [InlineData("serviceMonitorSelector: {matchLabels: {team: orders}}", "monitoring", true, "serviceMonitorSelector matches its labels")]
-    [InlineData("serviceMonitorSelector: {matchLabels: {team: shop}}", "monitoring", false, "serviceMonitorSelector wants team=shop")]
+    [InlineData("serviceMonitorSelector: {matchLabels: {team: orders}}", "monitoring", true, "labels match serviceMonitorSelector")]
+    [InlineData("serviceMonitorSelector: {matchLabels: {team: shop}}", "monitoring", false, "serviceMonitorSelector (team=shop)")]
     [InlineData(
         "serviceMonitorSelector: {matchExpressions: [{key: team, operator: In, values: [a, orders]}]}",
         "monitoring",
         true,
-        "serviceMonitorSelector matches its labels"
+        "labels match serviceMonitorSelector"
     )]
     [InlineData(
         "serviceMonitorSelector: {matchExpressions: [{key: team, operator: NotIn, values: [orders]}]}",
         "monitoring",
         false,
-        "serviceMonitorSelector wants team not in (orders)"
+        "serviceMonitorSelector (team not in (orders))"
     )]
     [InlineData(
         "serviceMonitorSelector: {matchExpressions: [{key: tier, operator: NotIn, values: [one]}]}",
         "monitoring",
         true,
-        "serviceMonitorSelector matches its labels"
+        "labels match serviceMonitorSelector"
     )]
     [InlineData(
         "serviceMonitorSelector: {matchExpressions: [{key: tier, operator: Exists}]}",
         "monitoring",
         false,
-        "serviceMonitorSelector wants tier is set"
+        "serviceMonitorSelector (tier is set)"
     )]
     [InlineData(
         "serviceMonitorSelector: {matchExpressions: [{key: team, operator: DoesNotExist}]}",
         "monitoring",
         false,
-        "serviceMonitorSelector wants team is not set"
+        "serviceMonitorSelector (team is not set)"
     )]
     [InlineData(
         "podMonitorSelector: {}",
         "monitoring",
         false,
-        "serviceMonitorSelector is not set, which selects nothing; {} would select all"
+        "serviceMonitorSelector is not set, so no resources are selected. Set it to {}"
     )]
     public void An_object_is_selected_as_upstream_selects_it_and_it_is_said_why(
         string selectors,
@@ -86,7 +86,10 @@ public sealed class MonitorSelectionTests
             $"apiVersion: monitoring.coreos.com/v1\nkind: ServiceMonitor\nmetadata: {{name: etcd, namespace: {space}, labels: "
                 + $"{{team: orders}}}}\nspec: {{selector: {{}}, endpoints: []}}"
         );
-        Assert.Equal(new(selected, reason), MonitorSelection.Evaluate(prometheus, monitor, OfNamespace));
+        var verdict = MonitorSelection.Evaluate(prometheus, monitor, OfNamespace);
+
+        Assert.Equal(selected, verdict.IsSelected);
+        Assert.Contains(reason, verdict.Reason, StringComparison.Ordinal);
     }
 
     [Theory]

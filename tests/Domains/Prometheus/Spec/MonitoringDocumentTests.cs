@@ -34,7 +34,7 @@ public sealed class MonitoringDocumentTests
     [Theory]
     [InlineData("Git", null)]
     [InlineData("GitAndCluster", null)]
-    [InlineData("Cluster", "\"Cluster\" is not taken; give Git or GitAndCluster")]
+    [InlineData("Cluster", "invalid value \"Cluster\". Use Git or GitAndCluster")]
     public void A_Prometheus_says_whether_it_selects_from_the_cluster_too(string from, string? finding)
     {
         var state = Documents.Read(
@@ -154,10 +154,10 @@ public sealed class MonitoringDocumentTests
         );
         Assert.Equal(
             [
-                "input.yaml:5:3: warning: spec.allowOverlappingBlocks: prometheus-operator knows this field, but here it has no effect; "
-                    + "remove it if you can do without [unsupported-field]",
-                "input.yaml:6:12: warning: spec.thanos.tag: has no effect, so that another image may run than is meant; write the whole as "
-                    + "spec.thanos.image, such as registry.example.com/name:v1.2.3 [unsupported-field]",
+                "input.yaml:5:3: warning: spec.allowOverlappingBlocks: this field is defined by prometheus-operator but has no effect "
+                    + "here. Remove it if possible [unsupported-field]",
+                "input.yaml:6:12: warning: spec.thanos.tag: is ignored, so the pods may run a different image than you intended. "
+                    + "Set the full image reference in spec.thanos.image, such as registry.example.com/name:v1.2.3 [unsupported-field]",
             ],
             state.Findings.Select(finding => finding.ToString())
         );
@@ -196,7 +196,7 @@ public sealed class MonitoringDocumentTests
     [Fact]
     public void A_sidecar_is_a_release_of_Thanos() =>
         Assert.Equal(
-            ("spec.thanos", "version \"latest\" is no release of Thanos; give one such as v0.42.4"),
+            ("spec.thanos", "invalid Thanos version \"latest\". Specify a version such as v0.42.4"),
             Read("apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {thanos: {version: latest}}")
                 .Findings.Select(finding => (finding.Field, finding.Message))
                 .Single()
@@ -216,12 +216,12 @@ public sealed class MonitoringDocumentTests
         Assert.Empty(Read($"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main}}\nspec:\n  {field}").Findings);
 
     [Theory]
-    [InlineData("query: {maxConcurrency: 0}", "spec.query.maxConcurrency", "the 20 of Prometheus")]
-    [InlineData("web: {maxConnections: 0}", "spec.web.maxConnections", "the 512 of Prometheus")]
-    [InlineData("additionalArgs: [{name: query.max-concurrency, value: '0'}]", "spec.additionalArgs[0].value", "give 1 or more")]
-    [InlineData("query: {lookbackDelta: 5 min}", "spec.query.lookbackDelta", "give a duration")]
-    [InlineData("rules: {alert: {forGracePeriod: 1.5h}}", "spec.rules.alert.forGracePeriod", "give a duration")]
-    [InlineData("externalUrl: 192.0.2.1:9090", "spec.externalUrl", "give a URL")]
+    [InlineData("query: {maxConcurrency: 0}", "spec.query.maxConcurrency", "default of 20")]
+    [InlineData("web: {maxConnections: 0}", "spec.web.maxConnections", "default of 512")]
+    [InlineData("additionalArgs: [{name: query.max-concurrency, value: '0'}]", "spec.additionalArgs[0].value", "at least 1")]
+    [InlineData("query: {lookbackDelta: 5 min}", "spec.query.lookbackDelta", "a duration")]
+    [InlineData("rules: {alert: {forGracePeriod: 1.5h}}", "spec.rules.alert.forGracePeriod", "a duration")]
+    [InlineData("externalUrl: 192.0.2.1:9090", "spec.externalUrl", "a URL")]
     public void A_value_with_which_it_does_not_work_is_an_error_that_says_what_to_give(string field, string path, string remedy)
     {
         var finding = Assert.Single(
@@ -233,43 +233,31 @@ public sealed class MonitoringDocumentTests
     }
 
     [Theory]
-    [InlineData(
-        "  sampleLimit: 5000",
-        "  sampleLimt: 5000",
-        "spec.sampleLimt: unknown field; did you mean \"sampleLimit\"? [unknown-field]"
-    )]
-    [InlineData(
-        "    interval: 15s",
-        "    intervall: 15s",
-        "spec.endpoints[0].intervall: unknown field; did you mean \"interval\"? [unknown-field]"
-    )]
-    [InlineData(
-        "    interval: 15s",
-        "    interval: 15 s",
-        "spec.endpoints[0].interval: \"15 s\" is not taken; give a duration such as 30s or 1h30m [field-value]"
-    )]
-    [InlineData(
-        "  sampleLimit: 5000",
-        "  sampleLimit: \"5000\"",
-        "spec.sampleLimit: is the text \"5000\"; give an integer of zero or more [wrong-type]"
-    )]
+    [InlineData("  sampleLimit: 5000", "  sampleLimt: 5000", "spec.sampleLimt", "unknown-field", "mean \"sampleLimit\"?")]
+    [InlineData("    interval: 15s", "    intervall: 15s", "spec.endpoints[0].intervall", "unknown-field", "mean \"interval\"?")]
+    [InlineData("    interval: 15s", "    interval: 15 s", "spec.endpoints[0].interval", "field-value", "\"15 s\". Specify a duration")]
+    [InlineData("  sampleLimit: 5000", "  sampleLimit: \"5000\"", "spec.sampleLimit", "wrong-type", "\"5000\". Specify a non-negative")]
     [InlineData(
         "  sampleLimit: 5000",
         "  selectorMechanism: Label",
-        "spec.selectorMechanism: \"Label\" is not taken; give one of RelabelConfig, RoleSelector [field-value]"
+        "spec.selectorMechanism",
+        "field-value",
+        "\"Label\". Use one of RelabelConfig, RoleSelector"
     )]
-    [InlineData(
-        "  sampleLimit: 5000",
-        "  jobLabel: on",
-        "spec.jobLabel: on without quotes means different things to YAML 1.1 and 1.2; put it in quotes [ambiguous-value]"
-    )]
-    [InlineData("  sampleLimit: 5000", "  targetLabels: app", "spec.targetLabels: is the text \"app\"; give a list [wrong-type]")]
-    public void What_upstream_would_refuse_is_an_error_that_names_its_field(string line, string replacement, string expected)
+    [InlineData("  sampleLimit: 5000", "  jobLabel: on", "spec.jobLabel", "ambiguous-value", "unquoted value on")]
+    [InlineData("  sampleLimit: 5000", "  targetLabels: app", "spec.targetLabels", "wrong-type", "\"app\". Specify a list")]
+    public void What_upstream_would_refuse_is_an_error_that_names_its_field(
+        string line,
+        string replacement,
+        string field,
+        string rule,
+        string detail
+    )
     {
         var state = Read(Monitor.Replace(line, replacement, StringComparison.Ordinal));
         var finding = Assert.Single(state.Findings);
-        Assert.Equal(FindingSeverity.Error, finding.Severity);
-        Assert.EndsWith(expected, finding.ToString().Replace("'", "\"", StringComparison.Ordinal));
+        Assert.Equal((FindingSeverity.Error, field, rule), (finding.Severity, finding.Field, finding.Rule));
+        Assert.Contains(detail, finding.Message, StringComparison.Ordinal);
         Assert.Empty(state.Parts);
     }
 
@@ -281,10 +269,7 @@ public sealed class MonitoringDocumentTests
     {
         var state = Read(Rules($"{{record: a, expr: vector(1), labels: {{{label}: x}}}}", count: 1));
 
-        Assert.Equal(
-            isRefused,
-            state.Findings.Any(finding => finding.ToString().Contains("is the operator's own", StringComparison.Ordinal))
-        );
+        Assert.Equal(isRefused, state.Findings.Any(finding => finding.Message.Contains("is reserved", StringComparison.Ordinal)));
         Assert.Equal(isRefused, state.Parts.IsEmpty);
     }
 

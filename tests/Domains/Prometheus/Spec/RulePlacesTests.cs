@@ -48,6 +48,6 @@ public sealed class RulePlacesTests
 
         Assert.Equal(new("rules.yaml", 17, 13), finding.Location);
         Assert.Equal("spec.groups[1].rules[1]", finding.Field);
-        Assert.StartsWith("promtool refuses it: group ", finding.Message, StringComparison.Ordinal);
+        Assert.StartsWith("promtool validation failed: group ", finding.Message, StringComparison.Ordinal);
     }
 }
