@@ -12,6 +12,9 @@ internal sealed class MonitoringRecordingAudit(string recording)
 
     private static readonly string[] Refusals = ["roll-back", "refused-by-server"];
 
+    /// <summary>Prefixes of the steps that only record an event. The audit does not compare these steps with the plan.</summary>
+    private static readonly string[] IgnoredSteps = ["record that ", "record the start of ", "mark the approval as used"];
+
     /// <summary>
     /// Asserts that the model agrees with the recording. This holds only if the test has not changed the operator's objects.
     /// </summary>
@@ -40,7 +43,7 @@ internal sealed class MonitoringRecordingAudit(string recording)
 
     private static PlannedPass ToPlannedPass(RecordedPass<PlannedFacts> pass)
     {
-        var planned = PlannedPass.From(pass, pass.Facts.Plan, step => !step.StartsWith("note that ", StringComparison.Ordinal));
+        var planned = PlannedPass.From(pass, pass.Facts.Plan, step => !IsIgnored(step));
         return planned with
         {
             IsUnforeseen = IsRefusal(pass),
@@ -48,6 +51,8 @@ internal sealed class MonitoringRecordingAudit(string recording)
             Step = planned.Step is { } decided ? MarkUnordered(decided) : null,
         };
     }
+
+    private static bool IsIgnored(string step) => IgnoredSteps.Any(prefix => step.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>A shard gets its PodDisruptionBudget when its first pod exists, which can happen between any two steps.</summary>
     private static DecidedStep MarkUnordered(DecidedStep step) =>

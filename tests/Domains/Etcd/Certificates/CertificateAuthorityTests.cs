@@ -44,11 +44,11 @@ public sealed class CertificateAuthorityTests
     public void A_short_key_and_what_is_no_authority_are_refused()
     {
         using var weak = Open(Own(1024, Now, Now.AddDays(1)));
-        Assert.Equal("has an RSA key of 1024 bits, and 2048 are needed", CertificateAuthority.FaultOf(weak));
+        Assert.Matches("1024.*2048", CertificateAuthority.FaultOf(weak));
 
         var authority = CertificateAuthority.Create("orders", Now);
         using var leaf = Open(CertificateAuthority.Issue(authority, Member, TimeSpan.FromDays(1), Now));
-        Assert.Equal("is none of an authority that has signed itself, which is needed", CertificateAuthority.FaultOf(leaf));
+        Assert.Contains("self-signed CA", CertificateAuthority.FaultOf(leaf), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -40,25 +40,25 @@ public sealed class GivenCertificateTests
         var cases = new Dictionary<string, (KeyPair Pair, string Trust, DateTimeOffset At)>
         {
             ["Secret given has no tls.key"] = (new(Member.Certificate, ""), Authority.Certificate, Now),
-            ["tls.crt and tls.key of Secret given are no certificate with its key"] = (
+            ["tls.crt and tls.key in Secret given are not a valid key pair"] = (
                 new(Member.Certificate, old.Key),
                 Authority.Certificate,
                 Now
             ),
-            ["the certificate in Secret given is signed by none of the authorities in its ca.crt"] = (Member, Other.Certificate, Now),
+            ["the certificate in Secret given is not signed by any CA in ca.crt"] = (Member, Other.Certificate, Now),
             ["the certificate in Secret given has expired"] = (Member, Authority.Certificate, Now.AddDays(2)),
             ["the certificate in Secret given is not valid yet"] = (Member, Authority.Certificate, Now.AddDays(-1)),
-            ["the certificate in Secret given is not for servers"] = (client, Authority.Certificate, Now),
-            ["the certificate of the authority in ca.crt of Secret given has an RSA key of 1024 bits, and 2048 are needed"] = Weak(),
+            ["the certificate in Secret given lacks the serverAuth extended key usage"] = (client, Authority.Certificate, Now),
+            ["the CA certificate (ca.crt) in Secret given has a 1024-bit RSA key, but the minimum is 2048 bits"] = Weak(),
         };
         foreach (var (expected, (pair, trust, at)) in cases)
         {
             Assert.Equal((null, expected), Check(pair, trust, at));
         }
 
-        Assert.EndsWith("in its ca.crt", Check(Member, "").Fault, StringComparison.Ordinal);
-        Assert.EndsWith("in its ca.crt", Check(Member, "nothing of the kind").Fault, StringComparison.Ordinal);
-        Assert.EndsWith("in its ca.crt", Check(Member, Member.Certificate).Fault, StringComparison.Ordinal);
+        Assert.EndsWith("any CA in ca.crt", Check(Member, "").Fault, StringComparison.Ordinal);
+        Assert.EndsWith("any CA in ca.crt", Check(Member, "nothing of the kind").Fault, StringComparison.Ordinal);
+        Assert.EndsWith("any CA in ca.crt", Check(Member, Member.Certificate).Fault, StringComparison.Ordinal);
     }
 
     private static (KeyPair, string, DateTimeOffset) Weak()

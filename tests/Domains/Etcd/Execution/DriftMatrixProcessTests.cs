@@ -220,7 +220,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         var seen = drift.Report;
         await drift.UntilAsync(() => !ReferenceEquals(drift.Report, seen), "another look", Token);
         Assert.Equal(entry.FirstSeen, Find(target, path)?.FirstSeen);
-        Assert.Equal("nothing: the mode is report", Find(target, path)?.Action);
+        Assert.Contains("mode is report", Find(target, path)?.Action, StringComparison.Ordinal);
 
         await drift.SetModeAsync(DriftMode.Correct, Token);
         await drift.UntilAsync(
@@ -318,7 +318,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         await etcd.AddLearnerAsync(url, Token);
         await drift.UntilAsync(() => Unknown() is not null, "the member reported", Token);
         Assert.Equal($"learner at {url}", Unknown()!.Fact.Live);
-        Assert.StartsWith("unknown (not recorded by the API), first seen ", Unknown()!.ChangedBy, StringComparison.Ordinal);
+        Assert.StartsWith("unknown (not recorded by the API server), first seen ", Unknown()!.ChangedBy, StringComparison.Ordinal);
         Assert.Equal(2, (await etcd.MembershipAsync(Token)).Entries.Length);
 
         await drift.SetModeAsync(DriftMode.Correct, Token);
@@ -352,7 +352,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         if (!recorded)
         {
             Assert.Null(entry.Fact.Actor);
-            Assert.Equal($"unknown (not recorded by the API), first seen {DriftTime.Shown(entry.FirstSeen)}", entry.ChangedBy);
+            Assert.Equal($"unknown (not recorded by the API server), first seen {DriftTime.Shown(entry.FirstSeen)}", entry.ChangedBy);
             return;
         }
 

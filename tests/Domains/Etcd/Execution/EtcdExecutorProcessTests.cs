@@ -36,7 +36,7 @@ public sealed class EtcdExecutorProcessTests
         Assert.Contains("sync", NotYet(await world.ExecuteAsync(new EtcdStep.PromoteLearner(1, learner.Id))), StringComparison.Ordinal);
 
         Assert.Contains(
-            "not the one that was meant",
+            "does not belong to orders-2",
             NotYet(await world.ExecuteAsync(new EtcdStep.RemoveMember(2, learner.Id))),
             StringComparison.Ordinal
         );
@@ -178,7 +178,7 @@ public sealed class EtcdExecutorProcessTests
             "default",
             cancellationToken: Token
         );
-        Assert.Contains("left alone", NotYet(await world.ExecuteAsync(new EtcdStep.ApplyShared(1))), StringComparison.Ordinal);
+        Assert.Contains("not managed", NotYet(await world.ExecuteAsync(new EtcdStep.ApplyShared(1))), StringComparison.Ordinal);
         var service = await world.Client.CoreV1.ReadNamespacedServiceAsync(Names.PeerService, "default", cancellationToken: Token);
         Assert.Equal("theirs", Assert.Single(service.Spec.Ports).Name);
 

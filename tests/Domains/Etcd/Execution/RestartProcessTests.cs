@@ -30,7 +30,7 @@ public sealed class RestartProcessTests
                 world.Answers = leader;
                 var outcome = await world.ExecuteAsync(Restart, await SeenAsFollowerAsync(world));
 
-                Assert.Equal("orders-0 has become the leader meanwhile", Assert.IsType<StepOutcome.NotYet>(outcome).Reason);
+                Assert.Equal("orders-0 is now the leader", Assert.IsType<StepOutcome.NotYet>(outcome).Reason);
                 Assert.Null((await PodAsync(world)).Metadata.DeletionTimestamp);
             }
         );

@@ -16,13 +16,13 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     private const string Version = "3.5.32";
 
     [Theory]
-    [InlineData(1, 3, Version, "If a member fails before step 1 or during steps 1, 2 or 3, writes stop until a majority is up again")]
-    [InlineData(3, 5, Version, "Writes go on whichever member fails")]
-    [InlineData(5, 3, Version, "Writes go on whichever member fails")]
-    [InlineData(3, 3, "3.6.12", "If a member fails during steps 2, 3 or 5, writes stop until a majority is up again")]
-    [InlineData(5, 5, "3.6.12", "Writes go on whichever member fails")]
-    [InlineData(2, 2, "3.6.12", "Whichever member fails, writes stop until a majority is up again")]
-    public void A_plan_says_whether_one_more_failure_stops_writes_and_when(int from, int to, string version, string verdict)
+    [InlineData(1, 3, Version, "If a member fails before step 1 or during step 1, 2 or 3, writes stop until quorum is restored")]
+    [InlineData(3, 5, Version, "Writes continue if any single member fails")]
+    [InlineData(5, 3, Version, "Writes continue if any single member fails")]
+    [InlineData(3, 3, "3.6.12", "If a member fails during step 2, 3 or 5, writes stop until quorum is restored")]
+    [InlineData(5, 5, "3.6.12", "Writes continue if any single member fails")]
+    [InlineData(2, 2, "3.6.12", "If a member fails at any point, writes stop until quorum is restored")]
+    public void A_plan_says_whether_one_more_failure_stops_writes_and_when(int from, int to, string version, string headline)
     {
         var found = Walk(from, to, version, Scene.Next);
         var words = FaultMessages.Summarize(found);
@@ -31,14 +31,14 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         Assert.True(found.IsComplete);
         Assert.Equal(0, found.StoppedByRepair);
         Assert.Equal(found.WeakSteps.IsEmpty, found.Served == found.States);
-        Assert.Equal(verdict, words.Verdict);
+        Assert.Equal(headline, words.Verdict.Split(". ")[0]);
     }
 
     [Fact]
     public void A_planner_that_is_wrong_gets_a_worse_verdict()
     {
         Assert.Equal([2], Walk(3, 5, Version, Mutants.PromotesAtOnce).WeakSteps);
-        Assert.Contains("a later step stops them", Verdict(Mutants.HealthyFirst), StringComparison.Ordinal);
+        Assert.Contains("a later step", Verdict(Mutants.HealthyFirst), StringComparison.Ordinal);
         Assert.Contains(FaultFindings.Never, Walk(3, 5, Version, Mutants.ForgetsItsIntent).Ends.Keys);
 
         static string Verdict(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next) =>
@@ -77,7 +77,8 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
             .ToArray();
 
         Assert.False(found[0]!.Complete);
-        Assert.Contains($"There are more states than the {found[0]!.States} that were walked", found[0]!.Details);
+        var explored = Assert.Single(found[0]!.Details, detail => detail.Contains("reached its limit", StringComparison.Ordinal));
+        Assert.Contains($" {found[0]!.States} state", explored, StringComparison.Ordinal);
         Assert.Null(found[^1]);
     }
 
@@ -95,12 +96,12 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         var together = LossForecast.Unfold(Scene.Desired(3), live, zones, Scene.Hashes);
 
         Assert.Equal(3, alone.Length);
-        Assert.Equal("if orders-1 were lost now: writes go on", alone[1].Change[0]);
+        Assert.Equal("if orders-1 were lost now, writes would continue", alone[1].Change[0]);
         Assert.Equal((PlanVerdict.Changes, new PlanSummary(0, 0, 1, 0)), (alone[1].Verdict, alone[1].Summary));
         Assert.Equal(
             [
-                "if zone a with orders-0 were lost now: writes go on",
-                "if zone b with orders-1, orders-2 were lost now: there are no writes until a majority is up again",
+                "if zone a with orders-0 were lost now, writes would continue",
+                "if zone b with orders-1, orders-2 were lost now, writes would stop until quorum is restored",
             ],
             together.Select(plan => plan.Change[0])
         );

@@ -92,8 +92,8 @@ public sealed class EtcdAuthoritiesTests
         var lost = Read(null, Tls, [First], [First], history);
         var damaged = Read(Secret(new("damaged", "damaged")), Tls, [First], [First], history);
 
-        Assert.Equal(("Secret orders-ca is gone", false), (lost.Fault, lost.IsAbsent));
-        Assert.Contains("no certificate with its key", damaged.Fault, StringComparison.Ordinal);
+        Assert.Equal(("Secret orders-ca is missing", false), (lost.Fault, lost.IsAbsent));
+        Assert.Contains("not a valid key pair", damaged.Fault, StringComparison.Ordinal);
         foreach (var authority in (AuthorityLive[])[lost, damaged])
         {
             Assert.Equal((List(First), "today"), (authority.Bundle, authority.Rotation));

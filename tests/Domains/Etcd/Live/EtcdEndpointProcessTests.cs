@@ -187,7 +187,7 @@ public sealed class EtcdEndpointProcessTests
             }
         }
 
-        Assert.Equal("70 % are /registry/events/*, 20 % are /registry/pods/*, 10 % are job-*", await endpoint.MostKeysAsync(Token));
+        Assert.Equal("70% match /registry/events/*, 20% match /registry/pods/*, 10% match job-*", await endpoint.MostKeysAsync(Token));
     }
 
     private static async Task RaiseNoSpaceAsync(string url, ulong memberId)

@@ -28,7 +28,7 @@ public sealed class EtcdPodTests
             }
         );
 
-        Assert.Equal("no node takes its pod: 0/3 nodes are available", EtcdPod.Read(pod, Sealed).NodeNotReadyReason);
+        Assert.Equal("its pod cannot be scheduled: 0/3 nodes are available", EtcdPod.Read(pod, Sealed).NodeNotReadyReason);
         Assert.Null(EtcdPod.Read(Pod(Crashing("")), Sealed).NodeNotReadyReason);
     }
 
@@ -105,28 +105,28 @@ public sealed class EtcdPodTests
     public static TheoryData<string, string?, string?> Troubles =>
         new()
         {
-            { "Pending", null, "its container is not started" },
-            { "Pending", """{"waiting":{"reason":"ContainerCreating"}}""", "its container is not started: ContainerCreating" },
+            { "Pending", null, "its container has not started" },
+            { "Pending", """{"waiting":{"reason":"ContainerCreating"}}""", "its container has not started: ContainerCreating" },
             {
                 "Pending",
                 """{"waiting":{"reason":"ErrImagePull","message":"not found"}}""",
-                "its container is not started: ErrImagePull: image registry.example/etcd:v3.5.16 cannot be pulled"
+                "its container has not started: ErrImagePull: cannot pull image registry.example/etcd:v3.5.16"
             },
             {
                 "Running",
                 """{"waiting":{"reason":"ImagePullBackOff"}}""",
-                "its container is not started: ErrImagePull: image registry.example/etcd:v3.5.16 cannot be pulled"
+                "its container has not started: ErrImagePull: cannot pull image registry.example/etcd:v3.5.16"
             },
             {
                 "Running",
                 """{"waiting":{"reason":"CreateContainerConfigError","message":"no such secret"}}""",
-                "its container is not started: CreateContainerConfigError: no such secret"
+                "its container has not started: CreateContainerConfigError: no such secret"
             },
             { "Running", """{"running":{}}""", null },
             { "Running", """{"terminated":{"exitCode":1}}""", null },
             { "Running", """{"waiting":{"reason":"CrashLoopBackOff"}}""", null },
-            { "Failed", """{"terminated":{"exitCode":137}}""", "its pod has ended: Evicted" },
-            { "Unknown", """{"running":{}}""", "its kubelet does not say how its pod is" },
+            { "Failed", """{"terminated":{"exitCode":137}}""", "its pod has terminated: Evicted" },
+            { "Unknown", """{"running":{}}""", "the kubelet is not reporting the pod's status" },
         };
 
     [Theory]
@@ -145,7 +145,7 @@ public sealed class EtcdPodTests
 
         Assert.Equal(reason, EtcdPod.Read(pod, Sealed).WaitingReason);
         pod.Metadata.DeletionTimestamp = Now.UtcDateTime;
-        Assert.Equal("its pod is ending", EtcdPod.Read(pod, Sealed).WaitingReason);
+        Assert.Equal("its pod is terminating", EtcdPod.Read(pod, Sealed).WaitingReason);
     }
 
     private static PodLive Read(V1ContainerStatus container) => EtcdPod.Read(Pod(container), Sealed);

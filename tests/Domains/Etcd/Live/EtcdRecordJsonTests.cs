@@ -144,15 +144,15 @@ public sealed class EtcdRecordJsonTests
     }
 
     [Theory]
-    [InlineData(nameof(EtcdRecord.NextIndex), "2147483647", "next index")]
-    [InlineData(nameof(EtcdRecord.NextIndex), "-1", "next index")]
-    [InlineData(nameof(EtcdRecord.FailedJoins), "-5", "joins that failed")]
+    [InlineData(nameof(EtcdRecord.NextIndex), "2147483647", "next member index")]
+    [InlineData(nameof(EtcdRecord.NextIndex), "-1", "next member index")]
+    [InlineData(nameof(EtcdRecord.FailedJoins), "-5", "failed joins")]
     [InlineData(nameof(EtcdRecord.Intent), """{"$type":"remove","Index":9,"MemberId":1,"Reason":0}""", "index 9")]
-    [InlineData(nameof(EtcdRecord.Intent), """{"$type":"remove","Index":2,"MemberId":1,"Reason":7}""", "reason 7")]
+    [InlineData(nameof(EtcdRecord.Intent), """{"$type":"remove","Index":2,"MemberId":1,"Reason":7}""", "reason code (7)")]
     [InlineData(nameof(EtcdRecord.Retained), """{"Members":[{"Index":5,"ClaimUid":"x"}]}""", "index 5")]
     [InlineData(nameof(EtcdRecord.Discarded), """{"Kept":[],"Members":[{"Index":-1,"ClaimUid":"x"}]}""", "index -1")]
     [InlineData(nameof(EtcdRecord.Former), """{"Members":[{"Index":7,"ClaimUid":"x"}]}""", "index 7")]
-    [InlineData(nameof(EtcdRecord.Intent), "{}", "broken")]
+    [InlineData(nameof(EtcdRecord.Intent), "{}", "invalid JSON")]
     public void What_no_operator_would_have_written_is_named(string field, string value, string named)
     {
         var json = JsonNode.Parse(EtcdRecordJson.Write(Full))!;

@@ -47,7 +47,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
         var none = await AskAsync(record, asked: null);
 
         Assert.Empty(_called);
-        Assert.All([other, none], import => Assert.Contains("does not ask for", import!.Fault, StringComparison.Ordinal));
+        Assert.All([other, none], import => Assert.Contains("does not request", import!.Fault, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -49,7 +49,7 @@ public sealed class ServedSnapshotProcessTests
     [Fact]
     public async Task One_that_never_serves_is_no_proof() =>
         Assert.Contains(
-            "serves nothing",
+            "did not serve",
             (
                 await Assert.ThrowsAsync<CommandException>(() =>
                     ProveSnapshotCommand.AskAsync(LoopbackPorts.RefusingUrl, TimeSpan.FromSeconds(1), TimeProvider.System, Token)

@@ -159,7 +159,7 @@ public sealed class RecordedRunTests
         surplus.Insert(before, Decided(passes[^1].Facts.Desired, gone));
 
         Assert.Contains("promote orders-1 to voter", Assert.Single(EtcdPlans.Judge(without).Broken), StringComparison.Ordinal);
-        Assert.Contains("restore the objects of orders-1", Assert.Single(EtcdPlans.Judge(surplus).Broken), StringComparison.Ordinal);
+        Assert.Contains("Kubernetes objects of orders-1", Assert.Single(EtcdPlans.Judge(surplus).Broken), StringComparison.Ordinal);
     }
 
     [Fact]

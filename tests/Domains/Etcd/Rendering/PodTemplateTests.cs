@@ -48,7 +48,7 @@ public sealed class PodTemplateTests
         Assert.Equal((1000, "etcd", "gvisor"), (pod.SecurityContext.RunAsUser, pod.ServiceAccountName, pod.RuntimeClassName));
     }
 
-    /// <summary>registry.k8s.io has no etcdutl before 3.6.5-0, and 3.6 took these commands away from etcdctl.</summary>
+    /// <summary>registry.k8s.io etcdutl before 3.6.5-0, and 3.6 took these commands away from etcdctl.</summary>
     [Theory]
     [InlineData("3.4.23", "", "etcdctl", false)]
     [InlineData("3.5.16", "", "etcdutl", false)]
@@ -68,7 +68,7 @@ public sealed class PodTemplateTests
             isWarnedOf,
             Documents
                 .Read(Document(image, version))
-                .Findings.Any(finding => finding.Message.Contains("has no etcdutl", StringComparison.Ordinal))
+                .Findings.Any(finding => finding.Message.Contains("not include etcdutl", StringComparison.Ordinal))
         );
     }
 
@@ -89,19 +89,19 @@ public sealed class PodTemplateTests
     }
 
     [Theory]
-    [InlineData("containers: [{name: etcd, args: [--force-new-cluster]}]", "podTemplate.spec.containers[0].args", "flags are spec.options")]
-    [InlineData("containers: [{name: etcd, image: other}]", "podTemplate.spec.containers[0].image", "it is spec.image")]
+    [InlineData("containers: [{name: etcd, args: [--force-new-cluster]}]", "podTemplate.spec.containers[0].args", "spec.options")]
+    [InlineData("containers: [{name: etcd, image: other}]", "podTemplate.spec.containers[0].image", "spec.image")]
     [InlineData(
         "containers: [{name: etcd, env: [{name: ETCD_NAME, value: a}]}]",
         "podTemplate.spec.containers[0].env[0]",
-        "takes it for a flag"
+        "variables as flags"
     )]
     [InlineData(
         "containers: [{name: etcd, volumeMounts: [{name: a, mountPath: /var/lib/etcd/data}]}]",
         "podTemplate.spec.containers[0].volumeMounts[0]",
-        "data is there"
+        "member's data"
     )]
-    [InlineData("volumes: [{name: data, emptyDir: {}}]", "podTemplate.spec.volumes[0]", "is spec.storage")]
+    [InlineData("volumes: [{name: data, emptyDir: {}}]", "podTemplate.spec.volumes[0]", "spec.storage")]
     [InlineData("restartPolicy: Never", "podTemplate.spec.restartPolicy", "unknown field")]
     [InlineData("hostNetwork: true", "podTemplate.spec.hostNetwork", "unknown field")]
     [InlineData("runtimeClassNam: gvisor", "podTemplate.spec.runtimeClassNam", "runtimeClassName")]

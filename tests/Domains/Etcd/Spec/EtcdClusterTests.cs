@@ -56,12 +56,11 @@ public sealed class EtcdClusterTests
 
         var findings = Documents
             .Read(Documents.Minimal("orders").Replace("clusterDomain: cluster.local", certificates, StringComparison.Ordinal))
-            .Findings.Where(finding => finding.Severity == FindingSeverity.Error);
+            .Findings.Where(finding => finding.Severity == FindingSeverity.Error)
+            .ToArray();
 
-        Assert.Equal(
-            isRefused ? ["writes itself"] : [],
-            findings.Select(finding => finding.Message[finding.Message.IndexOf("writes itself", StringComparison.Ordinal)..][..13])
-        );
+        Assert.Equal(isRefused ? 1 : 0, findings.Length);
+        Assert.All(findings, finding => Assert.Contains($"{secret} is reserved", finding.Message, StringComparison.Ordinal));
     }
 
     [Theory]

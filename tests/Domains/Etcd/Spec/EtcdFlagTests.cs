@@ -12,47 +12,47 @@ public sealed partial class EtcdFlagTests
     public static readonly TheoryData<string> Releases = ["3.4.9", "3.4.45", "3.5.4", "3.5.33", "3.6.4", "3.6.14", "3.7.1"];
 
     [Theory]
-    [InlineData("3.4.9", "auth-token-ttl: 300", "came with 3.4.10; give that version or a later one")]
+    [InlineData("3.4.9", "auth-token-ttl: 300", "added in 3.4.10. Upgrade")]
     [InlineData("3.4.10", "auth-token-ttl: 300", null)]
-    [InlineData("3.5.1", "experimental-enable-lease-checkpoint-persist: false", "came with 3.5.2")]
-    [InlineData("3.5.15", "experimental-compaction-sleep-interval: 10ms", "came with 3.5.16")]
+    [InlineData("3.5.1", "experimental-enable-lease-checkpoint-persist: false", "added in 3.5.2")]
+    [InlineData("3.5.15", "experimental-compaction-sleep-interval: 10ms", "added in 3.5.16")]
     [InlineData("3.5.33", "v2-deprecation: not-yet", null)]
-    [InlineData("3.6.14", "v2-deprecation: not-yet", "give one of write-only, ")]
-    [InlineData("3.6.12", "v2-deprecation: write-only-skip-check", "give one of write-only, ")]
+    [InlineData("3.6.14", "v2-deprecation: not-yet", "Valid values: write-only, ")]
+    [InlineData("3.6.12", "v2-deprecation: write-only-skip-check", "Valid values: write-only, ")]
     [InlineData("3.6.13", "v2-deprecation: write-only-skip-check", null)]
-    [InlineData("3.6.14", "feature-gates: FastLeaseKeepAlive=true", "FastLeaseKeepAlive came with 3.7")]
+    [InlineData("3.6.14", "feature-gates: FastLeaseKeepAlive=true", "FastLeaseKeepAlive requires etcd 3.7")]
     [InlineData("3.7.1", "feature-gates: FastLeaseKeepAlive=true", null)]
-    [InlineData("3.7.1", "feature-gates: NoSuchGate=true", "has no feature gate NoSuchGate; it has AllAlpha, ")]
-    [InlineData("3.6.14", "feature-gates: InitialCorruptCheck", "say InitialCorruptCheck=true or InitialCorruptCheck=false")]
-    [InlineData("3.6.14", "feature-gates: InitialCorruptCheck=yes", "say InitialCorruptCheck=true or InitialCorruptCheck=false")]
+    [InlineData("3.7.1", "feature-gates: NoSuchGate=true", "NoSuchGate does not exist in etcd 3.7. Valid feature gates: AllAlpha, ")]
+    [InlineData("3.6.14", "feature-gates: InitialCorruptCheck", "InitialCorruptCheck=true or InitialCorruptCheck=false")]
+    [InlineData("3.6.14", "feature-gates: InitialCorruptCheck=yes", "InitialCorruptCheck=true or InitialCorruptCheck=false")]
     [InlineData("3.6.14", "feature-gates: 'InitialCorruptCheck=true, CompactHashCheck=false'", null)]
-    [InlineData("3.5.33", "feature-gates: InitialCorruptCheck=true", "give experimental-initial-corrupt-check: true")]
-    [InlineData("3.7.1", "experimental-initial-corrupt-check: true", "give feature-gates: InitialCorruptCheck=true")]
-    [InlineData("3.7.1", "experimental-stop-grpc-service-on-defrag: false", "give feature-gates: StopGRPCServiceOnDefrag=false")]
-    [InlineData("3.7.1", "experimental-peer-skip-client-san-verification: true", "it is called peer-skip-client-san-verification there")]
+    [InlineData("3.5.33", "feature-gates: InitialCorruptCheck=true", "Use experimental-initial-corrupt-check: true")]
+    [InlineData("3.7.1", "experimental-initial-corrupt-check: true", "Use feature-gates: InitialCorruptCheck=true")]
+    [InlineData("3.7.1", "experimental-stop-grpc-service-on-defrag: false", "Use feature-gates: StopGRPCServiceOnDefrag=false")]
+    [InlineData("3.7.1", "experimental-peer-skip-client-san-verification: true", "named peer-skip-client-san-verification")]
     [InlineData("3.7.1", "peer-skip-client-san-verification: true", null)]
-    [InlineData("3.6.14", "compact-hash-check-time: 0s", "give a duration above 0")]
-    [InlineData("3.6.14", "log-format: xml", "give one of json, console")]
-    [InlineData("3.6.14", "log-format: JSON", "give one of json, console")]
-    [InlineData("3.5.33", "tls-min-version: tls1.3", "give one of TLS1.2, TLS1.3")]
-    [InlineData("3.5.33", "v2-deprecation: Write-Only", "give one of not-yet, write-only")]
+    [InlineData("3.6.14", "compact-hash-check-time: 0s", "greater than 0")]
+    [InlineData("3.6.14", "log-format: xml", "Valid values: json, console")]
+    [InlineData("3.6.14", "log-format: JSON", "Valid values: json, console")]
+    [InlineData("3.5.33", "tls-min-version: tls1.3", "Valid values: TLS1.2, TLS1.3")]
+    [InlineData("3.5.33", "v2-deprecation: Write-Only", "Valid values: not-yet, write-only")]
     [InlineData("3.5.33", "log-level: Debug", null)]
-    [InlineData("3.5.33", "cipher-suites: TLS_AES_128_GCM_SHA256, tls-min-version: TLS1.3", "is not taken beside tls-min-version")]
-    [InlineData("3.5.33", "tls-max-version: TLS1.2, tls-min-version: TLS1.3", "is below tls-min-version")]
-    [InlineData("3.5.33", "experimental-initial-corrupt-check: true, feature-gates: InitialCorruptCheck=true", "no flag --feature-gates")]
-    [InlineData("3.5.33", "log-level: loud", "give one of debug, info")]
-    [InlineData("3.5.33", "tls-min-version: TLS1.1", "give one of TLS1.2, TLS1.3")]
-    [InlineData("3.6.14", "corrupt-check-time: 1m, experimental-corrupt-check-time: 1m", "is the same as corrupt-check-time")]
+    [InlineData("3.5.33", "cipher-suites: TLS_AES_128_GCM_SHA256, tls-min-version: TLS1.3", "combined with tls-min-version")]
+    [InlineData("3.5.33", "tls-max-version: TLS1.2, tls-min-version: TLS1.3", "lower than tls-min-version")]
+    [InlineData("3.5.33", "experimental-initial-corrupt-check: true, feature-gates: InitialCorruptCheck=true", "support --feature-gates")]
+    [InlineData("3.5.33", "log-level: loud", "Valid values: debug, info")]
+    [InlineData("3.5.33", "tls-min-version: TLS1.1", "Valid values: TLS1.2, TLS1.3")]
+    [InlineData("3.6.14", "corrupt-check-time: 1m, experimental-corrupt-check-time: 1m", "duplicates the corrupt-check-time")]
     [InlineData(
         "3.6.14",
         "experimental-initial-corrupt-check: true, feature-gates: InitialCorruptCheck=true",
-        "is the same as the feature gate InitialCorruptCheck"
+        "duplicates the InitialCorruptCheck feature gate"
     )]
-    [InlineData("3.7.1", "feature-gates: LeaseCheckpointPersist=true", "give LeaseCheckpoint=true, too")]
-    [InlineData("3.5.33", "experimental-enable-lease-checkpoint-persist: true", "give experimental-enable-lease-checkpoint: true, too")]
+    [InlineData("3.7.1", "feature-gates: LeaseCheckpointPersist=true", "Add LeaseCheckpoint=true")]
+    [InlineData("3.5.33", "experimental-enable-lease-checkpoint-persist: true", "Add experimental-enable-lease-checkpoint: true")]
     [InlineData("3.6.14", "feature-gates: 'LeaseCheckpointPersist=true,LeaseCheckpoint=true'", null)]
     [InlineData("3.6.14", "feature-gates: 'AllAlpha=true,LeaseCheckpointPersist=true'", null)]
-    [InlineData("3.5.33", "enable-v2: true, v2-deprecation: write-only", "is not taken beside v2-deprecation: write-only")]
+    [InlineData("3.5.33", "enable-v2: true, v2-deprecation: write-only", "combined with v2-deprecation: write-only")]
     public void What_a_release_does_not_start_with_is_an_error(string release, string flags, string? said)
     {
         var errors = Errors(release, flags);
@@ -74,7 +74,7 @@ public sealed partial class EtcdFlagTests
             "experimental-watch-progress-notify-interval: 5s, watch-progress-notify-interval: 5s, "
             + "experimental-corrupt-check-time: 5m, corrupt-check-time: 5m";
 
-        Assert.Equal(2, Errors("3.6.14", Flags).Count(error => error.Contains("is the same as", StringComparison.Ordinal)));
+        Assert.Equal(2, Errors("3.6.14", Flags).Count(error => error.Contains("duplicates", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -136,8 +136,6 @@ public sealed partial class EtcdFlagTests
                 .Select(finding => finding.Message),
         ];
 
-    [GeneratedRegex(
-        "(?:it is called |did you mean |: give |; give (?!one of|true or|a whole|a duration|that version))(?<flags>[a-z0-9-]+(?:: [^;,]+)?)"
-    )]
+    [GeneratedRegex(@"(?:is named |Did you mean |\. Use |\. Add )(?<flags>[a-z0-9-]+(?:: [^ ,]+)?)")]
     private static partial Regex Advice();
 }

@@ -30,7 +30,7 @@ public sealed class EtcdSpecSizeTests
         var finding = Assert.Single(Documents.Read(WithAnnotation(29_000)).Findings);
 
         Assert.Equal(("spec-size", "spec"), (finding.Rule, finding.Field));
-        Assert.Contains("has room for 196608; shorten annotations", finding.Message, StringComparison.Ordinal);
+        Assert.Matches("196608.*annotations", finding.Message);
     }
 
     private static string WithAnnotation(int quotes) =>

@@ -51,13 +51,13 @@ public sealed class FormerRecordTests
 
     /// <summary>A document that is refused after an upgrade would leave its cluster without one.</summary>
     [Theory]
-    [InlineData("SubjectAltNames", "10.1", "10.0.0.1", "is read as the address 10.0.0.1")]
+    [InlineData("SubjectAltNames", "10.1", "10.0.0.1", "address 10.0.0.1")]
     [InlineData("SubjectAltNames", "[::1]", "::1", null)]
-    [InlineData("SubjectAltNames", LongLabel, null, "is left out of certificates")]
+    [InlineData("SubjectAltNames", LongLabel, null, "omitted from certificates")]
     [InlineData("ClusterDomain", "k8s.1", "k8s.1", null)]
     [InlineData("ClusterDomain", "10.0.0.1", "10.0.0.1", null)]
-    [InlineData("ClusterDomain", LongLabel, "cluster.local", "so cluster.local is used")]
-    [InlineData("ClusterDomain", LongDomain, LongDomain, "is too long for members' full names")]
+    [InlineData("ClusterDomain", LongLabel, "cluster.local", "use cluster.local instead")]
+    [InlineData("ClusterDomain", LongDomain, LongDomain, "domain is too long")]
     public void What_the_former_release_took_is_still_taken(string field, string written, string? means, string? warning)
     {
         var isDomain = field == nameof(EtcdTls.ClusterDomain);

@@ -146,7 +146,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
 
         var error = await Assert.ThrowsAsync<SnapshotStoreException>(() => store.GetAsync(name, Path.Combine(_root, "fetched.db"), Token));
 
-        Assert.Contains("other content", error.Message, StringComparison.Ordinal);
+        Assert.Contains("checksum mismatch", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -252,8 +252,8 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("backups", "wrong", "look at the Secret")]
-    [InlineData("nowhere", "secret", "make the bucket")]
+    [InlineData("backups", "wrong", "Check the Secret")]
+    [InlineData("nowhere", "secret", "Create the bucket")]
     public async Task A_store_that_refuses_is_quoted_with_what_to_do(string bucket, string secret, string advice)
     {
         using var store = Open(bucket, secret);

@@ -53,7 +53,7 @@ public sealed class SnapshotVersionProcessTests : IDisposable
         var older = version with { Minor = version.Minor - 1 };
         var refused = Assert.Throws<CommandException>(() => CheckSnapshotCommand.Check(_file, older));
         Assert.Contains(
-            $"the snapshot is of etcd {version.MinorRelease}, and spec.version is {older}",
+            $"from etcd {version.MinorRelease} with spec.version {older}",
             refused.Message,
             StringComparison.Ordinal
         );
