@@ -25,12 +25,12 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         var (code, text) = await RunAsync("--kubeconfig", world.Kubeconfig, "--config", Configuration(world));
 
         Assert.Equal(0, code);
-        Assert.Matches(@"(?m)^ok +api-server: https?://\S+ is Kubernetes v1\.", text);
-        Assert.Matches(@"(?m)^ok +rights: this account has all \d+ of deploy/rbac.yaml$", text);
-        Assert.Matches($@"(?m)^warning +namespace {Namespace}: does not exist, .+\. Install it: kubectl apply -k deploy$", text);
+        Assert.Matches(@"(?m)^ok +api-server: https?://\S+ runs Kubernetes v1\.", text);
+        Assert.Matches(@"(?m)^ok +rights: the current user has all \d+ permissions in deploy/rbac.yaml$", text);
+        Assert.Matches($@"(?m)^warning +namespace {Namespace}: .+ does not exist\. .+ kubectl apply -k deploy$", text);
         Assert.Matches(@"(?m)^warning +definitions: .+\. Apply deploy/definitions.yaml$", text);
         Assert.Matches($@"(?m)^ok +repository platform: {world.RepositoryUrl} refs/heads/main is at {world.Head}$", text);
-        Assert.Matches(@"(?m)^warning +operator: .+ has not run in this cluster yet\. Install it", text);
+        Assert.Matches(@"(?m)^warning +operator: .+ has never run .+ kubectl apply -k deploy$", text);
     }
 
     /// <summary>The file of its token is a Secret's, which is mounted in the operator's pod.</summary>
@@ -51,8 +51,8 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         var (code, text) = await RunAsync("--kubeconfig", world.Kubeconfig, "--config", configuration);
 
         Assert.Equal(0, code);
-        Assert.Matches(@"(?m)^ok +rights: this account has all \d+ of deploy/rbac.yaml and deploy/etcd-tls/rbac.yaml$", text);
-        Assert.Matches(@"(?m)^warning +repository hidden: .+ was not looked at: /var/run/secrets/\S+/token is .+ kubectl .+ exec", text);
+        Assert.Matches(@"(?m)^ok +rights: the current user has all \d+ .+ deploy/rbac.yaml and deploy/etcd-tls/rbac.yaml$", text);
+        Assert.Matches(@"(?m)^warning +repository hidden: cannot check .+ /var/run/secrets/\S+/token .+ kubectl .+ exec", text);
         Assert.Matches("(?m)^ok +repository platform: ", text);
     }
 
@@ -75,7 +75,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
         Assert.Equal(4, code);
         Assert.Matches("(?m)^error +repository misplaced: .+clustres", text);
-        Assert.Matches(@"(?m)^warning +repository platform: .+'etcd/shop/\*' is the name of no cluster", text);
+        Assert.Matches(@"(?m)^warning +repository platform: .+'etcd/shop/\*' .+ matches no cluster", text);
         Assert.DoesNotContain("'etcd/default/*'", text, StringComparison.Ordinal);
     }
 
@@ -102,7 +102,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         var (code, text) = await RunAsync("--kubeconfig", world.Kubeconfig, "--config", Configuration(world));
 
         Assert.Equal(0, code);
-        Assert.Matches("(?m)^warning +members: in 1 of 1 cluster .+ default/orders-0-0: .+ run check in its pod$", text);
+        Assert.Matches("(?m)^warning +members: .+ 1 of 1 cluster: default/orders-0-0: .+ in the operator's pod$", text);
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         var arguments = (string[])
             ["--kubeconfig", world.Kubeconfig, "--config", Configuration(world), "--service-account", $"{Namespace}/gitops-operator"];
         var (_, before) = await RunAsync(arguments);
-        Assert.Matches($@"(?m)^ok +rights: the service account {Namespace}/gitops-operator has all \d+ of deploy/rbac.yaml$", before);
+        Assert.Matches($@"(?m)^ok +rights: the service account {Namespace}/gitops-operator has all \d+ .+ deploy/rbac.yaml$", before);
 
         await Kubectl.RunAsync(
             Token,
@@ -133,7 +133,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         Assert.Equal(1, (int)result["version"]!);
         var right = Assert.Single(result["checks"]!.AsArray(), check => (string?)check!["check"] == "rights")!;
         Assert.Equal("error", (string?)right["severity"]);
-        Assert.EndsWith("may not list statefulsets.apps in all namespaces", (string?)right["message"], StringComparison.Ordinal);
+        Assert.EndsWith("cannot list statefulsets.apps in all namespaces", (string?)right["message"], StringComparison.Ordinal);
     }
 
     /// <summary>Without it the operator would wait for the right to Secrets, and begin nothing.</summary>
@@ -161,7 +161,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
         Assert.Equal(4, code);
         Assert.Matches(
-            @"(?m)^error +rights: .+ secrets in default\. Apply deploy/etcd-tls/rbac\.yaml, .+/access-etcd-tls\.yaml in default$",
+            @"(?m)^error +rights: .+ secrets in default\. Apply deploy/etcd-tls/rbac\.yaml, .+/access-etcd-tls\.yaml in namespace default$",
             text
         );
     }
@@ -194,7 +194,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
         var (_, after) = await RunAsync(arguments);
         Assert.Contains("shop/deployer does not exist", before, StringComparison.Ordinal);
-        Assert.Matches("(?m)^ok +account of shop: .+ need in shop$", after);
+        Assert.Matches("(?m)^ok +account of shop: .+ permissions in shop$", after);
     }
 
     [Fact]
@@ -224,15 +224,15 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
         var (code, text) = await RunAsync(asAdministrator);
         Assert.Equal(4, code);
-        Assert.Matches("(?m)^error +account of shop: .+/gitops-operator may not impersonate the service account shop/deployer", text);
+        Assert.Matches("(?m)^error +account of shop: .+/gitops-operator lacks permission to impersonate .+ shop/deployer", text);
 
         await KubectlAsync("-n shop create role speak --verb=impersonate --resource=serviceaccounts --resource-name=deployer");
         await KubectlAsync($"-n shop create rolebinding speak --role=speak --serviceaccount={Namespace}:gitops-operator");
         await KubectlAsync("-n shop create rolebinding deployer --clusterrole=gitops-operator --serviceaccount=shop:deployer");
         (code, text) = await RunAsync(asAdministrator);
         Assert.Equal(4, code);
-        Assert.Matches("(?m)^warning +account of shop: in shop the service account shop/deployer may not create, .+ secrets\\. ", text);
-        Assert.Matches("(?m)^error +account of shop: in shop-test .+ statefulsets.apps", text);
+        Assert.Matches("(?m)^warning +account of shop: .+ shop/deployer lacks .+ namespace shop: create, .+ secrets\\. ", text);
+        Assert.Matches("(?m)^error +account of shop: .+ lacks .+ namespace shop-test: .+ statefulsets.apps", text);
 
         // The operator itself may not ask about other accounts, nor list namespaces.
         var (_, inPod) = await RunAsync(
@@ -241,7 +241,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
             "--config",
             configuration
         );
-        Assert.Matches("(?m)^warning +account of shop: in shop the service account shop/deployer may not create, .+ secrets\\. ", inPod);
+        Assert.Matches("(?m)^warning +account of shop: .+ shop/deployer lacks .+ namespace shop: create, .+ secrets\\. ", inPod);
 
         foreach (var line in text.Split('\n').Where(line => line.Contains("account of shop", StringComparison.Ordinal)))
         {
@@ -250,14 +250,14 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
         (code, text) = await RunAsync(asAdministrator);
         Assert.Equal(0, code);
-        Assert.Matches("(?m)^ok +account of shop: .+/gitops-operator may impersonate .+ need in shop, shop-test$", text);
+        Assert.Matches("(?m)^ok +account of shop: .+/gitops-operator can impersonate .+ permissions in shop, shop-test$", text);
 
         var unmade = (await File.ReadAllTextAsync(configuration, Token)).Replace("shop*", "later-*", StringComparison.Ordinal);
         (code, text) = await RunAsync([
             .. asAdministrator.Select(word => word == configuration ? world.Write("later.yaml", unmade) : word),
         ]);
         Assert.Equal(0, code);
-        Assert.Matches("(?m)^warning +account of shop: .+ no namespace of the team was found", text);
+        Assert.Matches("(?m)^warning +account of shop: .+ no namespace was found", text);
 
         Task KubectlAsync(string arguments) => Kubectl.RunAsync(Token, ["--kubeconfig", world.Kubeconfig, .. arguments.Split(' ')]);
     }
@@ -281,7 +281,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         var (code, text) = await RunAsync("--kubeconfig", kubeconfig, "--config", Configuration(world));
         Assert.Equal(4, code);
         Assert.Matches(
-            $@"(?m)^error +api-server: The Kubernetes API at {LoopbackPorts.RefusingUrl}/ does not answer: Connection refused",
+            $@"(?m)^error +api-server: Cannot reach the Kubernetes API at {LoopbackPorts.RefusingUrl}/: Connection refused",
             text
         );
 
@@ -292,7 +292,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
             Token
         );
         Assert.Equal(2, planned);
-        Assert.Matches($@"\AThe Kubernetes API at {LoopbackPorts.RefusingUrl}/ does not answer: .+\n\z", said);
+        Assert.Matches($@"\ACannot reach the Kubernetes API at {LoopbackPorts.RefusingUrl}/: .+\n\z", said);
     }
 
     private static string Configuration(OperatorWorld world) =>

@@ -61,7 +61,7 @@ public sealed class CiExampleTests : IDisposable
         (succeeded, comment) = await runner.RunAsync(example, 3);
         Assert.False(succeeded, comment);
         Assert.All(Documents.Keys, file => Assert.Contains($"{file}.yaml", comment, StringComparison.Ordinal));
-        Assert.Contains("may not be used by this repository", comment, StringComparison.Ordinal);
+        Assert.Contains("not allowed to use namespace", comment, StringComparison.Ordinal);
     }
 
     private static string Monitoring(string kind, string spec, string version = "v1") =>

@@ -15,11 +15,11 @@ public sealed class CommandLineTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [InlineData("plan --repo", "gitops-operator plan: unknown option '--repo'; did you mean --repository? See gitops-operator plan --help")]
-    [InlineData("stauts", "gitops-operator: unknown command 'stauts'; did you mean status? See gitops-operator --help")]
+    [InlineData("plan --repo", "gitops-operator plan: unknown option '--repo'. Did you mean --repository? See gitops-operator plan --help")]
+    [InlineData("stauts", "gitops-operator: unknown command 'stauts'. Did you mean status? See gitops-operator --help")]
     [InlineData(
         "plan --revison a",
-        "gitops-operator plan: unknown option '--revison'; did you mean --revision? See gitops-operator plan --help"
+        "gitops-operator plan: unknown option '--revison'. Did you mean --revision? See gitops-operator plan --help"
     )]
     [InlineData(
         "validate",
@@ -27,11 +27,12 @@ public sealed class CommandLineTests : IDisposable
     )]
     [InlineData(
         "plan --repository a",
-        "gitops-operator plan: --repository and --documents-only go with --revision. See gitops-operator plan --help"
+        "gitops-operator plan: --repository and --documents-only require --revision. See gitops-operator plan --help"
     )]
     [InlineData(
         "wait etcd/orders --timeout soon",
-        "gitops-operator wait: --timeout: 'soon' is no time up to a day, such as 90, 90s or 15m. See gitops-operator wait --help"
+        "gitops-operator wait: --timeout: invalid duration 'soon'. Use a positive value up to one day, such as 90, 90s or 15m. "
+            + "See gitops-operator wait --help"
     )]
     public async Task A_wrong_one_is_said_on_one_line_of_standard_error(string line, string expected)
     {
@@ -111,7 +112,7 @@ public sealed class CommandLineTests : IDisposable
 
         Assert.Equal(4, code);
         Assert.Contains(error, output, StringComparison.Ordinal);
-        Assert.EndsWith("; not counted: 1 invalid cluster\n", output, StringComparison.Ordinal);
+        Assert.EndsWith(" (not counted: 1 invalid cluster)\n", output, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 public sealed class FolderAdmissionTests : IDisposable
 {
     private const string Elsewhere = "/srv/git/a.git";
-    private const string NotChecked = "Not checked: whether this repository may have etcd/orders.";
+    private const string NotChecked = "Not checked: whether this repository may manage etcd/orders.";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory();
 
@@ -29,7 +29,7 @@ public sealed class FolderAdmissionTests : IDisposable
 
     [Fact]
     public void A_cluster_that_another_repository_still_defines_is_an_error() =>
-        Assert.StartsWith("etcd/orders belongs to the repository 'a'", Judge(Elsewhere, Clone, [_orders]), StringComparison.Ordinal);
+        Assert.StartsWith("etcd/orders belongs to repository 'a'", Judge(Elsewhere, Clone, [_orders]), StringComparison.Ordinal);
 
     [Fact]
     public void A_move_between_two_entries_of_one_repository_is_no_error() =>

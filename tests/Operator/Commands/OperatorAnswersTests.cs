@@ -56,7 +56,7 @@ public sealed class OperatorAnswersTests
     public async Task A_repository_that_was_not_read_since_the_start_is_named()
     {
         _sample.State.Repositories.Set(new("teams", "/srv/git/teams.git"));
-        await ExpectAsync(ExitCode.Error, ExitCode.Error, "repository teams: the operator has not read it yet");
+        await ExpectAsync(ExitCode.Error, ExitCode.Error, "repository teams: the operator has not read the repository yet");
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class OperatorAnswersTests
         var next = new ClusterKey("etcd", "default", "next");
         _withoutPlan.Add(next);
         _sample.State.Clusters.Manage("platform", next);
-        await ExpectAsync(ExitCode.Error, ExitCode.Error, "etcd/next: the operator has not looked at it yet");
+        await ExpectAsync(ExitCode.Error, ExitCode.Error, "etcd/next: the operator has not reconciled the cluster yet");
     }
 
     [Fact]
@@ -73,14 +73,18 @@ public sealed class OperatorAnswersTests
     {
         _withoutPlan.Add(First);
         _sample.Add("platform", PageSample.Converged("team-000", 0).AfterFailure(new IOException("no route to host")));
-        await ExpectAsync(ExitCode.Error, ExitCode.Error, "etcd/team-000: the operator could not look at it: no route to host");
+        await ExpectAsync(ExitCode.Error, ExitCode.Error, "etcd/team-000: the operator cannot observe the cluster: no route to host");
     }
 
     [Fact]
     public async Task A_cluster_that_was_not_looked_at_since_the_last_commit_is_named()
     {
         _sample.State.Clusters.MarkReportPending(First);
-        await ExpectAsync(ExitCode.Error, ExitCode.Error, "etcd/team-000: the operator has not looked at it since git has changed");
+        await ExpectAsync(
+            ExitCode.Error,
+            ExitCode.Error,
+            "etcd/team-000: the operator has not reconciled the cluster since the latest commit"
+        );
     }
 
     [Fact]
@@ -91,7 +95,7 @@ public sealed class OperatorAnswersTests
         await ExpectAsync(
             ExitCode.Progressing,
             ExitCode.Progressing,
-            $"repository teams: 2 of its clusters do not follow {Commit} yet: wave 1 of 2 (canary): 0 of 3 clusters done"
+            $"repository teams: commit {Commit} has not reached 2 of the clusters yet: wave 1 of 2 (canary): 0 of 3 clusters done"
         );
     }
 
@@ -145,7 +149,7 @@ public sealed class OperatorAnswersTests
 
         var compared = await OperatorAnswers.AskAsync(running, AnswerRoutes.Drift, TestContext.Current.CancellationToken);
 
-        Assert.StartsWith($"etcd/team-000: what git says is refused [{rule}]", Assert.Single(compared.LeftOut));
+        Assert.StartsWith($"etcd/team-000: the change in Git was refused [{rule}]", Assert.Single(compared.LeftOut));
         Assert.Contains($"[{rule}]", AnswerOutput.Write(compared, "json", "", answer => answer.Text), StringComparison.Ordinal);
         Assert.Equal(ExitCode.Blocked, compared.Code);
     }
@@ -161,15 +165,15 @@ public sealed class OperatorAnswersTests
 
         var compared = await OperatorAnswers.AskAsync(running, AnswerRoutes.Drift, TestContext.Current.CancellationToken);
 
-        Assert.Equal(["etcd/team-000: it is not as git says yet: restart team-000-1"], compared.Waiting);
+        Assert.Equal(["etcd/team-000: the cluster does not match Git yet: restart team-000-1"], compared.Waiting);
         Assert.StartsWith(
-            "etcd/team-000: nothing that somebody has changed",
+            "etcd/team-000: no changes were made outside Git",
             Assert.Single(compared.Answers).Text,
             StringComparison.Ordinal
         );
         Assert.Equal(ExitCode.Progressing, compared.Code);
         Assert.EndsWith(
-            "Nothing that somebody has changed.\n\nNot in order: 1 item not as git says yet.",
+            "No changes were made outside Git.\n\nProblems found: 1 item not yet in sync with Git.",
             AnswerOutput.Write(compared, "markdown", "", answer => answer.Text),
             StringComparison.Ordinal
         );
@@ -183,9 +187,27 @@ public sealed class OperatorAnswersTests
         var answers = new ClusterAnswers([], [finding]) { NotChecked = ["Not checked: a limit."] };
 
         Assert.Equal(
-            "Not checked: a limit.\n\nNot in order: 1 error in the documents.",
+            "Not checked: a limit.\n\nProblems found: 1 error in the manifests.",
             AnswerOutput.Write(answers, "text", "", answer => answer.Text)
         );
+    }
+
+    [Fact]
+    public async Task Only_the_verbose_text_of_a_plan_contains_the_details_of_the_fault_analysis()
+    {
+        const string Verdict = "No single fault causes an outage";
+        const string Detail = "12 of 12 states serve clients";
+        var plan = NothingToDo(First).Forecast with { Faults = new(Verdict, [Detail], States: 12, Served: 12, Complete: true) };
+        var domain = new RecordingDomain { Plans = _ => PlanView.Create(plan, new("", Commit)) };
+        await using var page = await ServedPage.StartWithAsync(domain, _sample);
+        using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
+
+        var planned = await OperatorAnswers.AskAsync(running, AnswerRoutes.Plan, TestContext.Current.CancellationToken);
+
+        var answer = Assert.Single(planned.Answers);
+        Assert.Contains(Verdict, answer.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain(Detail, answer.Text, StringComparison.Ordinal);
+        Assert.Contains(Detail, answer.VerboseText, StringComparison.Ordinal);
     }
 
     private void SetRepository(string name, RepositoryReport report) =>

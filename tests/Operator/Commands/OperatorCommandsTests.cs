@@ -27,14 +27,14 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         await OperatorWorld.UntilReadyAsync(host);
 
         Assert.Equal(
-            (0, "Nothing is changed any more: the operator is stopped by hand: the disks are moved\n"),
+            (0, "All changes are suspended: the operator is stopped by hand: the disks are moved\n"),
             await RunAsync(world, host, "suspend", "--reason", "the disks are moved")
         );
         Assert.Equal("the operator is stopped by hand: the disks are moved", OperatorWorld.State(host).StoppedBecause);
         Assert.StartsWith("STOPPED: the operator is stopped", (await RunAsync(world, host, "status")).Text, StringComparison.Ordinal);
-        Assert.Equal((0, "The operator goes on\n"), await RunAsync(world, host, "resume"));
+        Assert.Equal((0, "The operator has resumed\n"), await RunAsync(world, host, "resume"));
         Assert.Null(OperatorWorld.State(host).StoppedBecause);
-        Assert.Equal((0, "The operator was not stopped\n"), await RunAsync(world, host, "resume"));
+        Assert.Equal((0, "The operator was not suspended\n"), await RunAsync(world, host, "resume"));
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 
         Assert.Equal(3, code);
         Assert.StartsWith(
-            "The ConfigMap default/gitops-operator-gone says that all is stopped. The operator",
+            "The suspend request was saved in ConfigMap default/gitops-operator-gone. The operator",
             text,
             StringComparison.Ordinal
         );
@@ -81,9 +81,9 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         var (code, text) = await RunAsync(world, host, "reconcile", "etcd/orders");
 
         Assert.Equal(0, code);
-        Assert.Matches($"^repository platform: at {world.Head}, [0-9]+ findings?\netcd/orders: Progressing: ", text);
+        Assert.Matches($"^repository platform: at {world.Head}, [0-9]+ validation issues?\netcd/orders: Progressing: ", text);
         Assert.Equal(
-            (2, "Not reconciled: no repository is called 'platfrom'; there is platform\n"),
+            (2, "Cannot reconcile: unknown repository 'platfrom'. Configured repositories: platform\n"),
             await RunAsync(world, host, "reconcile", "platfrom")
         );
     }
@@ -101,10 +101,10 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         var (code, text) = await RunAsync(world, host, "restart", "etcd/orders");
 
         Assert.Equal(0, code);
-        Assert.Matches(@"^etcd/orders: pods that were made before \S+Z are restarted, one after the other\n", text);
+        Assert.Matches(@"^etcd/orders: pods created before \S+Z will be restarted", text);
         var map = await client.CoreV1.ReadNamespacedConfigMapAsync("gitops-operator-default", "default", cancellationToken: Token);
         Assert.StartsWith("etcd/orders=", map.Metadata.Annotations["gitops-operator.dev/restart"], StringComparison.Ordinal);
-        Assert.Matches("^.+ knows no cluster etcd/gone; ", (await RunAsync(world, host, "restart", "etcd/gone")).Text);
+        Assert.Matches("^.+ has no cluster etcd/gone\\. ", (await RunAsync(world, host, "restart", "etcd/gone")).Text);
     }
 
     /// <summary>The request would be carried out on the day on which somebody lets the operator change the cluster again.</summary>
@@ -122,7 +122,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         var (code, text) = await RunAsync(world, host, "restart", "etcd/orders");
 
         Assert.Equal(4, code);
-        Assert.StartsWith("etcd/orders is not restarted: it is Suspended", text, StringComparison.Ordinal);
+        Assert.Matches("^Cannot restart etcd/orders, .+ Suspended", text);
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 
         var (_, text) = await RunAsync(["logs", "--operator", "default/default", "--kubeconfig", world.Kubeconfig]);
 
-        Assert.Contains("runs in no pod of shard-1", text, StringComparison.Ordinal);
+        Assert.Matches(@"Cannot find a pod .+ in namespace shard-1\.", text);
     }
 
     [Fact]
@@ -164,11 +164,11 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         var host = await world.StartOperatorAsync("operator");
         await OperatorWorld.UntilReadyAsync(host);
 
-        await SaysAsync(world.Head[..8], @"etcd/orders: Progressing: step \d+ of \d+: .+ \(still so after \S+\)\n$");
-        await SaysAsync("0123456789", @"^etcd/orders: 0123456789 is not followed yet\n");
+        await SaysAsync(world.Head[..8], @"etcd/orders: Progressing: step \d+ of \d+: .+ \(timed out after \S+\)\n$");
+        await SaysAsync("0123456789", @"^etcd/orders: the operator has not read commit 0123456789 yet\n");
 
         Assert.Equal(
-            (2, "The operator knows no etcd/shop/orders; it knows etcd/orders\n"),
+            (2, "Unknown cluster etcd/shop/orders. Known clusters: etcd/orders\n"),
             await RunAsync(world, host, "wait", "etcd/orders", "-n", "shop")
         );
 
@@ -209,9 +209,9 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         var host = await world.StartOperatorAsync("operator");
         await OperatorWorld.UntilReadyAsync(host);
 
-        Assert.Equal((2, "etcd/shop/orders has no pods; etcd/shop has no pods\n"), await RunAsync(world, host, "logs", "etcd/shop/orders"));
+        Assert.Equal((2, "etcd/shop/orders has no pods. etcd/shop has no pods\n"), await RunAsync(world, host, "logs", "etcd/shop/orders"));
         Assert.Matches(
-            new Regex(@"^The operator default/default \(.+\) runs in no pod of default: its log is where it was started\n$"),
+            new Regex(@"^Cannot find a pod for operator default/default \(.+\) in namespace default\. .+ where it runs\n$"),
             (await RunAsync(world, host, "logs", "--operator", "default/default")).Text
         );
     }

@@ -33,13 +33,13 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         var (code, text) = await RunAsync(world, "plan", folder);
         Assert.Equal(1, code);
         Assert.DoesNotContain("secrets-not-managed", text, StringComparison.Ordinal);
-        Assert.DoesNotContain("Assumed", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("Assuming these settings", text, StringComparison.Ordinal);
 
         var config = world.Write("job.yaml", "etcd: {tls: false}\n");
         (code, text) = await RunAsync(world, "plan", folder, "--config", config);
         Assert.Equal(3, code);
         Assert.Contains(
-            $"{config} differs from the settings of the operator default/default in etcd.tls; the file holds",
+            $"{config} differs from the settings of the operator default/default in etcd.tls. The values in the file take precedence",
             text,
             StringComparison.Ordinal
         );
@@ -64,7 +64,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         Assert.StartsWith("etcd/orders  (", text, StringComparison.Ordinal);
         Assert.StartsWith("etcd/orders: ", (await RunAsync(world, "diff")).Text, StringComparison.Ordinal);
         Assert.StartsWith("etcd/orders: Progressing", (await RunAsync(world, "explain", "etcd/orders")).Text, StringComparison.Ordinal);
-        Assert.Contains("it knows etcd/orders", (await RunAsync(world, "explain", "etcd/other")).Text, StringComparison.Ordinal);
+        Assert.Contains("clusters: etcd/orders", (await RunAsync(world, "explain", "etcd/other")).Text, StringComparison.Ordinal);
         Assert.Contains("\"cluster\": {", (await RunAsync(world, "plan", "-o", "json")).Text, StringComparison.Ordinal);
         Assert.StartsWith("# Drift of", (await RunAsync(world, "diff", "-o", "markdown")).Text, StringComparison.Ordinal);
     }
@@ -79,15 +79,15 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         var (code, text) = await RunAsync(world, "plan", folder);
 
         Assert.Equal(1, code);
-        Assert.Contains("No operator default/default was found in this cluster", text, StringComparison.Ordinal);
+        Assert.Contains("Cannot find operator default/default", text, StringComparison.Ordinal);
         Assert.Contains(
-            "Assumed instead: etcd.tls: true, etcd.networkPolicies: true, prometheus.enabled: true, alertmanager.enabled: true\n",
+            "Assuming these settings: etcd.tls: true, etcd.networkPolicies: true, prometheus.enabled: true, alertmanager.enabled: true\n",
             text,
             StringComparison.Ordinal
         );
         (code, text) = await RunAsync(world, "diff");
         Assert.Equal(2, code);
-        Assert.Contains("Name its configuration by --config", text, StringComparison.Ordinal);
+        Assert.Contains("with --config", text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
 
         var folder = Write(world, world.Document);
         (_, text) = await RunAsync("plan", folder, "--kubeconfig", world.Kubeconfig);
-        Assert.DoesNotContain("Assumed", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("Assuming these settings", text, StringComparison.Ordinal);
         Assert.DoesNotContain("foreign", text, StringComparison.Ordinal);
 
         (_, text) = await RunAsync("plan", "--operator", $"{OperatorOptions.Namespace}/team-b", "--kubeconfig", world.Kubeconfig);
@@ -125,7 +125,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
 
         (code, text) = await RunAsync("suspend", "--operator", $"{OperatorOptions.Namespace}/team-b", "--kubeconfig", world.Kubeconfig);
         Assert.Equal((0, 2), (code, hosts.Count(host => OperatorWorld.State(host).StoppedBecause is not null)));
-        Assert.StartsWith("Nothing is changed any more: the operator is stopped by hand\n", text, StringComparison.Ordinal);
+        Assert.StartsWith("All changes are suspended: the operator is stopped by hand\n", text, StringComparison.Ordinal);
     }
 
     /// <summary>Its shards have names of their own that begin with it.</summary>
@@ -152,10 +152,10 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
 
         var (code, text) = await RunAsync("suspend", "--operator", "default/databases", "--kubeconfig", world.Kubeconfig);
 
-        Assert.StartsWith("Nothing is changed any more", text, StringComparison.Ordinal);
+        Assert.StartsWith("All changes are suspended", text, StringComparison.Ordinal);
         Assert.Equal((0, 2), (code, hosts.Count(host => OperatorWorld.State(host).StoppedBecause is not null)));
         Assert.Contains(
-            "there is default/databases-shard-0, default/databases-shard-1",
+            "found: default/databases-shard-0, default/databases-shard-1",
             (await RunAsync("status", "--operator", "default/default", "--kubeconfig", world.Kubeconfig)).Text,
             StringComparison.Ordinal
         );

@@ -28,7 +28,7 @@ public sealed class OwnLookTests
 
         var (code, text) = await RunAsync(host, "plan", world.Repository, "--config", config);
 
-        Assert.Contains("\n\nNot checked: the limit for bulk changes (1 at once). plan --revision", text, StringComparison.Ordinal);
+        Assert.Matches(@"\n\nNot checked: the limit .+ \(1\)\. .*plan --revision", text);
         Assert.True(code is 1 or 3, text);
     }
 
@@ -44,8 +44,8 @@ public sealed class OwnLookTests
 
         var (code, text) = await RunAsync(host, "plan", shop, "--config", WriteConfiguration(world, world.RepositoryUrl, shop));
 
-        Assert.Contains("etcd/orders belongs to the repository 'platform'", text, StringComparison.Ordinal);
-        Assert.Contains("Not in order: 1 error in the documents.", text, StringComparison.Ordinal);
+        Assert.Contains("etcd/orders belongs to repository 'platform'", text, StringComparison.Ordinal);
+        Assert.Contains("Problems found: 1 error in the manifests.", text, StringComparison.Ordinal);
         Assert.Equal(4, code);
     }
 
@@ -71,13 +71,13 @@ public sealed class OwnLookTests
         var (code, text) = await Programs.RunAsync(program, diff, "", Token);
 
         Assert.True(code is 0 or 1, text);
-        Assert.DoesNotContain("not as git says yet", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("not yet in sync", text, StringComparison.Ordinal);
 
         world.Commit("orders.yaml", document => document.Replace("size: 3", "size: 5", StringComparison.Ordinal));
         (code, text) = await Programs.RunAsync(program, diff, "", Token);
 
         Assert.True(code is 1 or 3, text);
-        Assert.Contains("Not in order: 1 item not as git says yet.", text, StringComparison.Ordinal);
+        Assert.Contains("Problems found: 1 item not yet in sync with Git.", text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class OwnLookTests
         var (code, text) = await RunAsync(host, "diff", "--config", WriteConfiguration(world, world.RepositoryUrl));
 
         Assert.True(code == 4, text);
-        Assert.Contains("etcd/stock: what git says is refused [foreign-objects]", text, StringComparison.Ordinal);
+        Assert.Contains("etcd/stock: the change in Git was refused [foreign-objects]", text, StringComparison.Ordinal);
     }
 
     private static async Task<IHost> StartAsync(OperatorWorld world, int clusters)

@@ -28,7 +28,7 @@ public sealed class SlowOperatorTests
 
         var (code, text) = await RunAsync(command, "--server", $"{server.Address}", "--timeout", "1s");
 
-        Assert.Equal((2, $"The operator at {server.Address} does not answer: no answer within 1 s\n"), (code, text));
+        Assert.Equal((2, $"The operator at {server.Address} does not respond: timed out after 1 s\n"), (code, text));
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class SlowOperatorTests
 
         var (_, text) = await RunAsync("status", "--watch", "--server", $"{server.Address}");
 
-        Assert.Contains("does not answer", text, StringComparison.Ordinal);
+        Assert.Contains("does not respond", text, StringComparison.Ordinal);
         Assert.Contains("etcd/orders  Converged", text, StringComparison.Ordinal);
     }
 
@@ -69,7 +69,7 @@ public sealed class SlowOperatorTests
         );
 
         Assert.Equal(2, code);
-        Assert.Matches(@"does not answer: .+\. Its last answer, \d\w+ ago: etcd/orders: Progressing", text);
+        Assert.Matches(@"does not respond: .+ \(\d\w+ ago\): etcd/orders: Progressing", text);
     }
 
     [Fact]
@@ -155,7 +155,7 @@ public sealed class SlowOperatorTests
         var (code, text) = await RunAsync("status", "--operator", "default/default", "--kubeconfig", world.Kubeconfig);
 
         Assert.Equal(2, code);
-        Assert.Matches(@"nobody holds its Lease default/gitops-operator-default\. Its Lease was released \S+ ago\n$", text);
+        Assert.Matches(@"Lease default/gitops-operator-default has no holder\. .+ released \S+ ago\n$", text);
     }
 
     private static OperatorStatusDto Status(string phase) => new() { Clusters = [new() { Cluster = "etcd/orders", Phase = phase }] };

@@ -15,16 +15,16 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
-        var all = await UntilAsync(host, "waiting for orders-0 to answer as the seed");
+        var all = await UntilAsync(host, "waiting for the first member, orders-0, to respond");
         Assert.Matches(
-            @"^CLUSTER +PHASE +SINCE +CURRENT +DESIRED +DRIFT +DOING\netcd/orders +Progressing +\S+ +its first member starts",
+            @"^CLUSTER +PHASE +SINCE +CURRENT +DESIRED +DRIFT +ACTIVITY\netcd/orders +Progressing +\S+ +starting the first member",
             all
         );
 
         var (code, one) = await StatusAsync(host, "etcd/orders");
         Assert.Equal(0, code);
         Assert.Matches(@"^etcd/orders: Progressing for \S+\n", one);
-        Assert.Contains($"3 members of 3.5.16, orders.yaml at {world.Head[..8]}", one, StringComparison.Ordinal);
+        Assert.Contains($"3 members, etcd 3.5.16, orders.yaml at {world.Head[..8]}", one, StringComparison.Ordinal);
         Assert.Matches(@"\S+ +Normal +StartSeed +start orders-0 as the seed of a new cluster", one);
 
         Assert.Contains(
@@ -33,7 +33,7 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
             StringComparison.Ordinal
         );
         Assert.Contains("\nphase: Progressing\n", (await StatusAsync(host, "etcd/orders", "-o", "yaml")).Text, StringComparison.Ordinal);
-        Assert.Equal((2, "The operator knows no etcd/order; it knows etcd/orders\n"), await StatusAsync(host, "etcd/order"));
+        Assert.Equal((2, "Unknown cluster etcd/order. Known clusters: etcd/orders\n"), await StatusAsync(host, "etcd/order"));
     }
 
     [Fact]
@@ -45,17 +45,12 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
         // Again where the machine took longer than the command waits for the cluster.
         var (code, text) = await Eventually.AnswersAsync(
             () => RunAsync("--kubeconfig", world.Kubeconfig),
-            answer => !answer.Text.Contains("no answer within", StringComparison.Ordinal),
+            answer => !answer.Text.Contains("timed out after", StringComparison.Ordinal),
             answer => answer.Text,
             TestContext.Current.CancellationToken
         );
         Assert.Equal(2, code);
-        Assert.StartsWith(
-            "No operator gitops-operator-system/default was found in this cluster: there is no Lease "
-                + "gitops-operator-system/gitops-operator-default.",
-            text,
-            StringComparison.Ordinal
-        );
+        Assert.Matches("^Cannot find operator gitops-operator-system/default .+ gitops-operator-system/gitops-operator-default ", text);
         Assert.Single(text.Trim().Split('\n'));
     }
 

@@ -35,16 +35,19 @@ public sealed class StatusTextTests
     private string Page => StatusText.Format(Status, _main, TerminalColors.Disabled);
 
     [Fact]
-    public void The_table_counts_and_lists_what_a_converged_cluster_goes_on_without() =>
-        Assert.EndsWith($"0       1 part refused or left out\n\n{Fault}", Table, StringComparison.Ordinal);
+    public void The_table_counts_and_lists_what_a_converged_cluster_goes_on_without()
+    {
+        Assert.StartsWith($"{Fault}\n\nCLUSTER ", Table, StringComparison.Ordinal);
+        Assert.EndsWith("0       1 selected resource rejected or skipped\n", Table, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void Rows_and_findings_name_their_repository_where_there_are_several()
     {
         Status.Repositories!.Add(new() { Name = "shop", Findings = ["clusters/copied.yaml:1:1: error: not allowed"] });
 
-        Assert.Matches(@"REPOSITORY +DOING\nprometheus/main .* platform +1 part", Table);
-        Assert.EndsWith($"\nplatform: {Fault}\nshop: clusters/copied.yaml:1:1: error: not allowed", Table, StringComparison.Ordinal);
+        Assert.Matches(@"REPOSITORY +ACTIVITY\nprometheus/main .* platform +1 selected resource", Table);
+        Assert.StartsWith($"platform: {Fault}\nshop: clusters/copied.yaml:1:1: error: not allowed\n", Table, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -78,7 +81,7 @@ public sealed class StatusTextTests
 
         Assert.Equal(ExitCode.Success, await StatusCommand.CheckReadAsync(Status));
         Assert.Contains(Error, Table, StringComparison.Ordinal);
-        Assert.Contains($"platform at 91cca633, cannot be followed now: {Error}\n", Page, StringComparison.Ordinal);
+        Assert.Contains($"platform at 91cca633, sync failed: {Error}\n", Page, StringComparison.Ordinal);
     }
 
     [Fact]

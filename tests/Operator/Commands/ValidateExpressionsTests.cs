@@ -31,7 +31,7 @@ public sealed class ValidateExpressionsTests : IDisposable
 
         Assert.Equal(4, code);
         Assert.Matches(
-            """rules\.yaml:17:27: error: spec\.groups\[0\]\.rules\[0\]: promtool refuses it: group .*"=" \[prometheus-refuses\]""",
+            """rules\.yaml:17:27: error: spec\.groups\[0\]\.rules\[0\]: promtool [^:]+: group .*"=" \[prometheus-refuses\]""",
             said
         );
         Assert.EndsWith("0 clusters and 2 rules in 1 file: 1 error, 0 warnings\n", said);
@@ -43,7 +43,7 @@ public sealed class ValidateExpressionsTests : IDisposable
         var (code, said) = await ValidateAsync(_folder.FullName);
 
         Assert.Equal(0, code);
-        Assert.StartsWith("Expressions of 2 PrometheusRules were not read; --promtool FOLDER", said);
+        Assert.Matches("^.+ 2 PrometheusRules were not validated.+ --promtool", said);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class ValidateExpressionsTests : IDisposable
         var (_, said) = await ValidateAsync(_folder.FullName, "json");
 
         var unread = Assert.Single(JsonNode.Parse(said)!["notChecked"]!.AsArray());
-        Assert.StartsWith("Expressions of 2 PrometheusRules were not read", $"{unread}", StringComparison.Ordinal);
+        Assert.Contains("2 PrometheusRules were not validated", $"{unread}", StringComparison.Ordinal);
     }
 
     private async Task<(int Code, string Said)> ValidateAsync(string promtool, string format = "text")

@@ -78,7 +78,7 @@ public sealed class ValidateFilesTests : IDisposable
         var (code, output) = await ValidateAsync(file);
 
         Assert.Equal(4, code);
-        Assert.Matches("0 clusters, 1 monitor, 1 rule and 1 receiver in 1 file: .*; not counted: 1 invalid monitor\n$", output);
+        Assert.Matches(@"0 clusters, 1 monitor, 1 rule and 1 receiver in 1 file: .* \(not counted: 1 invalid monitor\)\n$", output);
     }
 
     [Fact]

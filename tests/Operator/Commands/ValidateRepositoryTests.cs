@@ -13,10 +13,10 @@ public sealed class ValidateRepositoryTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [InlineData("https://git.example.com/other.git", "", 0, "Judged as repository b, which only fits best")]
-    [InlineData("https://git.example.com/other.git", "--repository a", 4, "Judged as repository a\n")]
-    [InlineData(UrlOfA, "", 4, "Judged as repository a\n")]
-    [InlineData(UrlOfA, "--repository b", 0, "Judged as repository b\n")]
+    [InlineData("https://git.example.com/other.git", "", 0, "settings of repository b. This repository is a guess")]
+    [InlineData("https://git.example.com/other.git", "--repository a", 4, "settings of repository a\n")]
+    [InlineData(UrlOfA, "", 4, "settings of repository a\n")]
+    [InlineData(UrlOfA, "--repository b", 0, "settings of repository b\n")]
     public async Task It_says_whose_allow_applies(string remote, string options, int code, string says)
     {
         Write("clone/.git/config", $"[remote \"origin\"]\nurl = {remote}\n");
@@ -40,7 +40,7 @@ public sealed class ValidateRepositoryTests : IDisposable
     }
 
     [Theory]
-    [InlineData("maxFileBytes: 500", "big.yaml:1:1: error: the file has 1000 bytes; at most 500 are read. Split it")]
+    [InlineData("maxFileBytes: 500", "big.yaml:1:1: error: the file is too large (1000 bytes). The limit is 500 bytes")]
     [InlineData("maxFiles: 1", "[too-many-files]")]
     [InlineData("maxTotalBytes: 500", "[too-many-bytes]")]
     public async Task The_limits_of_the_repository_apply_unless_it_is_guessed(string limit, string error)
@@ -62,12 +62,12 @@ public sealed class ValidateRepositoryTests : IDisposable
     [InlineData(
         "Prometheus",
         "{podMonitorNamespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: [team-a, NAME]}]}}",
-        "nothing is selected there"
+        "No resources are selected"
     )]
     [InlineData(
         "Alertmanager",
         "{alertmanagerConfigNamespaceSelector: {matchLabels: {kubernetes.io/metadata.name: NAME}}}",
-        "nothing is selected there"
+        "No resources are selected"
     )]
     public async Task A_selector_that_names_another_teams_namespace_is_a_warning(string kind, string spec, string effect)
     {
@@ -78,7 +78,7 @@ public sealed class ValidateRepositoryTests : IDisposable
         Write("clone/main.yaml", document.Replace("NAME", "team-b", StringComparison.Ordinal));
         var (code, output) = await ValidateAsync();
 
-        Assert.Matches($"warning: spec.+ \"team-b\", which this repository may not use; .*{effect}", output);
+        Assert.Matches($"warning: spec.+ \"team-b\".+{effect}.+\\[namespace-not-allowed\\]", output);
         Assert.Equal(0, code);
     }
 
@@ -89,7 +89,7 @@ public sealed class ValidateRepositoryTests : IDisposable
 
         var (_, output) = await ValidateAsync();
 
-        Assert.Contains("metadata.namespace: is missing, and the default \"default\" may not be used", output, StringComparison.Ordinal);
+        Assert.Matches("""metadata\.namespace: .+ "default", .+ not set .+\[namespace-not-allowed\]""", output);
     }
 
     private static string Cluster(string @namespace) =>

@@ -44,7 +44,7 @@ public sealed class WaitCommandTests
         var (code, text) = await WaitAsync(page, "1m");
 
         Assert.Equal(4, code);
-        Assert.Contains("PrometheusRule a/b is left out", text, StringComparison.Ordinal);
+        Assert.Contains("PrometheusRule a/b is skipped", text, StringComparison.Ordinal);
         Assert.Equal(waited.Order(), waited);
         Assert.True(waited.Last() > 0);
     }
@@ -57,7 +57,7 @@ public sealed class WaitCommandTests
         var (code, text) = await WaitAsync(page, "1s");
 
         Assert.Equal(3, code);
-        Assert.Contains("etcd/team-000: the operator is still polling its repositories (still so after", text, StringComparison.Ordinal);
+        Assert.Contains("etcd/team-000: the operator is still polling its repositories (timed out after", text, StringComparison.Ordinal);
     }
 
     private static async Task<(int Code, string Text)> WaitAsync(ServedPage page, string timeout)

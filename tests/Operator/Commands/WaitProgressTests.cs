@@ -15,9 +15,9 @@ public sealed class WaitProgressTests
 
     [Theory]
     [InlineData("Converged", true, false, true, ExitCode.Success, "etcd/orders: Converged: 3/3 healthy")]
-    [InlineData("Converged", true, true, false, ExitCode.Progressing, "etcd/orders: not looked at yet")]
-    [InlineData("Converged", false, false, false, ExitCode.Progressing, "etcd/orders: abcdef0 is not followed yet")]
-    [InlineData("Refused", false, false, false, ExitCode.Progressing, "etcd/orders: abcdef0 is not followed yet")]
+    [InlineData("Converged", true, true, false, ExitCode.Progressing, "etcd/orders: not reconciled yet")]
+    [InlineData("Converged", false, false, false, ExitCode.Progressing, "etcd/orders: the operator has not read commit abcdef0 yet")]
+    [InlineData("Refused", false, false, false, ExitCode.Progressing, "etcd/orders: the operator has not read commit abcdef0 yet")]
     [InlineData("Progressing", true, false, false, ExitCode.Progressing, "etcd/orders: Progressing: 3/3 healthy")]
     [InlineData("Blocked", true, false, false, ExitCode.Blocked, "etcd/orders: Blocked: 3/3 healthy")]
     [InlineData("Refused", true, false, true, ExitCode.Blocked, "etcd/orders: Refused: 3/3 healthy")]
@@ -218,7 +218,7 @@ public sealed class WaitProgressTests
                     Cluster = "etcd/orders",
                     Phase = "Converged",
                     Summary = "2/2 ready",
-                    LeftOut = [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/b", "bad expression")],
+                    LeftOut = ["rules.yaml:1: PrometheusRule a/b is skipped: bad expression"],
                 },
             ],
         };
@@ -227,7 +227,12 @@ public sealed class WaitProgressTests
 
         Assert.Equal(status.Clusters[0].LeftOut, progress.LeftOut);
         Assert.Equal(
-            new WaitProgress(IsFinal: true, ExitCode.Blocked, "etcd/orders: 1 part refused or left out; 2/2 ready", "Correct it in git"),
+            new WaitProgress(
+                IsFinal: true,
+                ExitCode.Blocked,
+                "etcd/orders: 1 selected resource rejected or skipped, 2/2 ready",
+                "Correct the manifests in Git"
+            ),
             progress with
             {
                 LeftOut = [],

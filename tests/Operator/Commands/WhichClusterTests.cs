@@ -38,8 +38,8 @@ public sealed class WhichClusterTests
         var (_, without) = await Programs.RunAsync(bwrap, [.. pod, "KUBECONFIG=", Program, "check"], "", Token);
         var (_, with) = await Programs.RunAsync(bwrap, [.. pod, $"KUBECONFIG={production.Kubeconfig}", Program, "check"], "", Token);
 
-        Assert.Contains($"api-server: {own} is Kubernetes", without, StringComparison.Ordinal);
-        Assert.Contains($"api-server: {AddressOf(production)} is Kubernetes", with, StringComparison.Ordinal);
+        Assert.Contains($"api-server: {own} runs Kubernetes", without, StringComparison.Ordinal);
+        Assert.Contains($"api-server: {AddressOf(production)} runs Kubernetes", with, StringComparison.Ordinal);
     }
 
     /// <summary>Pipelines set a variable to nothing where they have no value.</summary>
