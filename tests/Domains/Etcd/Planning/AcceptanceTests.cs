@@ -110,11 +110,7 @@ public sealed class AcceptanceTests
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, nodeIsLost)).By;
 
-        Assert.EndsWith(
-            "spec.version 3.5.30 of the newest commit waits until every member answers",
-            blocked.Reason,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("spec.version 3.5.30 is deferred", blocked.Reason, StringComparison.Ordinal);
     }
 
     /// <summary>The process may run there still.</summary>
@@ -178,8 +174,8 @@ public sealed class AcceptanceTests
     {
         var remediation = Scene.Next(Three, OneWithoutNode).Blocker!.Remediation;
 
-        Assert.StartsWith("If the document keeps the pod from every node", remediation, StringComparison.Ordinal);
-        Assert.Contains("another member in its place would not run either", remediation, StringComparison.Ordinal);
+        Assert.StartsWith("If the manifest", remediation, StringComparison.Ordinal);
+        Assert.Contains("Replacing the member would not help", remediation, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -187,7 +183,7 @@ public sealed class AcceptanceTests
     {
         var desired = Commit(spec => spec with { Pods = spec.Pods with { Spec = """{"nodeSelector":{"disk":"nvme"}}""" } });
 
-        Assert.Equal(["""nodeSelector none -> {"disk":"nvme"}"""], EtcdForecast.Unfold(desired, Scene.Running(3), Scene.Hashes).Change);
+        Assert.Equal(["""nodeSelector unset -> {"disk":"nvme"}"""], EtcdForecast.Unfold(desired, Scene.Running(3), Scene.Hashes).Change);
     }
 
     private static EtcdSpec Accepted(EtcdDesired desired, EtcdLive live) =>

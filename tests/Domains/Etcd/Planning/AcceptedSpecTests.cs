@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 
@@ -16,7 +17,7 @@ public sealed class AcceptedSpecTests
     {
         var written = Written(Scene.Next(Four, Edited(Adding)));
 
-        Assert.Equal("the record said otherwise of the same document", written.Why.Split(": ")[1]);
+        Assert.Equal("accepted-edited", EtcdPlanner.Decide(Four, Edited(Adding), Scene.Hashes).Rule);
         Assert.Equal(Adding.Record, written.Record);
         Assert.IsType<EtcdStep.AddLearner>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Four, Adding)).Step);
     }

@@ -103,7 +103,7 @@ public sealed class AlarmTests
             .Create(Scene.Desired(size), live, blocked, note: null)
             .Conditions.First(condition => condition.Type == "Ready");
         Assert.Equal((false, "Corrupt"), (ready.Status, ready.Reason));
-        Assert.Contains("a member that etcd does not name", ready.Message, StringComparison.Ordinal);
+        Assert.Contains("unidentified member", ready.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class AlarmTests
         var refusing = live with { Hashes = live.Hashes! with { Refusals = new Dictionary<int, string> { [2] = "permission denied" } } };
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), refusing));
-        Assert.Contains("orders-2 does not say the hash of its data: permission denied", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Contains("hash of orders-2: permission denied", blocked.By.Reason, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -28,7 +28,7 @@ public sealed class BootstrapTests
 
         Assert.Equal("seed-does-not-start", blocked.By.Rule);
         Assert.Contains("its image cannot be pulled", blocked.By.Reason, StringComparison.Ordinal);
-        Assert.Contains("a newer document is accepted at once", blocked.By.Remediation, StringComparison.Ordinal);
+        Assert.Contains("commit a corrected manifest", blocked.By.Remediation, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -7,22 +7,23 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>A new member is announced, and each voter refuses it for want of a connection to another one.</summary>
 public sealed class ConnectionTests
 {
+    private const string Waiting = "waiting for the voting members to reconnect so that etcd accepts a new member";
+    private const string Blocked = "blocked [voters-disconnected]: cannot add a member";
     private const string Ring =
-        "orders-0 has no connection to orders-1, orders-1 has no connection to orders-2, orders-2 has no connection to orders-0, so etcd "
-        + "takes no new member";
+        "orders-0 has no connection to orders-1, orders-1 has no connection to orders-2, orders-2 has no connection to orders-0";
 
     /// <summary>Voters, restarts before, whether the storage is ephemeral, whether a restart is due; and what is answered.</summary>
     public static TheoryData<int, int, bool, bool, string> Answers =>
         new()
         {
-            { 3, 0, false, false, $"waits for the voters to find each other: {Ring}" },
-            { 3, 0, false, true, "step: note in the record: orders-1 is restarted, so that the voters connect anew" },
-            { 3, 1, false, true, "step: note in the record: orders-2 is restarted, so that the voters connect anew" },
-            { 3, 2, false, true, "step: note in the record: orders-1 is restarted, so that the voters connect anew" },
-            { 3, 3, false, false, $"blocked [voters-disconnected]: {Ring}; 3 of them were restarted, which did not help" },
-            { 3, 0, true, true, $"blocked [voters-disconnected]: {Ring}; their storage is ephemeral, so none is restarted" },
-            { 2, 0, false, false, "waits for the voters to find each other: orders-0 has no connection to orders-1" },
-            { 2, 0, false, true, "blocked [voters-disconnected]: orders-0 has no connection to orders-1" },
+            { 3, 0, false, false, $"{Waiting}: {Ring}" },
+            { 3, 0, false, true, "step: update the operator's record: orders-1 will be restarted to restore peer connections" },
+            { 3, 1, false, true, "step: update the operator's record: orders-2 will be restarted to restore peer connections" },
+            { 3, 2, false, true, "step: update the operator's record: orders-1 will be restarted to restore peer connections" },
+            { 3, 3, false, false, $"{Blocked}: {Ring}. The problem persists after 3 member restarts" },
+            { 3, 0, true, true, $"{Blocked}: {Ring}. The operator will not restart a member, because the cluster uses ephemeral" },
+            { 2, 0, false, false, $"{Waiting}: orders-0 has no connection to orders-1" },
+            { 2, 0, false, true, $"{Blocked}: orders-0 has no connection to orders-1" },
         };
 
     [Theory]
@@ -38,18 +39,14 @@ public sealed class ConnectionTests
 
     /// <summary>The cure is known, and costs what only people may decide on.</summary>
     [Theory]
-    [InlineData(
-        2,
-        false,
-        "; if they do, delete pod orders-1-0: it comes back with its data and connects anew, and nothing is written meanwhile"
-    )]
-    [InlineData(2, true, "and it resumes automatically")]
-    [InlineData(3, true, "and it resumes automatically")]
-    public void People_are_told_how_to_cure_it_where_no_data_is_lost_by_it(int voters, bool ephemeral, string end)
+    [InlineData(2, false, "delete pod orders-1-0.* with its data.* cannot accept writes")]
+    [InlineData(2, true, "resumes automatically$")]
+    [InlineData(3, true, "resumes automatically$")]
+    public void People_are_told_how_to_cure_it_where_no_data_is_lost_by_it(int voters, bool ephemeral, string pattern)
     {
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(5, ephemeral), Refused(voters, ephemeral)));
 
-        Assert.EndsWith(end, blocked.By.Remediation, StringComparison.Ordinal);
+        Assert.Matches(pattern, blocked.By.Remediation);
     }
 
     [Fact]

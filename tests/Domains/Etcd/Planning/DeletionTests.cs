@@ -32,14 +32,15 @@ public sealed class DeletionTests
 
         Assert.Equal(
             [
-                "note in the record: the tombstone in etcd/orders.yaml deletes this cluster and its volumes",
-                "delete Service orders-client and the disruption budget: no client is sent there any more",
-                "delete the objects of orders-2",
-                "delete the volume claim of orders-2",
-                "delete the objects of orders-1",
-                "delete the volume claim of orders-1",
-                "delete the objects of orders-0",
-                "delete the volume claim of orders-0",
+                "update the operator's record: the tombstone annotation in etcd/orders.yaml requests the deletion of this cluster "
+                    + "and its volumes",
+                "delete Service orders-client and the PodDisruptionBudget to stop client traffic",
+                "delete the StatefulSet and boot ConfigMap of orders-2",
+                "delete the PVC of orders-2",
+                "delete the StatefulSet and boot ConfigMap of orders-1",
+                "delete the PVC of orders-1",
+                "delete the StatefulSet and boot ConfigMap of orders-0",
+                "delete the PVC of orders-0",
                 "delete Service orders-peers",
             ],
             steps.Select(step => step.Describe(end).Sentence)
@@ -65,7 +66,7 @@ public sealed class DeletionTests
         Assert.DoesNotContain(steps, step => step is EtcdStep.DeleteClaim);
         Assert.All(end.Members, member => Assert.NotNull(member.Claim));
         Assert.Equal(
-            "deleted, its volumes are kept",
+            "deleted, volumes retained",
             EtcdReport.Create(Dead(3, volumes: false), end, new Decision<EtcdStep>.Converged(), null).Summary
         );
 
@@ -225,7 +226,7 @@ public sealed class DeletionTests
         Assert.Equal(PlanVerdict.Changes, plan.Verdict);
         Assert.Equal(3, plan.Summary.Remove);
         Assert.Equal(3, plan.Steps.Count(step => step.Risk == RiskClass.Data));
-        Assert.Contains("the cluster is deleted by a tombstone", plan.Change);
+        Assert.Contains(plan.Change, change => change.Contains("deleted (tombstone", StringComparison.Ordinal));
     }
 
     private static EtcdDesired Dead(int size, bool volumes, string tombstone = Incarnation)

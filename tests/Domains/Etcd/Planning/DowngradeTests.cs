@@ -36,7 +36,7 @@ public sealed class DowngradeTests
 
         var enabled = Scene.Until(Older, Scene.Running(3, version: "3.6.12"), live => TargetOf(live) is not null);
         Assert.Equal(
-            "etcd to make the data of orders-0, orders-1, orders-2 ready for 3.5",
+            "etcd to migrate the data of orders-0, orders-1, orders-2 to version 3.5",
             Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Older, enabled)).Expected
         );
     }
@@ -47,7 +47,7 @@ public sealed class DowngradeTests
         var steps = StepsTo(Newer, HalfWay, out var end);
 
         Assert.Equal(
-            "cancel etcd's downgrade to 3.5, which git does not ask for",
+            "cancel the downgrade to etcd 3.5, because the manifest does not request it",
             Assert.Single(steps.OfType<EtcdStep.CancelDowngrade>()).Describe(end).Sentence
         );
         Assert.True(steps.FindIndex(step => step is EtcdStep.CancelDowngrade) < steps.FindIndex(step => step is EtcdStep.UpdateMember));
@@ -60,10 +60,10 @@ public sealed class DowngradeTests
     {
         var byHand = EtcdModel.GoBackTo(Scene.Running(3, version: "3.6.12"), new(3, 5, 0));
 
-        Assert.Equal(new EtcdStep.CancelDowngrade(new(3, 5, 0), "which git does not ask for"), Act(Newer, byHand));
+        Assert.Equal(new EtcdStep.CancelDowngrade(new(3, 5, 0), "because the manifest does not request it"), Act(Newer, byHand));
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer with { RepositoryMode = DriftMode.Report }, byHand)).By;
         Assert.Equal("report-only", blocked.Rule);
-        Assert.Contains("cancel etcd's downgrade to 3.5", blocked.Reason, StringComparison.Ordinal);
+        Assert.Contains("cancel the downgrade to etcd 3.5", blocked.Reason, StringComparison.Ordinal);
     }
 
     /// <summary>A member says nothing of its data until the cluster has a version.</summary>
@@ -168,7 +168,7 @@ public sealed class DowngradeTests
             .By;
 
         Assert.Equal("version-downgrade", refused.Rule);
-        Assert.Contains("etcd 3.5.33 cannot join a cluster of 3.6", refused.Reason, StringComparison.Ordinal);
+        Assert.Contains("etcd 3.5.33 cannot join a 3.6 cluster", refused.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -180,11 +180,7 @@ public sealed class DowngradeTests
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Older, restarting.With(1, m => m.Silent(beyondGrace: true)))).By;
 
         Assert.Equal("update-failed", blocked.Rule);
-        Assert.EndsWith(
-            "spec.version 3.5.33 of the newest commit waits until every member answers",
-            blocked.Reason,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("spec.version 3.5.33 is deferred", blocked.Reason, StringComparison.Ordinal);
         Assert.IsType<EtcdStep.WriteRecord>(Act(Older, restarting));
     }
 

@@ -14,9 +14,9 @@ public sealed class EtcdExplanationTests
         var text = EtcdExplanation.Write(desired, live, Scene.Hashes);
 
         Assert.Contains("orders-0: leader, 3.5.16, healthy", text, StringComparison.Ordinal);
-        Assert.Contains("under way: orders-1 is restarted", text, StringComparison.Ordinal);
-        Assert.Contains("The gate before: restart orders-1 with 3.5.30", text, StringComparison.Ordinal);
-        Assert.Contains("  ok   quorum-after: 2 of 3 voters healthy afterwards, quorum 2", text, StringComparison.Ordinal);
+        Assert.Contains("in progress: restarting orders-1", text, StringComparison.Ordinal);
+        Assert.Contains("Safety checks for step: restart orders-1 with 3.5.30", text, StringComparison.Ordinal);
+        Assert.Matches("  ok   quorum-after: .*2 of 3 .*quorum requires 2", text);
         Assert.Contains("  step: restart orders-1 with 3.5.30\n  decided by rule update-in-flight", text, StringComparison.Ordinal);
     }
 
@@ -29,8 +29,8 @@ public sealed class EtcdExplanationTests
 
         var text = EtcdExplanation.Write(desired, moving, Scene.Hashes);
 
-        Assert.Contains("  stop settled: membership, leader or health changed a moment ago", text, StringComparison.Ordinal);
-        Assert.Contains("what would unblock it: ", text, StringComparison.Ordinal);
+        Assert.Contains("  stop settled: the cluster is still stabilizing", text, StringComparison.Ordinal);
+        Assert.Contains("remediation: ", text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -39,13 +39,13 @@ public sealed class EtcdExplanationTests
         var text = EtcdExplanation.Write(Scene.Desired(3), AlarmTests.Alarmed(Scene.Running(3), "NOSPACE", 1), Scene.Hashes);
 
         Assert.Contains("blocked [no-space]", text, StringComparison.Ordinal);
-        Assert.Contains("what would unblock it: Raise options.quotaBackendBytes", text, StringComparison.Ordinal);
+        Assert.Matches(@"remediation: .*increase options\.quotaBackendBytes", text);
     }
 
     [Fact]
     public void Where_nothing_is_to_be_done_it_says_so() =>
         Assert.EndsWith(
-            "Next\n  nothing: live state matches the desired state\n",
+            "Next action\n  no action: the live state matches the desired state\n",
             EtcdExplanation.Write(Scene.Desired(3), Scene.Running(3), Scene.Hashes),
             StringComparison.Ordinal
         );

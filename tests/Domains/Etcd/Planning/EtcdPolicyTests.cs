@@ -63,7 +63,7 @@ public sealed class EtcdPolicyTests
 
         var (end, _) = Run(due);
 
-        Assert.Contains("only images of registry.example.com", end.Record!.Scheduled!.Fault, StringComparison.Ordinal);
+        Assert.Contains("allowed registries: registry.example.com", end.Record!.Scheduled!.Fault, StringComparison.Ordinal);
         Assert.Equal(WithRefusedImage.Shared, end.Shared);
         Assert.False(Assert.Single(end.Drifts).Reverts);
     }
@@ -91,7 +91,7 @@ public sealed class EtcdPolicyTests
 
         var violation = new EtcdPolicy(Narrow, Recall(live), live).FindViolation(new EtcdStep.WriteRecord(removal, "remove"));
 
-        Assert.Contains("only images of registry.example.com", violation?.Message, StringComparison.Ordinal);
+        Assert.Contains("allowed registries: registry.example.com", violation?.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -66,7 +66,7 @@ public sealed class EtcdVersionRulesTests
     {
         var refused = EtcdVersionRules.Check([Version(from)], Version(to))!;
 
-        Assert.EndsWith($"commit for each: {hops}", refused.Remediation, StringComparison.Ordinal);
+        Assert.EndsWith($": {hops}", refused.Remediation, StringComparison.Ordinal);
         var versions = hops.Split(" -> ").Select(hop => Version(hop.Split(' ')[0])).ToArray();
         Assert.All(versions.Zip(versions.Skip(1)), hop => Assert.Null(EtcdVersionRules.Check([hop.First], hop.Second)));
     }
@@ -89,13 +89,13 @@ public sealed class EtcdVersionRulesTests
 
     [Theory]
     [InlineData("enable-v2", "3.5.30", null)]
-    [InlineData("enable-v2", "3.6.12", "has no flag --enable-v2 any more")]
-    [InlineData("proxy-failure-wait", "3.7.0", "has no flag --proxy-failure-wait any more")]
+    [InlineData("enable-v2", "3.6.12", "--enable-v2 and would fail to start. Remove this obsolete flag")]
+    [InlineData("proxy-failure-wait", "3.7.0", "--proxy-failure-wait and would fail to start. Remove this obsolete flag")]
     [InlineData("experimental-initial-corrupt-check", "3.6.12", null)]
-    [InlineData("experimental-compaction-batch-limit", "3.7.0", "it is called compaction-batch-limit there")]
-    [InlineData("compaction-batch-limit", "3.5.30", "it is called experimental-compaction-batch-limit there")]
-    [InlineData("socket-reuse-port", "3.4.40", "which came with 3.5")]
-    [InlineData("max-txn-op", "3.5.30", "did you mean max-txn-ops?")]
+    [InlineData("experimental-compaction-batch-limit", "3.7.0", "named compaction-batch-limit")]
+    [InlineData("compaction-batch-limit", "3.5.30", "named experimental-compaction-batch-limit")]
+    [InlineData("socket-reuse-port", "3.4.40", "added in 3.5")]
+    [InlineData("max-txn-op", "3.5.30", "Did you mean max-txn-ops?")]
     public void A_flag_that_a_release_has_not_is_refused(string flag, string version, string? refusal)
     {
         var found = EtcdFlags.Refusal(flag, Version(version));

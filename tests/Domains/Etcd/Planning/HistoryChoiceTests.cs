@@ -31,9 +31,9 @@ public sealed class HistoryChoiceTests
 
         Assert.Equal(
             [
-                "WriteRecord: the history of orders-1, orders-2 is kept, as somebody has approved (what orders-0 stored goes)",
+                "WriteRecord: a user approved keeping the Raft history of orders-1, orders-2 (the data on orders-0 will be deleted)",
                 "DeleteMember 0",
-                "WriteRecord: orders-0 follows the history that is discarded and is removed",
+                "WriteRecord: orders-0 will be removed because its Raft history was discarded",
                 "RemoveMember 0",
                 "DeleteClaim 0",
             ],
@@ -141,9 +141,9 @@ public sealed class HistoryChoiceTests
         var behind = Forced with { Record = Forced.Record! with { Reached = new(2, 2420) } };
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(departure, behind));
 
-        Assert.Contains("are at index 1000, and the record knows of 2420", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Matches("at Raft index 1000, .* recorded index 2420", blocked.By.Reason);
         Assert.Matches(
-            "^Bring the others back; or if those that answer were forced .* keeps the history of orders-0, orders-1 ",
+            "^Recover the other members\\. If the responding members .* keeps the history of orders-0, orders-1 ",
             blocked.By.Remediation
         );
         Assert.Equal(Annotation(Forced, 1), blocked.By.Remediation.Split('"')[1]);
@@ -178,7 +178,7 @@ public sealed class HistoryChoiceTests
             Record = edited.Record! with { Intent = new EtcdIntent.Remove(1, three.Members[1].Entry!.Id, RemovalReason.Discarded) },
         };
         Assert.Equal(
-            "WriteRecord: orders-1 stays: that it is discarded is approved no longer",
+            "WriteRecord: keeping orders-1 because the approval to discard it was withdrawn",
             Brief(Scene.Next(Scene.Desired(3), removing))
         );
     }

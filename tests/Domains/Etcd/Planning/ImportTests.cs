@@ -27,29 +27,29 @@ public sealed class ImportTests
         ["one does not answer"] = (
             Scene.Foreign(3).WithForeign(1, m => m with { Endpoint = new EndpointLive.Unreachable(true) }),
             "import-unreachable",
-            "shop-1 does not answer this operator at http://shop-1.shop:2379"
+            "no response from shop-1 at http://shop-1.shop:2379"
         ),
-        ["another version"] = (Scene.Foreign(3, "3.5.15"), "import-unsuitable", "shop-0 runs etcd 3.5.15, and spec.version is 3.5.16"),
+        ["another version"] = (Scene.Foreign(3, "3.5.15"), "import-unsuitable", "shop-0 runs etcd 3.5.15, but spec.version is 3.5.16"),
         ["a learner"] = (
             Listed(entry => entry with { IsLearner = true }),
             "import-unsuitable",
             "the member at http://shop-0.shop:2380 is still joining"
         ),
         ["one that has never started"] = (Listed(entry => entry with { Name = "" }), "import-unsuitable", "is still joining"),
-        ["peers over TLS"] = (Listed(entry => entry with { PeerUrl = "https://shop-0.shop:2380" }), "import-unsuitable", "over TLS"),
+        ["peers over TLS"] = (Listed(entry => entry with { PeerUrl = "https://shop-0.shop:2380" }), "import-unsuitable", "peer TLS"),
         ["a cluster that another document makes"] = (
             Listed(entry => entry with { PeerUrl = "http://carts-0-0.carts-peers.shop.svc:2380" }),
             "import-unsuitable",
-            "its members are those of cluster etcd/shop/carts"
+            "cluster etcd/shop/carts"
         ),
-        ["an alarm"] = (Says(status => status with { Alarms = ["NOSPACE"] }), "import-unsuitable", "the alarm NOSPACE"),
-        ["authentication"] = (Says(status => status with { NeedsUser = true }), "import-unsuitable", "its authentication is on"),
+        ["an alarm"] = (Says(status => status with { Alarms = ["NOSPACE"] }), "import-unsuitable", "NOSPACE alarm"),
+        ["authentication"] = (Says(status => status with { NeedsUser = true }), "import-unsuitable", "authentication enabled"),
         ["authentication that tells nothing"] = (
             Scene.Foreign(1).WithForeign(0, m => m with { Endpoint = new EndpointLive.Closed(true) }),
             "import-unsuitable",
-            "its authentication is on"
+            "authentication enabled"
         ),
-        ["more data than the quota"] = (Says(status => status with { DbSizeBytes = 3L << 30 }), "import-unsuitable", "has stored 3072Mi"),
+        ["more data than the quota"] = (Says(status => status with { DbSizeBytes = 3L << 30 }), "import-unsuitable", "stores 3072Mi"),
     };
 
     public static TheoryData<string> Cases => [.. Hindrances.Keys];
@@ -103,9 +103,7 @@ public sealed class ImportTests
             ],
             steps
                 .Where(step => step is IGatedStep)
-                .Select(step =>
-                    step.Describe(Scene.Foreign(3)).Sentence.Replace(" of the cluster that is taken over; its etcd ends by itself", "")
-                )
+                .Select(step => step.Describe(Scene.Foreign(3)).Sentence.Split(',')[0])
         );
         Assert.Equal((ulong?)0xf, end.Record!.ClusterId);
         Assert.Null(end.Record.Import);
@@ -282,15 +280,16 @@ public sealed class ImportTests
 
         Assert.Equal(
             (
-                "3/3 healthy, taking over the etcd at http://shop.default.svc:2379, 1 of 3 joined",
-                "1 of 3 members have joined the etcd at http://shop.default.svc:2379; then shop-0, shop-1 leave"
+                "3/3 healthy, importing from http://shop.default.svc:2379 (new members joined: 1 of 3)",
+                "1 of 3 new members have joined the etcd cluster at http://shop.default.svc:2379. "
+                    + "Original members still to be removed: shop-0, shop-1"
             ),
             Status(joining)
         );
         Assert.Equal(
             (
-                "4/4 healthy, taking over the etcd at http://shop.default.svc:2379, 1 of its own to leave",
-                "All members have joined the etcd at http://shop.default.svc:2379; still to leave: shop-0"
+                "4/4 healthy, importing from http://shop.default.svc:2379 (source members left to remove: 1)",
+                "All new members have joined the etcd cluster at http://shop.default.svc:2379. Original members still to be removed: shop-0"
             ),
             Status(leaving)
         );

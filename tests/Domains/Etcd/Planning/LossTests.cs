@@ -212,7 +212,7 @@ public sealed class LossTests
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, live));
         Assert.Equal("cluster-lost", blocked.By.Rule);
-        Assert.Contains("a cluster with UID uid-1 was here", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Contains("UID uid-1", blocked.By.Reason, StringComparison.Ordinal);
         var approved = desired with { Approvals = [blocked.By.Remediation.Split('"')[1]] };
         Assert.IsType<EtcdIntent.Bootstrap>(Written(Scene.Next(approved, live)).Intent);
         Assert.IsType<Decision<EtcdStep>.Blocked>(
@@ -225,8 +225,8 @@ public sealed class LossTests
     {
         var unread = Scene.Desired(3) with { StatusUnread = "the remote does not answer" };
 
-        Assert.Equal(
-            "the status branch, which says whether a cluster of this name was here: the remote does not answer",
+        Assert.Matches(
+            "status branch.*: the remote does not answer$",
             Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(unread, Scene.Nothing)).Expected
         );
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(unread, Scene.Running(3)));

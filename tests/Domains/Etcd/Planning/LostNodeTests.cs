@@ -16,7 +16,7 @@ public sealed class LostNodeTests
         var blocked = Blocked(Five, lost);
 
         Assert.Equal("member-without-node", blocked.Rule);
-        Assert.StartsWith("orders-1, orders-3 do not run: its node node-2 is not ready", blocked.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("orders-1, orders-3 are not running: its node node-2 is not ready", blocked.Reason, StringComparison.Ordinal);
         var approved = Five with { RepositoryApprovals = [Digests(blocked)] };
         var fewest = 5;
         var after = Scene.Until(

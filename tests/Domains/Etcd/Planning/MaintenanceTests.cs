@@ -50,7 +50,7 @@ public sealed class MaintenanceTests
         Assert.Equal(["Defragment 2", "Defragment 0"], Steps(full));
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), Scene.AtRest(Scene.Desired(3), full)));
         Assert.Equal("no-space", blocked.By.Rule);
-        Assert.Contains("orders-1 cannot be defragmented", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Contains("failed on orders-1", blocked.By.Reason, StringComparison.Ordinal);
         Assert.Contains("no space left on device", blocked.By.Reason, StringComparison.Ordinal);
     }
 

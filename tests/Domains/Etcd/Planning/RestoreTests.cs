@@ -50,7 +50,7 @@ public sealed partial class RestoreTests
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(desired, end)).By;
         Assert.Equal("version-downgrade", blocked.Rule);
-        Assert.Contains("Give spec.version 3.7.1", blocked.Remediation, StringComparison.Ordinal);
+        Assert.Contains("spec.version to 3.7.1", blocked.Remediation, StringComparison.Ordinal);
         Assert.Null(end.Restore);
     }
 
@@ -287,8 +287,8 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData("tls", "spec.tls")]
     [InlineData("networkPolicy", "spec.networkPolicy")]
-    [InlineData("version", "is of etcd 3.5.16, and spec.version is 3.4.37")]
-    [InlineData("snapshot", "3.5 does not start on data of 3.6")]
+    [InlineData("version", "etcd 3.5.16, but spec.version is 3.4.37")]
+    [InlineData("snapshot", "3.5 cannot use data from etcd 3.6")]
     public void What_would_keep_the_new_life_from_beginning_is_refused_before_anything_stops(string change, string said)
     {
         var kept = new KeptSnapshot(Backup.File, change == "snapshot" ? new(3, 6, 14) : new(3, 5, 16));
@@ -516,7 +516,7 @@ public sealed partial class RestoreTests
         var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(approved, silent)).By;
 
         Assert.Equal("needs-approval", refused.Rule);
-        Assert.Contains("orders-3 has not answered", refused.Reason, StringComparison.Ordinal);
+        Assert.Contains("orders-3 did not respond", refused.Reason, StringComparison.Ordinal);
         var steps = Steps(
             desired with
             {
@@ -630,7 +630,7 @@ public sealed partial class RestoreTests
 
         var end = Scene.AtRest(approved, failed with { AskedSnapshot = "asked.db" });
 
-        Assert.Contains("written over snapshot-1.db", end.Record!.Answered!.Fault, StringComparison.Ordinal);
+        Assert.Contains("overwrite snapshot-1.db", end.Record!.Answered!.Fault, StringComparison.Ordinal);
     }
 
     /// <summary>Admission lets each step pass while a removal or a restart is announced.</summary>
@@ -699,7 +699,7 @@ public sealed partial class RestoreTests
 
         var reason = Scene.Next(Restoring(3, new(null, file)), running).Blocker!.Reason;
 
-        Assert.Equal(isTold, reason.Contains($"knows of no {file} there (it has kept: snapshot-1.db)", StringComparison.Ordinal));
+        Assert.Equal(isTold, reason.Contains($"{file} on that PVC (known snapshots: snapshot-1.db)", StringComparison.Ordinal));
     }
 
     /// <summary>A running cluster beside which the pod of an approved restore has ended.</summary>

@@ -168,7 +168,7 @@ public sealed class RolloutPolicyTests
             fact => fact.Path.EndsWith("terminationGracePeriodSeconds", StringComparison.Ordinal)
         );
         Assert.Equal(DriftClass.Intent, told.Class);
-        Assert.Contains("its rollout policy is Always", told.Action, StringComparison.Ordinal);
+        Assert.Contains("rollout policy is Always", told.Action, StringComparison.Ordinal);
         Assert.DoesNotContain(ObjectDrift.Compare(rendered, older, sameDesired: true), fact => fact.Reverts);
 
         older.Spec.Replicas = 0;

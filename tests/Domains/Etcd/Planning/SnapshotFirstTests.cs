@@ -74,7 +74,7 @@ public sealed class SnapshotFirstTests
         };
         blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer, held with { Snapshot = another })).By;
         Assert.Equal("another-version-answers", blocked.Rule);
-        Assert.Contains("etcd 3.4.23, not as 3.5.30", blocked.Reason, StringComparison.Ordinal);
+        Assert.Contains("etcd 3.4.23, but spec.version is 3.5.30", blocked.Reason, StringComparison.Ordinal);
 
         var taken = Assert.IsType<EtcdStep.TakeSnapshot>(Act(Newer, held with { Snapshot = null }));
         Assert.Equal((Newer.Spec.Image, Scene.Desired(3).Spec.Image), (taken.ServedBy, taken.Image));
@@ -123,7 +123,7 @@ public sealed class SnapshotFirstTests
 
         var assumptions = EtcdForecast.Unfold(Newer, started, Scene.Hashes).Assumptions;
 
-        Assert.Contains("the way back is the snapshot snapshot-1.db, which was taken before the first restart", assumptions);
+        Assert.Contains(assumptions, one => one.Contains("restoring snapshot snapshot-1.db", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -180,7 +180,7 @@ public sealed class TlsPlanningTests
         Assert.Equal(restarts, plan.Steps.Count(step => step.Kind == nameof(EtcdStep.UpdateMember)));
         Assert.Equal(
             overlap is null,
-            plan.Assumptions.Any(one => one.Contains("change over to the new authority within 90d", StringComparison.Ordinal))
+            plan.Assumptions.Any(one => one.Contains("new CA within 90d", StringComparison.Ordinal))
         );
     }
 
@@ -249,7 +249,7 @@ public sealed class TlsPlanningTests
         };
         Assert.All(AtRest(given, renewed).Certificates!.Members.Values, one => Assert.Equal("2", one.Serial));
         Assert.Contains(
-            "not valid for orders-2-0.orders-peers.default.svc.cluster.local, by",
+            "(missing: orders-2-0.orders-peers.default.svc.cluster.local)",
             decision.Blocker!.Reason,
             StringComparison.Ordinal
         );
