@@ -139,8 +139,8 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
-        Assert.StartsWith("**Done: 0 of 1 cluster as merged, 1 changed again since**", repository.Comment(7), StringComparison.Ordinal);
-        Assert.Contains("changed again by a later commit", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Done: 0 of 1 cluster updated, 1 superseded", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("| etcd/orders | superseded", repository.Comment(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -185,7 +185,7 @@ public sealed partial class AfterTheMergeTests
         Report(repository, Follow(repository, commit), ClusterPhase.Converged, "5/5 healthy");
         await repository.PassAsync();
 
-        Assert.StartsWith("**Done: 1 cluster as merged**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Done: 1 cluster updated**", repository.Comment(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -201,7 +201,7 @@ public sealed partial class AfterTheMergeTests
         await repository.PassAsync();
 
         Assert.StartsWith("**In progress: 0 of 1 cluster done**", repository.Comment(7), StringComparison.Ordinal);
-        Assert.Contains("under way", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("| etcd/orders | in progress |", repository.Comment(7), StringComparison.Ordinal);
     }
 
     /// <summary>Its report names the commit before the merge, since that is what it follows.</summary>
@@ -215,7 +215,7 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
-        Assert.Contains("waits [wave-not-begun]: it waits for the canary", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("[wave-not-begun]: it waits for the canary", repository.Comment(7), StringComparison.Ordinal);
         Assert.DoesNotContain("not yet observed", repository.Comment(7), StringComparison.Ordinal);
     }
 
@@ -255,11 +255,11 @@ public sealed partial class AfterTheMergeTests
             LeftOut = [SkippedResource.Create("rule.yaml:1", "PrometheusRule default/added", "refused")],
         };
         await repository.PassAsync();
-        Assert.StartsWith("**Waits: 1 of 1 cluster cannot go on", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
 
         repository.Clusters.Reports[converged.Cluster] = converged;
         await repository.PassAsync();
-        Assert.StartsWith("**Done: 1 cluster as merged**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Done: 1 cluster updated**", repository.Comment(7), StringComparison.Ordinal);
     }
 
     /// <summary>Nothing of it is followed, whatever the good documents beside it do.</summary>
@@ -274,13 +274,13 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
-        Assert.StartsWith("**Waits: 1 document with an error", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Waiting: 1 invalid manifest", repository.Comment(7), StringComparison.Ordinal);
         Assert.Contains("other.yaml:6:9", repository.Comment(7), StringComparison.Ordinal);
         var corrected = repository.Git.Commit("Corrected", (Other, ReviewedRepository.Document(1, "other")));
         await repository.FollowAsync();
         Follow(repository, corrected);
         await repository.PassAsync();
-        Assert.StartsWith("**Done: 1 cluster as merged**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.StartsWith("**Done: 1 cluster updated**", repository.Comment(7), StringComparison.Ordinal);
     }
 
     /// <summary>The review has named the window, so nothing is worse than it was.</summary>
@@ -299,8 +299,8 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
-        Assert.Contains("waits [maintenance-window]: the next window opens at 22:00", repository.Comment(7), StringComparison.Ordinal);
-        Assert.DoesNotContain("worse", repository.Comment(7).Split("<details>")[0], StringComparison.Ordinal);
+        Assert.Contains("waiting [maintenance-window]: the next window opens at 22:00", repository.Comment(7), StringComparison.Ordinal);
+        Assert.DoesNotContain("riskier", repository.Comment(7).Split("<details>")[0], StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -313,7 +313,7 @@ public sealed partial class AfterTheMergeTests
         await repository.PassAsync();
 
         Assert.StartsWith(
-            "**Done: 0 of 1 cluster as merged, 1 left to other shards of the operator**",
+            "**Done: 0 of 1 cluster updated, 1 handled by other operator shards**",
             repository.Comment(7),
             StringComparison.Ordinal
         );

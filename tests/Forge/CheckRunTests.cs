@@ -58,7 +58,8 @@ public sealed class CheckRunTests : IDisposable
         Assert.All(run.Lines, line => Assert.Equal((File, 7, "failure"), (line.Path, line.Line, line.Level)));
         Assert.All(run.Lines, line => Assert.DoesNotContain("\u202e", line.Message, StringComparison.Ordinal));
         Assert.Contains(run.Lines, line => line.Message.StartsWith("spec.version: ", StringComparison.Ordinal));
-        Assert.StartsWith("Errors: 2, warnings: 0. The operator's [comment](https://github.com/", run.Summary, StringComparison.Ordinal);
+        Assert.StartsWith("Errors: 2, warnings: 0.", run.Summary, StringComparison.Ordinal);
+        Assert.Contains("[comment](https://github.com/", run.Summary, StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -82,7 +83,7 @@ public sealed class CheckRunTests : IDisposable
         var run = Assert.Single(repository.Forge.Checks.All);
         Assert.Equal((200, 200), (run.Lines.Count, run.Lines.Distinct().Count()));
         Assert.Contains("Errors: 230, warnings: 0.", run.Summary, StringComparison.Ordinal);
-        Assert.Contains("200 are shown on their lines, 30 are not", run.Summary, StringComparison.Ordinal);
+        Assert.Contains("200 annotations (30 omitted)", run.Summary, StringComparison.Ordinal);
     }
 
     [GitHubFact]

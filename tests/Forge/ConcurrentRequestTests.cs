@@ -52,8 +52,8 @@ public sealed class ConcurrentRequestTests : IDisposable
         var denied = await Assert.ThrowsAsync<ForgeException>(() => refused);
         Assert.Equal((ForgeErrorKind.RateLimited, Now.AddMinutes(2)), (asked.Kind, asked.RetryAt));
         Assert.Equal((ForgeErrorKind.Auth, Now.AddMinutes(1)), (denied.Kind, denied.RetryAt));
-        Assert.Contains("less often", asked.Message, StringComparison.Ordinal);
-        Assert.Contains("does not accept the token", denied.Message, StringComparison.Ordinal);
+        Assert.Contains("rate limit", asked.Message, StringComparison.Ordinal);
+        Assert.Contains("rejected the token", denied.Message, StringComparison.Ordinal);
 
         // The next one meets the pause that ends later, whichever came first.
         var next = await Assert.ThrowsAsync<ForgeException>(() => SendAsync("c"));

@@ -58,10 +58,10 @@ public sealed class ConfigurationTests : IDisposable
         Assert.All(
             (string[])
                 [
-                    "forge: 'sourceforge'",
+                    "forge: unknown Git provider 'sourceforge'",
                     "refs/tags/v1",
-                    "api: 'http://forge.example/'",
-                    "repository: 'clusters'",
+                    "api: cannot safely send a token to 'http://forge.example/'",
+                    "repository: invalid repository name 'clusters'",
                     "tokenFile: missing",
                     "interval",
                 ],

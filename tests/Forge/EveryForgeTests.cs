@@ -61,7 +61,7 @@ public sealed class EveryForgeTests
 
         await repository.PassAsync();
 
-        Assert.Contains("Live state is not shown: the branch is in another repository", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("Live state is not shown: the pull request is from a fork", repository.Comment(7), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -64,16 +64,16 @@ public sealed partial class ForgeSeamTests : IDisposable
         );
 
         pulls.Repository = "clusters";
-        Assert.Equal("at.repository: 'clusters' is not of the form GROUP/…/NAME", Assert.Single(Errors()));
+        Assert.Equal("at.repository: invalid repository name 'clusters'. Use GROUP/…/NAME", Assert.Single(Errors()));
         pulls.Repository = "";
         repository.Url = "/srv/git/clusters.git";
         Assert.Contains(
-            "give api, such as https://forge.example/api/v4/, and repository, as GROUP/…/NAME",
+            "'api' (for example, https://forge.example/api/v4/) and 'repository' (GROUP/…/NAME)",
             Assert.Single(Errors()),
             StringComparison.Ordinal
         );
         (pulls.Repository, pulls.Api, pulls.App) = ("group/clusters", "https://forge.example/api/v4/", new() { Id = "1" });
-        Assert.StartsWith("at.app.id: a forge of kind nesting has no apps", Assert.Single(Errors()), StringComparison.Ordinal);
+        Assert.StartsWith("at.app.id: apps are not supported for nesting", Assert.Single(Errors()), StringComparison.Ordinal);
 
         IEnumerable<string> Errors() => PullRequestValidation.Errors(repository, pulls, "at", kinds);
     }
@@ -88,7 +88,7 @@ public sealed partial class ForgeSeamTests : IDisposable
             Repository = "a/b",
         };
         Assert.Contains(
-            "known: github, gitlab, gitea",
+            "github, gitlab, gitea",
             Assert.Throws<ArgumentException>(() => ForgeFactory.Open(options, TimeProvider.System)).Message,
             StringComparison.Ordinal
         );

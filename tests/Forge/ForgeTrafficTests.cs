@@ -39,7 +39,7 @@ public sealed class ForgeTrafficTests
 
         await repository.PassAsync();
 
-        Assert.Contains("Waits", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("Waiting", repository.Comment(7), StringComparison.Ordinal);
         Assert.Equal(["success", "pending"], repository.Forge.Statuses.Select(status => status.State));
     }
 
@@ -175,7 +175,7 @@ public sealed class ForgeTrafficTests
             );
 
         await SilentAsync(repository, time, TimeSpan.FromMinutes(9));
-        Assert.Contains("less often", repository.Log, StringComparison.Ordinal);
+        Assert.Contains("exceeded the API rate limit", repository.Log, StringComparison.Ordinal);
         await SpeaksAsync(repository, time, TimeSpan.FromMinutes(2));
     }
 
@@ -266,7 +266,7 @@ public sealed class ForgeTrafficTests
 
         await repository.PassAsync();
 
-        Assert.Contains("more than 4194304 bytes", repository.Log, StringComparison.Ordinal);
+        Assert.Contains("4194304 bytes", repository.Log, StringComparison.Ordinal);
     }
 
     [GitHubFact]

@@ -79,7 +79,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
         var error = Assert.IsType<PollResult.Failed>(await mirror.PollAsync(Token)).Error;
         var refused = Forge.InstallationToken!;
         var requests = _server!.Requests;
-        Assert.Contains("the GitHub App 4711 (installation 1) did not get in", error.Message, StringComparison.Ordinal);
+        Assert.Contains("authentication failed for the GitHub App 4711 (installation 1)", error.Message, StringComparison.Ordinal);
         Assert.Contains("contents: read", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(refused, error.Message, StringComparison.Ordinal);
 
@@ -113,9 +113,9 @@ public sealed class GitAsAppTests : IAsyncLifetime
 
     [Theory]
     [Tier(Tier.Long)]
-    [InlineData("url: 'git@github.com:acme/clusters.git', sshKeyFile: /dev/null, knownHostsFile: /dev/null", "over https alone")]
-    [InlineData("url: 'http://git.example/acme/clusters.git'", "over https alone")]
-    [InlineData("url: 'https://github.com/acme/clusters.git', tokenFile: /dev/null", "has a tokenFile as well")]
+    [InlineData("url: 'git@github.com:acme/clusters.git', sshKeyFile: /dev/null, knownHostsFile: /dev/null", "only over HTTPS")]
+    [InlineData("url: 'http://git.example/acme/clusters.git'", "only over HTTPS")]
+    [InlineData("url: 'https://github.com/acme/clusters.git', tokenFile: /dev/null", "the repository's tokenFile")]
     public void What_the_token_cannot_serve_is_refused(string remote, string reason)
     {
         var errors = Assert.Throws<ConfigurationException>(() => Read(remote, "https://api.github.com/", useForGit: true)).Errors;

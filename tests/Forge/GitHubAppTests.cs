@@ -77,6 +77,6 @@ public sealed class GitHubAppTests
         await repository.PassAsync();
 
         Assert.Empty(repository.Forge.Comments);
-        Assert.Contains("does not accept", repository.Log, StringComparison.Ordinal);
+        Assert.Contains("rejected the GitHub App", repository.Log, StringComparison.Ordinal);
     }
 }

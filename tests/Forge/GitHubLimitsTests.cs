@@ -119,7 +119,7 @@ public sealed class GitHubLimitsTests : IDisposable
 
         var error = await Assert.ThrowsAsync<ForgeException>(() => Open("clusters", "one").CommentAsync(1, "a", Token));
 
-        Assert.Contains("out of the archive", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Unarchive", error.Message, StringComparison.Ordinal);
     }
 
     private GitHubForge Open(string repository, string secret, bool isApp = false)

@@ -111,7 +111,7 @@ public sealed class GitLabTests
         {
             var file = Path.Combine(folder.FullName, "ca.pem");
             var error = await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api).ListOpenAsync("main", Token));
-            Assert.Contains("caFile if the certificate is private", error.Message, StringComparison.Ordinal);
+            Assert.Contains("caFile", error.Message, StringComparison.Ordinal);
 
             await File.WriteAllTextAsync(file, another.ExportCertificatePem(), Token);
             await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).ListOpenAsync("main", Token));

@@ -56,7 +56,7 @@ public sealed class GiteaServerTests
 
         await repository.PassAsync();
 
-        const string Outside = "Live state is not shown: the branch is in another repository";
+        const string Outside = "Live state is not shown: the pull request is from a fork";
         Assert.Contains(Outside, repository.Comment(1), StringComparison.Ordinal);
         Assert.Contains("Safe", repository.Comment(3), StringComparison.Ordinal);
         Assert.Empty(gitea.OwnComments(4));

@@ -9,7 +9,7 @@ internal static partial class GoldenComments
     /// <summary>Compares to the letter; UPDATE_GOLDEN=1 writes the file.</summary>
     public static void Matches(string file, string comment)
     {
-        var actual = Time().Replace(Head().Replace(comment, "/blob/HEAD/"), "as of NOW;");
+        var actual = Time().Replace(Head().Replace(comment, "/blob/HEAD/"), "as of NOW");
         var path = Checkout.File("tests", "Forge", "golden-comments", file);
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
         {
@@ -24,6 +24,6 @@ internal static partial class GoldenComments
     [GeneratedRegex("/blob/(?:HEAD)?[0-9a-f]+/", RegexOptions.CultureInvariant)]
     private static partial Regex Head();
 
-    [GeneratedRegex("as of [0-9-]+ [0-9:]+ UTC;", RegexOptions.CultureInvariant)]
+    [GeneratedRegex("as of [0-9-]+ [0-9:]+ UTC", RegexOptions.CultureInvariant)]
     private static partial Regex Time();
 }

@@ -21,7 +21,7 @@ public sealed partial class HeldBranchTests
             await ReviewAsync(repository, 1, Cluster("c", 5)),
             StringComparison.Ordinal
         );
-        Assert.Equal("No cluster is changed", await ReviewAsync(repository, 2, Cluster("a", 3), Cluster("b", 3)));
+        Assert.Equal("No clusters are affected", await ReviewAsync(repository, 2, Cluster("a", 3), Cluster("b", 3)));
         Assert.StartsWith(
             "Needs approval: 2 clusters",
             await ReviewAsync(repository, 3, ("README.md", "Read me")),

@@ -20,7 +20,7 @@ public sealed class LettingGoTests
 
         var status = Assert.Single(repository.Forge.Statuses);
         Assert.Equal("success", status.State);
-        Assert.StartsWith("Stops managing 1 of 2 clusters, left running; and ", status.Description, StringComparison.Ordinal);
+        Assert.Matches(@"^Stops managing 1 of 2 clusters.* keep running.* \d+ step", status.Description);
     }
 
     [GitHubFact]
@@ -32,7 +32,7 @@ public sealed class LettingGoTests
         await repository.PassAsync();
 
         Assert.Contains(
-            "a cluster cannot be renamed: etcd/renamed is a new one and begins empty; etcd/orders keeps running with its data",
+            "etcd/renamed is created as a new, empty cluster. etcd/orders keeps running with its data",
             repository.Comment(7),
             StringComparison.Ordinal
         );
@@ -41,6 +41,7 @@ public sealed class LettingGoTests
     [GitHubFact]
     public async Task More_than_may_change_at_once_are_held_and_not_safe()
     {
+        const string Excess = "at the same time, which exceeds the limit of 2 (limits.clustersChangedAtOnce)";
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Limit = 2;
         string[] names = ["a", "b", "c"];
@@ -53,12 +54,12 @@ public sealed class LettingGoTests
 
         Assert.Equal(
             [
-                ("pending", "Needs approval: 3 clusters are changed at once, more than 2"),
-                ("pending", "Needs approval: 3 clusters are no longer defined at once, more than 2"),
+                ("pending", $"Needs approval: 3 clusters are changed {Excess}"),
+                ("pending", $"Needs approval: 3 clusters are removed from Git {Excess}"),
             ],
             repository.Forge.Statuses.Select(status => (status.State, status.Description))
         );
-        Assert.Contains("put the annotation gitops-operator.dev/approve", repository.Comment(8), StringComparison.Ordinal);
+        Assert.Contains("annotation gitops-operator.dev/approve", repository.Comment(8), StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -78,7 +79,7 @@ public sealed class LettingGoTests
         var comment = repository.Comment(7);
         Assert.StartsWith("**Safe", comment, StringComparison.Ordinal);
         Assert.Contains(
-            "- wave 1 of 2 (canary): etcd/b; the next begins when all of them have been healthy for 10m\n"
+            "- wave 1 of 2 (canary): etcd/b. The next wave starts when every cluster in this wave has been healthy for 10m\n"
                 + "- wave 2 of 2 (rest): etcd/a, etcd/c\n",
             comment,
             StringComparison.Ordinal

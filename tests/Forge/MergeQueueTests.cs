@@ -57,7 +57,7 @@ public sealed class MergeQueueTests
         await repository.PassAsync();
 
         Assert.Empty(repository.Forge.Statuses);
-        Assert.DoesNotContain("cannot be reviewed", repository.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("cannot review", repository.Log, StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -75,7 +75,7 @@ public sealed class MergeQueueTests
 
         Assert.Contains("Safe", repository.Comment(7), StringComparison.Ordinal);
         Assert.Single(repository.Forge.Requests, request => request.Contains("/matching-refs/", StringComparison.Ordinal));
-        Assert.Contains("merge queue cannot be read", repository.Log, StringComparison.Ordinal);
+        Assert.Contains("cannot read the merge queue", repository.Log, StringComparison.Ordinal);
     }
 
     [GitHubFact]

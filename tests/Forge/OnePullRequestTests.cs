@@ -24,7 +24,7 @@ public sealed class OnePullRequestTests
         Assert.Equal(1, Attempts(repository));
         Assert.Single(repository.Forge.CommentsBy(GitHubStandIn.Login, 8));
         Assert.Equal(2, repository.Forge.Statuses.Count);
-        Assert.Contains("pull request 7 is locked", repository.Log, StringComparison.Ordinal);
+        Assert.Contains("locked pull request 7", repository.Log, StringComparison.Ordinal);
 
         repository.Forge.Pulls[7]["locked"] = false;
         repository.Forge.Before = _ => null;
@@ -33,9 +33,9 @@ public sealed class OnePullRequestTests
     }
 
     [GitHubTheory]
-    [InlineData(403, "Resource not accessible by personal access token", "permissions")]
+    [InlineData(403, "Resource not accessible by personal access token", "write permission")]
     [InlineData(422, "Validation failed", "Validation failed")]
-    [InlineData(500, "oops", "an error of its own")]
+    [InlineData(500, "oops", "server error (HTTP 500)")]
     public async Task A_comment_that_is_refused_is_tried_less_and_less_often_while_the_others_are_reviewed(
         int status,
         string message,
@@ -69,7 +69,7 @@ public sealed class OnePullRequestTests
         repository.Forge.Before = request => request.Method == "PATCH" ? new(422, """{"message":"Validation failed"}""", []) : null;
 
         await PassesAsync(repository, 3);
-        Assert.Contains("pull request 8 cannot be reviewed", repository.Log, StringComparison.Ordinal);
+        Assert.Contains("cannot review pull request 8", repository.Log, StringComparison.Ordinal);
 
         repository.Forge.Before = _ => null;
         await PassesAsync(repository, 5);
@@ -88,7 +88,7 @@ public sealed class OnePullRequestTests
         await repository.PassAsync();
 
         Assert.Equal(asked, repository.Forge.Requests.Count);
-        Assert.Contains("less often", repository.Log, StringComparison.Ordinal);
+        Assert.Contains("exceeded the API rate limit", repository.Log, StringComparison.Ordinal);
     }
 
     [GitHubFact]

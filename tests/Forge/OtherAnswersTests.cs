@@ -11,16 +11,16 @@ public sealed class OtherAnswersTests
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
 
     [Theory]
-    [InlineData(200, "<html>Are you a robot?</html>", "check pullRequests.api")]
-    [InlineData(200, "null", "check pullRequests.api")]
-    [InlineData(200, """{"message": 7}""", "check pullRequests.api")]
-    [InlineData(301, "", "it has moved")]
-    [InlineData(401, "no", "does not accept the token")]
+    [InlineData(200, "<html>Are you a robot?</html>", "response. Check pullRequests.api")]
+    [InlineData(200, "null", "response. Check pullRequests.api")]
+    [InlineData(200, """{"message": 7}""", "response. Check pullRequests.api")]
+    [InlineData(301, "", "has moved")]
+    [InlineData(401, "no", "rejected the token")]
     [InlineData(403, """{"message":"token does not have at least one of required scope(s)"}""", "required scope(s)")]
-    [InlineData(404, "<html></html>", "check pullRequests.repository")]
-    [InlineData(423, """{"message":"archived"}""", "the repository is archived")]
-    [InlineData(429, "Retry later", "asks to be called less often")]
-    [InlineData(502, "<html></html>", "an error of its own")]
+    [InlineData(404, "<html></html>", "Check that pullRequests.repository")]
+    [InlineData(423, """{"message":"archived"}""", "repository is archived")]
+    [InlineData(429, "Retry later", "rate limit")]
+    [InlineData(502, "<html></html>", "server error (HTTP 502)")]
     public async Task Each_is_told_as_what_it_is_and_nothing_is_written(int status, string body, string told)
     {
         foreach (var forge in (IForgeStandIn[])[await GiteaStandIn.StartAsync(), await GitLabStandIn.StartAsync()])

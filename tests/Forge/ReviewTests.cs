@@ -85,7 +85,7 @@ public sealed partial class ReviewTests
         var status = Assert.Single(repository.Forge.Statuses);
         Assert.Equal("success", status.State);
         Assert.StartsWith(
-            "Cannot be undone: restart orders-0 with 3.5.30: the point of no return",
+            "Cannot be undone: restart orders-0 with 3.5.30, which irreversibly raises the cluster version",
             status.Description,
             StringComparison.Ordinal
         );
@@ -150,7 +150,7 @@ public sealed partial class ReviewTests
         await repository.PassAsync();
 
         Assert.Equal(["success", "failure"], repository.Forge.Statuses.Select(status => status.State));
-        Assert.StartsWith("Refused: 1 document would", repository.Forge.Statuses.Last().Description, StringComparison.Ordinal);
+        Assert.StartsWith("Refused: 1 manifest would", repository.Forge.Statuses.Last().Description, StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -265,7 +265,7 @@ public sealed partial class ReviewTests
         await repository.PassAsync();
 
         Assert.Equal(
-            ("success", "No cluster is changed"),
+            ("success", "No clusters are affected"),
             (repository.Forge.Statuses.Single().State, repository.Forge.Statuses.Single().Description)
         );
         Assert.Empty(repository.Forge.Comments);
@@ -282,7 +282,7 @@ public sealed partial class ReviewTests
         await repository.PassAsync();
 
         // The branch lacks the other cluster, the merge does not: it is not taken for one that goes.
-        Assert.DoesNotContain("other", repository.Comment(7), StringComparison.Ordinal);
+        Assert.DoesNotContain("etcd/other", repository.Comment(7), StringComparison.Ordinal);
         Assert.Contains("1 of 2 clusters", repository.Comment(7), StringComparison.Ordinal);
     }
 
@@ -355,7 +355,7 @@ public sealed partial class ReviewTests
         await repository.PassAsync();
 
         Assert.Equal("failure", Assert.Single(repository.Forge.Statuses).State);
-        Assert.Contains("a symbolic link is not followed", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("entry-symlink", repository.Comment(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]
@@ -415,7 +415,7 @@ public sealed partial class ReviewTests
         var status = Assert.Single(repository.Forge.Statuses);
         Assert.Equal("pending", status.State);
         Assert.StartsWith("Needs approval: 1 of 1 changed cluster", status.Description, StringComparison.Ordinal);
-        Assert.Contains("**Once it is approved**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("**After approval**", repository.Comment(7), StringComparison.Ordinal);
         Golden(repository, 7, head, "needs-approval.md");
     }
 
@@ -456,7 +456,7 @@ public sealed partial class ReviewTests
 
         var comment = Assert.Single(repository.Forge.CommentsBy(GitHubStandIn.Login, 7))["body"]!.GetValue<string>();
         Assert.InRange(comment.Length, 50_000, 65_536);
-        Assert.Contains("of 201 clusters are left out", comment, StringComparison.Ordinal);
+        Assert.Matches(@"omitted for \d+ of 201 clusters", comment);
         Assert.True(comment.IndexOf("etcd/orders", StringComparison.Ordinal) < comment.IndexOf("etcd/c000", StringComparison.Ordinal));
         Assert.Equal(comment.Split("<details>").Length, comment.Split("</details>").Length);
     }
@@ -486,7 +486,7 @@ public sealed partial class ReviewTests
         await repository.PassAsync();
 
         Assert.Equal("success", Assert.Single(repository.Forge.Statuses).State);
-        Assert.Contains("1 error that the target branch has already", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("target branch already has 1 error", repository.Comment(7), StringComparison.Ordinal);
     }
 
     private static string Upgraded(int size, string version) =>

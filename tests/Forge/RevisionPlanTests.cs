@@ -23,8 +23,8 @@ public sealed partial class RevisionPlanTests
             Links()
                 .Replace(repository.Comment(7), "$1")
                 .Replace(
-                    "the branch is in another repository, whose author may not write to this one",
-                    "only the documents were asked for",
+                    "the pull request is from a fork, so its author might not have write access to this repository",
+                    "--documents-only was specified",
                     StringComparison.Ordinal
                 ),
             output

@@ -260,7 +260,7 @@ public sealed class ClusterLoopTests
         loop.Desire("x");
 
         await ExpectAsync("0+1", "window");
-        Assert.Equal("its window is closed; and something else is missing", last!.Blocker!.Reason);
+        Assert.Equal("its window is closed. In addition, something else is missing", last!.Blocker!.Reason);
         Assert.Equal("It resumes automatically then. Provide it", last.Blocker.Remediation);
         Assert.Equal(["restart at 1"], last.Remaining);
     }
@@ -498,8 +498,8 @@ public sealed class ClusterLoopTests
     }
 
     [Theory]
-    [InlineData("1", PlanVerdict.Waits, "Waits [not-yet]: its wave has not begun")]
-    [InlineData("2", PlanVerdict.Changes, "git says something newer, and its wave has not begun")]
+    [InlineData("1", PlanVerdict.Waits, "Waiting [not-yet]: its wave has not begun")]
+    [InlineData("2", PlanVerdict.Changes, "not been applied yet: its wave has not begun")]
     public async Task A_plan_never_says_that_all_is_done_while_a_newer_document_waits(string wanted, PlanVerdict verdict, string text)
     {
         await using var loop = Start((_, _) => Task.FromResult(1), (_, _) => new Converged(), _ => Done);
@@ -610,7 +610,7 @@ public sealed class ClusterLoopTests
             stepLimit: TimeSpan.FromMilliseconds(20)
         );
         loop.Desire("7");
-        await ExpectAsync("failed: NumberStep did not come to an end within 0 s");
+        await ExpectAsync("failed: step NumberStep timed out after 0 s");
     }
 
     /// <summary>Such as the defragmentation of a large database.</summary>

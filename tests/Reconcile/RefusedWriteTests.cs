@@ -8,7 +8,7 @@ namespace GitOpsOperator.Reconcile.Tests;
 public sealed class RefusedWriteTests
 {
     [Theory]
-    [InlineData(404, "namespaces \\\"shop\\\" not found", "namespace-missing", "there is no namespace shop")]
+    [InlineData(404, "namespaces \\\"shop\\\" not found", "namespace-missing", "namespace shop does not exist")]
     [InlineData(
         403,
         "pods \\\"a\\\" is forbidden: exceeded quota: few",
@@ -28,16 +28,16 @@ public sealed class RefusedWriteTests
     [InlineData(
         422,
         "ValidatingAdmissionPolicy 'own' with binding 'own' denied request: the Secret a is not for these pods",
-        "message of the policy"
+        "admission policy or webhook"
     )]
-    [InlineData(403, "admission webhook \\\"own\\\" denied the request: no team", "message of the policy")]
-    [InlineData(403, "pods is forbidden: User \\\"a\\\" cannot create resource \\\"pods\\\"", "that right")]
+    [InlineData(403, "admission webhook \\\"own\\\" denied the request: no team", "admission policy or webhook")]
+    [InlineData(403, "pods is forbidden: User \\\"a\\\" cannot create resource \\\"pods\\\"", "missing permission")]
     [InlineData(403, "User \\\"a\\\" cannot impersonate resource \\\"serviceaccounts\\\"", "gitops-operator check --config")]
-    [InlineData(422, "Pod \\\"a\\\" is invalid: spec.containers: Required value", "named field")]
+    [InlineData(422, "Pod \\\"a\\\" is invalid: spec.containers: Required value", "rejected field")]
     [InlineData(
         500,
         "failed to create typed patch object (a/b; apps/v1, Kind=StatefulSet): .spec: duplicate entries for key",
-        "named field"
+        "rejected field"
     )]
     public void What_helps_depends_on_who_refuses(int code, string message, string remediation) =>
         Assert.Contains(remediation, RefusedWrite.By(Refused(code, message), "shop")!.Remediation, StringComparison.Ordinal);

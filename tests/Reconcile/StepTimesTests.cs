@@ -18,14 +18,14 @@ public sealed class StepTimesTests
     public void A_review_says_for_how_long_fewer_failures_are_tolerated_once_it_is_known()
     {
         var times = new StepTimes(_time);
-        Assert.Contains("tolerates no failure during 2 of 2 steps", Comment(times), StringComparison.Ordinal);
+        Assert.Contains("tolerates no failures during 2 of 2 steps", Comment(times), StringComparison.Ordinal);
 
         Restart(times, "orders-0", TimeSpan.FromSeconds(50));
         Restart(times, "orders-1", TimeSpan.FromSeconds(70));
         times.End(Orders);
 
-        Assert.Contains("tolerates no failure for about 2 min", Comment(times), StringComparison.Ordinal);
-        Assert.Contains("takes about 2 min", Comment(times), StringComparison.Ordinal);
+        Assert.Contains("tolerates no failures for about 2 min", Comment(times), StringComparison.Ordinal);
+        Assert.Contains("duration: about 2 min", Comment(times), StringComparison.Ordinal);
     }
 
     [Fact]

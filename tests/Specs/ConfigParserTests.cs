@@ -36,10 +36,10 @@ public sealed class ConfigParserTests
         Assert.Equal(expected + "\n", ConfigWriter.Write((ConfigMapping)ConfigParser.Parse(text)!));
 
     [Theory]
-    [InlineData("a: [", "is not well-formed YAML (line 2, column 1)")]
-    [InlineData("password: \"hunter2\n", "is not well-formed YAML (line 1, column 11)")]
-    [InlineData("? [a]\n: b", "has a key that is no text")]
-    [InlineData("x: &a [*a, {? *a : 1}]", "has a key that is no text")]
+    [InlineData("a: [", "is not valid YAML (line 2, column 1)")]
+    [InlineData("password: \"hunter2\n", "is not valid YAML (line 1, column 11)")]
+    [InlineData("? [a]\n: b", "has a key that is not a string")]
+    [InlineData("x: &a [*a, {? *a : 1}]", "has a key that is not a string")]
     public void What_cannot_be_read_is_refused_without_a_word_of_it(string text, string reason)
     {
         var refusal = Assert.Throws<InvalidDataException>(() => ConfigParser.Parse(text)).Message;

@@ -31,7 +31,7 @@ public sealed class DocumentReaderTests
         Assert.Equal(["a", "c"], state.Documents.Select(document => document.Key.Name));
         var finding = Assert.Single(state.Findings);
         Assert.StartsWith(
-            "a.yaml:12:1: error: spec: cannot be read: FormatException: no\\u{000A}number; ",
+            "a.yaml:12:1: error: spec: internal error while reading the manifest: FormatException: no\\u{000A}number. ",
             finding.ToString(),
             StringComparison.Ordinal
         );
@@ -49,10 +49,10 @@ public sealed class DocumentReaderTests
         Assert.Empty(state.Documents);
         Assert.Equal(
             [
-                "a.yaml:1:1: error: metadata.name: etcd/orders is defined also at b/c.yaml:2:1; neither is taken until one of "
-                    + "them is removed [defined-twice]",
-                "b/c.yaml:2:1: error: metadata.name: etcd/orders is defined also at a.yaml:1:1; neither is taken until one of "
-                    + "them is removed [defined-twice]",
+                "a.yaml:1:1: error: metadata.name: etcd/orders is also defined at b/c.yaml:2:1. All definitions are rejected until "
+                    + "you remove the duplicates [defined-twice]",
+                "b/c.yaml:2:1: error: metadata.name: etcd/orders is also defined at a.yaml:1:1. All definitions are rejected until "
+                    + "you remove the duplicates [defined-twice]",
             ],
             state.Findings.Select(finding => finding.ToString())
         );
@@ -132,7 +132,7 @@ public sealed class DocumentReaderTests
         ]);
 
         Assert.Equal([Documents.Etcd("orders"), new("redis", "default", "orders")], state.Documents.Select(document => document.Key));
-        Assert.EndsWith("did you mean \"Redis\"? [unknown-kind]", Assert.Single(state.Findings).ToString(), StringComparison.Ordinal);
+        Assert.EndsWith("Did you mean \"Redis\"? [unknown-kind]", Assert.Single(state.Findings).ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

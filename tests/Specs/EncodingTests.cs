@@ -21,7 +21,7 @@ public sealed class EncodingTests
 
         Assert.Empty(state.Documents);
         Assert.Equal(
-            "a.yaml:19:6: error: byte 0xE9 is not UTF-8; save the file as UTF-8 [not-utf8]",
+            "a.yaml:19:6: error: invalid UTF-8 at byte 0xE9. Save the file as UTF-8 [not-utf8]",
             Assert.Single(state.Findings).ToString()
         );
     }
@@ -31,7 +31,7 @@ public sealed class EncodingTests
     {
         var state = Documents.Read(Documents.File("a.yaml", [0x61, 0xE2, 0x82]));
         Assert.Equal(
-            "a.yaml:1:2: error: byte 0xE2 is not UTF-8; save the file as UTF-8 [not-utf8]",
+            "a.yaml:1:2: error: invalid UTF-8 at byte 0xE2. Save the file as UTF-8 [not-utf8]",
             Assert.Single(state.Findings).ToString()
         );
     }

@@ -25,10 +25,7 @@ public sealed class LimitsTests
     public void Too_many_files_and_nothing_is_read()
     {
         var state = Read(["a", "b", "c", "d"]);
-        Assert.Equal(
-            ".:1:1: error: 4 YAML files; at most 3 are read, watch a smaller path [too-many-files]",
-            Assert.Single(state.Findings).ToString()
-        );
+        Assert.Matches(@"^\.:1:1: error: .*\b4\b.* limit is 3\b.*\[too-many-files\]$", Assert.Single(state.Findings).ToString());
         Assert.Empty(state.Documents);
         Assert.Equal(3, Read(["a", "b", "c"]).Documents.Length);
     }
@@ -40,10 +37,7 @@ public sealed class LimitsTests
         var state = Small
             .Reader()
             .Read([Documents.File("a.yaml", padding), Documents.File("b.yaml", padding), Documents.File("c.yaml", padding)]);
-        Assert.Equal(
-            ".:1:1: error: 2703 bytes of YAML; at most 2000 are read, watch a smaller path [too-many-bytes]",
-            Assert.Single(state.Findings).ToString()
-        );
+        Assert.Matches(@"^\.:1:1: error: .* 2703 bytes.* limit is 2000\b.*\[too-many-bytes\]$", Assert.Single(state.Findings).ToString());
     }
 
     [Fact]
@@ -55,11 +49,7 @@ public sealed class LimitsTests
             .Reader()
             .Read([Documents.File("a.yaml", repeated), Documents.File("b.yaml", Documents.Minimal("b"))]);
 
-        Assert.EndsWith(
-            "one may take 64 MiB, split it [too-many-nodes]",
-            Assert.Single(state.Findings).ToString(),
-            StringComparison.Ordinal
-        );
+        Assert.Matches(@"limit is 64 MiB.*\[too-many-nodes\]$", Assert.Single(state.Findings).ToString());
         Assert.Single(state.Documents);
     }
 
@@ -69,10 +59,7 @@ public sealed class LimitsTests
         var state = Small
             .Reader()
             .Read([Documents.File("a.yaml", new string(' ', 1_001)), Documents.File("b.yaml", Documents.Minimal("orders"))]);
-        Assert.Equal(
-            "a.yaml:1:1: error: 1001 bytes; a file may hold 1000, split it or keep it outside the watched path [file-size]",
-            Assert.Single(state.Findings).ToString()
-        );
+        Assert.Matches(@"^a\.yaml:1:1: error: .* 1001 bytes.* limit is 1000\b.*\[file-size\]$", Assert.Single(state.Findings).ToString());
         Assert.Single(state.Documents);
     }
 

@@ -55,7 +55,7 @@ public sealed class PolicyTests
             passes,
             "deletion-not-allowed",
             "spec.deleteVolumes",
-            "volumes may not be deleted",
+            "delete volumes",
             $"{Documents.Minimal("orders").TrimEnd('\n')}\n  {spec}\n"
         );
 

@@ -96,7 +96,7 @@ public sealed class CredentialTests : IDisposable
 
         var error = Expect.Is<StatusWriteResult.Failed>(await branch.WriteAsync(Status(), Token)).Error;
 
-        Assert.Contains("Take it out of the archive, or set writeBack to false", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Unarchive the repository, or set writeBack to false", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Theory]
-    [InlineData(null, "cannot be read")]
+    [InlineData(null, "Cannot read the token file")]
     [InlineData("\n", "is empty")]
     [InlineData("one\ntwo", "more than one line")]
     public async Task A_token_file_that_cannot_serve_is_named(string? content, string part)
@@ -218,7 +218,7 @@ public sealed class CredentialTests : IDisposable
         {
             var error = Error(await mirror.PollAsync(Token));
             Assert.True(error.Kind == SyncErrorKind.Unreachable, error.ToString());
-            Assert.Contains("certificate", error.Message, StringComparison.Ordinal);
+            Assert.Contains("caFile", error.Message, StringComparison.Ordinal);
         }
 
         var relative = Path.GetRelativePath(Environment.CurrentDirectory, authority);

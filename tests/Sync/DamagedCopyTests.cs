@@ -138,8 +138,8 @@ public sealed class DamagedCopyTests : IDisposable
         for (var poll = 0; poll < 3; poll++)
         {
             var failed = Expect.Is<PollResult.Failed>(await mirror.PollAsync(Token));
-            Assert.Contains("damaged", failed.Error.Message, StringComparison.Ordinal);
-            Assert.Contains("no repository was found", failed.Error.Message, StringComparison.Ordinal);
+            Assert.Contains("is corrupt", failed.Error.Message, StringComparison.Ordinal);
+            Assert.Contains("repository not found", failed.Error.Message, StringComparison.Ordinal);
         }
 
         Directory.Move(_repository.Bare + ".away", _repository.Bare);

@@ -22,7 +22,7 @@ public sealed class GitProgramTests : IDisposable
         File.Move(_repository.Program("exec git \"$@\""), Path.GetFullPath(name));
         try
         {
-            Assert.Contains("could not be started", (await FailAsync(name)).Message, StringComparison.Ordinal);
+            Assert.Contains($"cannot start {name}", (await FailAsync(name)).Message, StringComparison.Ordinal);
         }
         finally
         {
@@ -36,7 +36,7 @@ public sealed class GitProgramTests : IDisposable
         var error = await FailAsync(_repository.Program("echo git version 2.25.1"));
 
         Assert.Equal(SyncErrorKind.Local, error.Kind);
-        Assert.Contains("too old (2.25): install git 2.32 or newer", error.Message, StringComparison.Ordinal);
+        Assert.Contains("2.25 is too old. Install Git 2.32", error.Message, StringComparison.Ordinal);
     }
 
     /// <summary>curl would send the login that a .netrc in the home folder has for the host.</summary>

@@ -171,7 +171,7 @@ public sealed class NetworkFaultTests : IDisposable
         var error = Error(await mirror.PollAsync(Token));
 
         Assert.True(error.Kind == SyncErrorKind.Auth, error.ToString());
-        Assert.Contains("were not accepted", error.Message, StringComparison.Ordinal);
+        Assert.Contains("authentication failed", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("parser", error.Message, StringComparison.Ordinal);
     }
 
@@ -187,8 +187,8 @@ public sealed class NetworkFaultTests : IDisposable
         for (var second = 0; second < 1800; second += 5)
         {
             var message = Error(await mirror.PollAsync(Token)).Message;
-            Assert.Contains("cannot serve now", message, StringComparison.Ordinal);
-            Assert.DoesNotContain("rules of the branch", message, StringComparison.Ordinal);
+            Assert.Contains("temporarily unavailable", message, StringComparison.Ordinal);
+            Assert.DoesNotContain("branch protection rules", message, StringComparison.Ordinal);
             time.Advance(TimeSpan.FromSeconds(5));
         }
 
@@ -259,7 +259,7 @@ public sealed class NetworkFaultTests : IDisposable
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl }, network);
         var error = Error(await mirror.PollAsync(Token));
         Assert.Equal(SyncErrorKind.Local, error.Kind);
-        Assert.Contains("install git", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Install Git", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

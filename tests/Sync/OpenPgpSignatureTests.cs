@@ -72,19 +72,19 @@ public sealed class OpenPgpSignatureTests : IDisposable
         var two = Signed("two", $"{subkey}!");
         Assert.Equal(two, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
 
-        await RefusedAsync(mirror, Signed("three", other), $"it is signed by the OpenPGP key {other[^16..]}, which");
+        await RefusedAsync(mirror, Signed("three", other), $"{other[^16..]} is not listed");
         Assert.Equal(two, mirror.Revision);
 
         Config("commit.gpgsign", "false");
-        await RefusedAsync(mirror, _repository.Commit("four", ("a.yaml", "a: 4\n")), "it is not signed");
+        await RefusedAsync(mirror, _repository.Commit("four", ("a.yaml", "a: 4\n")), "signature is missing");
         var five = Signed("five", ours);
-        await RefusedAsync(mirror, Push(Raw(five) + " and more\n"), "its signature is not of this commit");
+        await RefusedAsync(mirror, Push(Raw(five) + " and more\n"), "does not match the signed content");
         var lines = Raw(five).Split('\n').ToList();
         lines.RemoveAt(lines.FindIndex(line => line.Contains("BEGIN PGP", StringComparison.Ordinal)) + 3);
-        await RefusedAsync(mirror, Push(string.Join('\n', lines) + "\n"), "its signature is not of this commit");
+        await RefusedAsync(mirror, Push(string.Join('\n', lines) + "\n"), "does not match the signed content");
 
         await File.AppendAllTextAsync(Path.Combine(Home, "gpg.conf"), "digest-algo SHA1\nweak-digest MD5\n", Token);
-        await RefusedAsync(mirror, Signed("six", ours), "its signature is of a digest that can be forged (Sha1)");
+        await RefusedAsync(mirror, Signed("six", ours), "weak hash algorithm (Sha1)");
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
         await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
         using var mirror = Open();
 
-        await RefusedAsync(mirror, _repository.Git(_repository.Work, "rev-parse", "HEAD"), "which is revoked");
+        await RefusedAsync(mirror, _repository.Git(_repository.Work, "rev-parse", "HEAD"), "has been revoked");
     }
 
     /// <summary>Also where the commit was made while it counted: whoever has an old key could say so.</summary>
@@ -118,7 +118,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
 
         _time.Advance(TimeSpan.FromDays(3));
         using var later = Open();
-        await RefusedAsync(later, commit, $"it is signed by the OpenPGP key {ours[^16..]}, which has expired on ");
+        await RefusedAsync(later, commit, $"{ours[^16..]} expired on ");
 
         // Its new export is added to the old one.
         Gpg("--quick-set-expire", ours, "30d");
@@ -166,9 +166,9 @@ public sealed class OpenPgpSignatureTests : IDisposable
         await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
         Point(one);
         using var later = Open();
-        await RefusedAsync(later, one, $"it is signed by the OpenPGP key {ending[^16..]}, which has expired on ");
+        await RefusedAsync(later, one, $"{ending[^16..]} expired on ");
         Point(two);
-        await RefusedAsync(later, two, $"it is signed by the OpenPGP key {revoked[^16..]}, which is revoked");
+        await RefusedAsync(later, two, $"{revoked[^16..]} has been revoked");
         Point(three);
         Assert.Equal(three, Expect.Is<PollResult.Unchanged>(await later.PollAsync(Token)).Revision);
     }
@@ -201,7 +201,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
         var commit = Push(unsigned.Insert(unsigned.IndexOf("\n\n", StringComparison.Ordinal), $"\ngpgsig {signature}"));
         using var mirror = Open();
 
-        await RefusedAsync(mirror, commit, $"{subkey[^16..]}, a subkey that was not made for signing");
+        await RefusedAsync(mirror, commit, $"{subkey[^16..]} is a subkey without the signing capability");
     }
 
     /// <summary>Whoever can add to a key that is published adds a subkey of his own.</summary>
@@ -237,7 +237,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
         var error = Expect.Is<PollResult.Failed>(await mirror.PollAsync(Token)).Error;
 
         Assert.Equal(SyncErrorKind.Local, error.Kind);
-        Assert.Contains($"{Keys} has no OpenPGP key", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"{Keys} contains no OpenPGP keys", error.Message, StringComparison.Ordinal);
     }
 
     private static MemoryStream AsStream(string text) => new(Encoding.ASCII.GetBytes(text));

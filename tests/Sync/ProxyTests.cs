@@ -55,7 +55,7 @@ public sealed class ProxyTests
 
         var note = ProxyChoice.NoteOnIgnored(new("https://git.example/a"), configured, variables.GetValueOrDefault);
 
-        Assert.Equal(isSaid, note.Contains("was not used", StringComparison.Ordinal));
+        Assert.Equal(isSaid, note.Contains("was ignored", StringComparison.Ordinal));
         Assert.DoesNotContain("hush", note, StringComparison.Ordinal);
     }
 

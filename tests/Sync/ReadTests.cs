@@ -258,7 +258,7 @@ public sealed class ReadTests : IDisposable
         }
 
         var damaged = Assert.ThrowsAny<IOException>(() => mirror.ReadFiles(revision));
-        Assert.Contains("fetched anew by itself", damaged.Message, StringComparison.Ordinal);
+        Assert.Contains("rebuilds the mirror", damaged.Message, StringComparison.Ordinal);
         Assert.Equal(new PollResult.Unchanged(revision), await mirror.PollAsync(Token));
         Expect.Is<RevisionFiles.Read>(mirror.ReadFiles(revision));
     }

@@ -168,7 +168,7 @@ public sealed class RefTests : IDisposable
         var error = Expect.Is<PollResult.Failed>(await mirror.PollAsync(Token)).Error;
 
         Assert.Equal(SyncErrorKind.Unsupported, error.Kind);
-        Assert.Contains("names a tree or a file, and no commit", error.Message, StringComparison.Ordinal);
+        Assert.Contains("tree or file instead of a commit", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]

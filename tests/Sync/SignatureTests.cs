@@ -31,10 +31,10 @@ public sealed class SignatureTests : IDisposable
         Assert.Equal(good, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
 
         _repository.Git(_repository.Work, "config", "commit.gpgsign", "false");
-        await RefusedAsync(mirror, Commit("two"), "it is not signed", good);
+        await RefusedAsync(mirror, Commit("two"), "signature is missing", good);
 
         await SignAsync("theirs", isNamed: false);
-        await RefusedAsync(mirror, Commit("three"), "it is signed by the ED25519 key SHA256:", good);
+        await RefusedAsync(mirror, Commit("three"), "signing key (ED25519 key SHA256:", good);
 
         // Whoever signs the tip has seen what is below it.
         await SignAsync("new", isNamed: true);
@@ -62,13 +62,13 @@ public sealed class SignatureTests : IDisposable
 
         using var mirror = Open();
 
-        await RefusedAsync(mirror, forged, "its signature is not of this commit", followed: null);
+        await RefusedAsync(mirror, forged, "does not match the signed content", followed: null);
     }
 
     [Theory]
-    [InlineData("-----BEGIN PGP SIGNATURE-----\n \n iQEz\n -----END PGP SIGNATURE-----", "verify.openPgpKeys names none")]
-    [InlineData("-----BEGIN SSH SIGNATURE-----\n AAAA\n -----END SSH SIGNATURE-----", "its signature is not of this commit")]
-    [InlineData("-----BEGIN SSH SIGNATURE-----", "its signature is not of this commit")]
+    [InlineData("-----BEGIN PGP SIGNATURE-----\n \n iQEz\n -----END PGP SIGNATURE-----", "verify.openPgpKeys is not set")]
+    [InlineData("-----BEGIN SSH SIGNATURE-----\n AAAA\n -----END SSH SIGNATURE-----", "does not match the signed content")]
+    [InlineData("-----BEGIN SSH SIGNATURE-----", "does not match the signed content")]
     public async Task What_only_looks_like_a_signature_is_refused(string signature, string reason)
     {
         await SignAsync("ours", isNamed: true);
@@ -126,9 +126,9 @@ public sealed class SignatureTests : IDisposable
         foreach (
             var (tag, reason) in (KeyValuePair<string, string>[])
                 [
-                    new("v2", "it is not signed."),
-                    new("v3", "it is not signed; of its tag: it is signed by the ED25519 key SHA256:"),
-                    new("v4", "it is not signed."),
+                    new("v2", "signature is missing. No changes"),
+                    new("v3", "signature is missing. The tag also failed verification: the signing key (ED25519 key SHA256:"),
+                    new("v4", "signature is missing. No changes"),
                 ]
         )
         {
@@ -174,7 +174,7 @@ public sealed class SignatureTests : IDisposable
         using (var after = Open())
         {
             Assert.Null(after.Revision);
-            await RefusedAsync(after, bad, "it is not signed", followed: null);
+            await RefusedAsync(after, bad, "signature is missing", followed: null);
             await SignAsync("ours", isNamed: true);
             good = Commit("three");
             Expect.Is<PollResult.Advanced>(await after.PollAsync(Token));
@@ -200,7 +200,7 @@ public sealed class SignatureTests : IDisposable
         mirror.Recall(good);
         Assert.Null(mirror.Revision);
 
-        await RefusedAsync(mirror, bad, "it is not signed", good);
+        await RefusedAsync(mirror, bad, "signature is missing", good);
     }
 
     [Fact]

@@ -65,7 +65,7 @@ public sealed class SignedStatusTests : IDisposable
 
         var error = Expect.Is<StatusWriteResult.Failed>(await WriteAsync(branch, "one")).Error;
 
-        Assert.Contains($"the key in {Key} cannot sign (", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"cannot sign with the key in {Key} (", error.Message, StringComparison.Ordinal);
         Assert.Contains("statusAuthor.signingKeyFile", error.Message, StringComparison.Ordinal);
         Assert.Equal("", Bare("for-each-ref"));
         await NewKeyAsync();

@@ -48,7 +48,7 @@ public sealed class SlowTransferTests : IDisposable
 
         var error = Expect.Is<PollResult.Failed>(result).Error;
         Assert.Equal(SyncErrorKind.TimedOut, error.Kind);
-        Assert.Contains("nothing more came for 30 s after \"", error.Message, StringComparison.Ordinal);
+        Assert.Contains("no data for 30 s (last progress: \"", error.Message, StringComparison.Ordinal);
         TestContext.Current.SendDiagnosticMessage("{0}", error.Message);
         Assert.True(took >= TimeSpan.FromSeconds(30), $"{took}");
     }
@@ -63,7 +63,7 @@ public sealed class SlowTransferTests : IDisposable
 
         var error = Expect.Is<PollResult.Failed>(result).Error;
         Assert.Equal(SyncErrorKind.TimedOut, error.Kind);
-        Assert.Contains("600 s were not enough; it was at \"Receiving: ", error.Message, StringComparison.Ordinal);
+        Assert.Contains("timed out after 600 s (last progress: \"Receiving: ", error.Message, StringComparison.Ordinal);
         Assert.True(took >= TimeSpan.FromSeconds(600), $"{took}");
     }
 

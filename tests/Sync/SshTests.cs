@@ -110,7 +110,7 @@ public sealed class SshTests : IDisposable
         );
         var notFound = Error(await missing.PollAsync(Token));
         Assert.Equal(SyncErrorKind.NotFound, notFound.Kind);
-        Assert.Contains("home folder begins with ~/", notFound.Message, StringComparison.Ordinal);
+        Assert.Contains("start with ~/", notFound.Message, StringComparison.Ordinal);
 
         var options = Options(server);
         await server.DisposeAsync();
@@ -142,7 +142,7 @@ public sealed class SshTests : IDisposable
 
         Assert.True(error.Kind == SyncErrorKind.Local, error.ToString());
         Assert.Contains("cannot run ssh", error.Message, StringComparison.Ordinal);
-        Assert.Contains("install git 2.32 or newer, and ssh", error.Message, StringComparison.Ordinal);
+        Assert.Contains("require an SSH client", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -35,7 +35,7 @@ public sealed class BodyReaderTests
         var running = reader.RunAsync(stop.Token);
 
         await Eventually.TrueAsync(() => arrived.Contains("good"), "the second object is read", Token);
-        Assert.Contains("default/broken cannot be read", $"{reader.Age}", StringComparison.Ordinal);
+        Assert.Contains("cannot read default/broken", $"{reader.Age}", StringComparison.Ordinal);
         reader.Forget(new("default", "broken"));
         await Eventually.TrueAsync(() => reader.Age is null, "the view is current again", Token);
         await stop.CancelAsync();

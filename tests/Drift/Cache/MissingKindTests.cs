@@ -109,7 +109,7 @@ public sealed class MissingKindTests
 
         Assert.Equal(
             [LogLevel.Warning, LogLevel.Information, LogLevel.Warning],
-            log.Lines.Where(line => line.Text.StartsWith("PodDisruptionBudget of policy: ", StringComparison.Ordinal))
+            log.Lines.Where(line => line.Text.Contains("PodDisruptionBudget in API group policy", StringComparison.Ordinal))
                 .Select(line => line.Level)
         );
     }

@@ -9,10 +9,10 @@ public sealed class NodeStatesTests
     [InlineData("""{"type":"Ready","status":"True"}""", null)]
     [InlineData(
         """{"type":"Ready","status":"Unknown","reason":"NodeStatusUnknown","lastTransitionTime":"2026-01-02T03:04:05Z"}""",
-        "its node node-2 has not been ready since 2026-01-02 03:04 UTC: NodeStatusUnknown"
+        "node node-2 has not been ready since 2026-01-02 03:04 UTC: NodeStatusUnknown"
     )]
-    [InlineData("""{"type":"Ready","status":"False","reason":"KubeletNotReady"}""", "its node node-2 is not ready: KubeletNotReady")]
-    [InlineData("""{"type":"DiskPressure","status":"False"}""", "its node node-2 has never said that it is ready")]
+    [InlineData("""{"type":"Ready","status":"False","reason":"KubeletNotReady"}""", "node node-2 is not ready: KubeletNotReady")]
+    [InlineData("""{"type":"DiskPressure","status":"False"}""", "node node-2 has never reported a Ready condition")]
     public Task What_a_node_says_of_itself_is_believed(string condition, string? reason) =>
         SaysAsync(
             $$$"""{"kind":"Node","apiVersion":"v1","metadata":{"name":"node-2"},"status":{"conditions":[{{{condition}}}]} }""",
@@ -21,11 +21,11 @@ public sealed class NodeStatesTests
         );
 
     [Theory]
-    [InlineData(HttpStatusCode.NotFound, "its node node-2 is not in the cluster any more")]
-    [InlineData(HttpStatusCode.Forbidden, "whether its node node-2 is there is not known, since this operator may not get nodes")]
+    [InlineData(HttpStatusCode.NotFound, "node node-2 no longer exists")]
+    [InlineData(HttpStatusCode.Forbidden, "cannot check node node-2: the operator does not have permission to get nodes")]
     [InlineData(
         HttpStatusCode.ServiceUnavailable,
-        "whether its node node-2 is there is not known: Operation returned an invalid status code 'ServiceUnavailable', response body {}"
+        "cannot check node node-2: Operation returned an invalid status code 'ServiceUnavailable', response body {}"
     )]
     public Task A_node_that_cannot_be_asked_for_is_not_taken_for_ready(HttpStatusCode code, string reason) => SaysAsync("{}", code, reason);
 

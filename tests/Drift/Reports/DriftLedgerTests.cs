@@ -56,12 +56,12 @@ public sealed class DriftLedgerTests
 
         Assert.False(Assert.Single(ledger.Take([Replicas])).Reverts);
         Assert.Contains(
-            "the other owner is hpa",
+            "field manager hpa",
             Assert.Single(ledger.Entries, entry => entry.CuredAt is null).Action,
             StringComparison.Ordinal
         );
 
-        Assert.Equal("tried again after 1 min", Assert.Single(ledger.Entries, entry => entry.CuredAt is null).When);
+        Assert.Equal("retrying after 1 min", Assert.Single(ledger.Entries, entry => entry.CuredAt is null).When);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class DriftLedgerTests
         foreach (var minutes in new[] { 1, 2, 4, 8, 16, 32, 60, 60 })
         {
             Assert.False(Assert.Single(ledger.Take([Replicas])).Reverts, $"the pause of {minutes} min begins");
-            Assert.Equal($"tried again after {minutes} min", ledger.Entries[0].When);
+            Assert.Equal($"retrying after {minutes} min", ledger.Entries[0].When);
             time.Now += TimeSpan.FromMinutes(minutes) - TimeSpan.FromSeconds(1);
             Assert.False(Assert.Single(ledger.Take([Replicas])).Reverts, $"within {minutes} min");
             time.Now += TimeSpan.FromSeconds(1);
@@ -143,7 +143,7 @@ public sealed class DriftLedgerTests
             time.Now += TimeSpan.FromSeconds(pause - 1);
             Assert.False(Assert.Single(ledger.Take([Replicas])).Reverts, $"within {pause}");
             var entry = Assert.Single(ledger.Entries);
-            Assert.Equal(("could not be reverted: it is somebody else's", $"tried again after {pause} s"), (entry.Action, entry.When));
+            Assert.Equal(("could not be reverted: it is somebody else's", $"retrying after {pause} s"), (entry.Action, entry.When));
             time.Now += TimeSpan.FromSeconds(1);
         }
 

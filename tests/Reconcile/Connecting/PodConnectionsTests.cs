@@ -13,14 +13,17 @@ namespace GitOpsOperator.Reconcile.Tests.Connecting;
 /// <summary>What a command says of members that it asks through an API server, by what that answers.</summary>
 public sealed class PodConnectionsTests
 {
-    private const string Node = "the API server does not reach the kubelet of pod default/a-0 (502); see whether its node is ready";
+    private const string Node = "the API server cannot reach the kubelet for pod default/a-0 (HTTP 502). Check that the pod's node";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(403, "this account may not forward ports of pods in namespace default; grant it get and create on pods/portforward")]
-    [InlineData(404, "there is no pod default/a-0; run the command again")]
-    [InlineData(400, "the API server answered 400 to port-forwarding to pod default/a-0; see whether everything between")]
+    [InlineData(
+        403,
+        "this account does not have permission to port-forward to pods in namespace default. Grant get and create on pods/portforward"
+    )]
+    [InlineData(404, "pod default/a-0 does not exist. Run the command again")]
+    [InlineData(400, "the API server rejected port forwarding to pod default/a-0 (HTTP 400). Check that all proxies")]
     [InlineData(502, Node)]
     public async Task Why_a_member_is_not_reached_is_said_with_what_to_do(int code, string words)
     {
@@ -31,7 +34,7 @@ public sealed class PodConnectionsTests
         await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(connections, "a-0"));
 
         var error = Assert.Throws<CommandException>(connections.EnsureReached);
-        Assert.StartsWith($"a-0.a.default.svc:2379 is not reached from here: {words}", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"cannot reach a-0.a.default.svc:2379: {words}", error.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Where others are reached it is its node that is gone, and the member is silent.</summary>
@@ -46,7 +49,7 @@ public sealed class PodConnectionsTests
         Assert.Equal("served", await AskAsync(connections, "a-1"));
 
         connections.EnsureReached();
-        Assert.Equal("a-0 does not answer, reached through the API server", connections.NoteOnSilent(["a-0"]));
+        Assert.Equal("a-0 does not respond to requests forwarded through the API server", connections.NoteOnSilent(["a-0"]));
         Assert.Null(connections.NoteOnSilent([]));
     }
 

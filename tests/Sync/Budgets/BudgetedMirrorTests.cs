@@ -117,7 +117,7 @@ public sealed class BudgetedMirrorTests : IDisposable
             Expect.Is<PollResult.Failed>(await first.PollAsync(Token)).Error,
         ];
 
-        Assert.All(errors, error => Assert.Contains($"commit {huge[..12]} has 17 MiB", error?.Message, StringComparison.Ordinal));
+        Assert.All(errors, error => Assert.Contains($"commit {huge[..12]} is 17 MiB", error?.Message, StringComparison.Ordinal));
         Assert.False(first.Has(huge));
         _first.Git(_first.Bare, "update-ref", "refs/heads/main", main);
         _first.Commit("Goes on", ("a.yaml", "2"));

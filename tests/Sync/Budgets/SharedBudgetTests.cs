@@ -60,8 +60,8 @@ public sealed class SharedBudgetTests
         _budget["orders"].Claim().Set(120 * Mebibyte);
 
         Assert.Equal(
-            "limits.diskBytes leaves this repository 30 MiB of disk for it; the repository holds 120 MiB, "
-                + "and its share is 100 MiB of 800 MiB",
+            "only 30 MiB of the disk budget (limits.diskBytes) is available. The repository uses 120 MiB, "
+                + "and its guaranteed share is 100 MiB of 800 MiB",
             _budget["orders"].Describe(_budget["orders"].Room)
         );
     }
