@@ -98,7 +98,7 @@ public sealed class AlertmanagerTests
             StatusPath,
             "a finding on bad.yaml",
             text =>
-                text.Contains("AlertmanagerConfig default/bad is left out", StringComparison.Ordinal)
+                text.Contains("AlertmanagerConfig default/bad is skipped", StringComparison.Ordinal)
                 && text.Contains("phase: Converged", StringComparison.Ordinal),
             Token
         );

@@ -101,7 +101,7 @@ public sealed class AuthTests
         // In plain text nobody is a user, so nobody could switch authentication off.
         Assert.Equal("with users", await run.CopyAsync("open", "{file: snapshot-1.db, claim: orders-snapshots}", "/shared", Token));
 
-        var anew = run.UntilHeardAsync("as etcd lists them", Token);
+        var anew = run.UntilHeardAsync(["rebuilding the missing record"], Token);
         await run.KubectlAsync(["delete", "configmap", "orders-record"], Token);
         await anew;
         Assert.NotEqual(0, await CodeAsync(run, "orders-tls-0", ["get", "/shared"]));

@@ -40,7 +40,7 @@ public sealed partial class DeletionTests
         );
         await run.UntilAsync(
             "deleted, volumes kept",
-            status => status is { Phase: "Converged", Summary: "deleted, its volumes are kept" },
+            status => status is { Phase: "Converged", Summary: "deleted, volumes retained" },
             cancellationToken
         );
         Assert.Equal("", await LeftAsync("statefulsets,pods,services,poddisruptionbudgets"));
@@ -53,7 +53,7 @@ public sealed partial class DeletionTests
         Assert.Empty(account.History.Lost(account.Stored));
 
         // Killed when it is half done: what is left to do is read from what is there.
-        var half = run.UntilHeardAsync("delete the objects of orders-1", cancellationToken);
+        var half = run.UntilHeardAsync("delete the StatefulSet and boot ConfigMap of orders-1", cancellationToken);
         await run.CommitAsync(
             3,
             version,
@@ -67,7 +67,7 @@ public sealed partial class DeletionTests
         var gone = await run.UntilAsync("deleted", status => status is { Phase: "Converged", Summary: "deleted" }, cancellationToken);
         Assert.Equal("", await LeftAsync("statefulsets,pods,services,poddisruptionbudgets,persistentvolumeclaims"));
         Assert.Equal(
-            "members orders-0, orders-1, orders-2; volumes data-orders-0-0, data-orders-1-0, data-orders-2-0",
+            "Deleted members: orders-0, orders-1, orders-2. Deleted volumes: data-orders-0-0, data-orders-1-0, data-orders-2-0",
             Assert.Single(gone.Conditions, condition => condition.Type == "Deleted").Message
         );
 

@@ -35,7 +35,7 @@ public sealed partial class DisconnectedVotersTests
         var commit = await run.CommitSizeAsync(5, Token);
         var told = await run.UntilAsync(
             "why no member is taken",
-            status => status.CurrentStep?.Contains("so etcd takes no new member", StringComparison.Ordinal) is true,
+            status => status.CurrentStep?.Contains("voting members to reconnect", StringComparison.Ordinal) is true,
             Token
         );
         TestContext.Current.TestOutputHelper?.WriteLine(told.CurrentStep!);

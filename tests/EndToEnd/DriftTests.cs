@@ -18,7 +18,7 @@ public sealed class DriftTests
         var reporting = await run.CommitAsync(3, version, cancellationToken, "  mode: report");
         await run.ConvergedAsync(reporting, 3, cancellationToken);
         await run.StartWriterAsync(cancellationToken);
-        Assert.Contains("as desired", await run.OperatorAsync(["diff"], cancellationToken), StringComparison.Ordinal);
+        Assert.Contains("matches the desired state", await run.OperatorAsync(["diff"], cancellationToken), StringComparison.Ordinal);
 
         await ChangeMembersAsync(
             run,
@@ -36,7 +36,7 @@ public sealed class DriftTests
                 text.Contains("stray.example", StringComparison.Ordinal)
                 && Entry(text, "StatefulSet/orders-1", "spec.replicas").Contains("manager: kubectl", StringComparison.Ordinal)
                 && Entry(text, "Service/orders-client", "managed-by")
-                    .Contains("unknown (not recorded by the API), first seen ", StringComparison.Ordinal),
+                    .Contains("unknown (not recorded by the API server), first seen ", StringComparison.Ordinal),
             cancellationToken
         );
         Assert.DoesNotContain("manager", Entry(seen, "etcd/members", ""), StringComparison.Ordinal);
@@ -76,7 +76,7 @@ public sealed class DriftTests
             await run.KubectlAsync(["get", "service", "orders-client", "-o", "jsonpath={.metadata.labels}"], cancellationToken),
             StringComparison.Ordinal
         );
-        Assert.Contains("as desired", await run.OperatorAsync(["diff"], cancellationToken), StringComparison.Ordinal);
+        Assert.Contains("matches the desired state", await run.OperatorAsync(["diff"], cancellationToken), StringComparison.Ordinal);
         var account = await run.AccountAsync(cancellationToken);
         Assert.Empty(account.History.Lost(account.Stored));
     }
@@ -129,7 +129,7 @@ public sealed class DriftTests
     private static string Finalizers(params string[] names) => JsonSerializer.Serialize(new { metadata = new { finalizers = names } });
 
     private static bool IsWithoutActor(string entry) =>
-        entry.Contains("unknown (not recorded by the API), first seen ", StringComparison.Ordinal)
+        entry.Contains("unknown (not recorded by the API server), first seen ", StringComparison.Ordinal)
         && !entry.Contains("manager:", StringComparison.Ordinal);
 
     /// <summary>Retries the change, because etcd rejects it until the member has been connected to its peers for five seconds.</summary>

@@ -16,7 +16,7 @@ public sealed partial class EphemeralTests
 
         await run.KubectlAsync(["delete", "pod", "orders-1-0", "orders-2-0", "--force", "--grace-period=0"], Token);
         var gone = await run.UntilAsync("what is gone", status => status.Blocked?.Rule == "ephemeral-data-gone", Token);
-        Assert.Contains("orders-1, orders-2 lost their data with their pods", gone.Blocked!.Reason, StringComparison.Ordinal);
+        Assert.Contains("orders-1, orders-2 lost all data", gone.Blocked!.Reason, StringComparison.Ordinal);
 
         var approved = await CommitAsync(run, $", annotations: {{{Approval().Match(gone.Blocked.Remediation).Value}}}");
         await run.ConvergedAsync(approved, 3, Token);

@@ -15,7 +15,7 @@ public sealed class FailedUpgradeTests
 
     /// <summary>It is started on a copy of the data first.</summary>
     [Theory]
-    [InlineData(1, Mislabelled, "another-version-answers", "answers as etcd 3.4.")]
+    [InlineData(1, Mislabelled, "another-version-answers", "contains etcd 3.4.")]
     [InlineData(3, NowhereToBeFound, "version-does-not-start", "3.5.97")]
     public Task A_version_that_does_not_start_reaches_no_member(int size, string version, string rule, string why) =>
         StopsAsync(size, version, "", rule, why, reached: 0);

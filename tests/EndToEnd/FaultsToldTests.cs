@@ -50,25 +50,25 @@ public sealed class FaultsToldTests
             seen = await SeenPlaces.LookAsync(run, Token);
         } while (await RestartsAsync(run) != restarts);
 
-        const string Waits = "orders-1 to answer again";
-        const string Lost = "orders-1 is lost: does not answer";
+        const string Waits = "orders-1 to respond again";
+        const string Lost = "orders-1 is lost: does not respond";
         foreach (var place in (string[])["status CLUSTER", "explain", "page"])
         {
-            Says(seen, place, "etcd/orders", " Progressing ", "2/3 healthy, orders-1 is not", $"waiting for {Waits} ", Lost);
-            Says(seen, place, "orders-1 was lost ", "It continues automatically");
+            Says(seen, place, "etcd/orders", " Progressing ", "2/3 healthy, orders-1 is unhealthy", $"waiting for {Waits} ", Lost);
+            Says(seen, place, "orders-1 was lost ", "continues automatically");
         }
 
-        Says(seen, "plan", $"waits for {Waits}", "Remediation: It resumes automatically");
+        Says(seen, "plan", $"waiting for {Waits}", "Remediation: The operator resumes automatically");
         foreach (var place in Lines)
         {
-            Says(seen, place, "2/3 healthy, orders-1 is not", $"waiting for {Waits}");
+            Says(seen, place, "2/3 healthy, orders-1 is unhealthy", $"waiting for {Waits}");
         }
 
-        Says(seen, "kubectl get", "phase: Progressing", "since: \"", $"currentStep: waiting for {Waits}", "because: does not answer");
+        Says(seen, "kubectl get", "phase: Progressing", "since: \"", $"currentStep: waiting for {Waits}", "because: does not respond");
         Says(seen, "kubectl describe", "Events:", $"Warning MemberLost", Lost);
         Says(seen, "Events", "Warning MemberLost", Lost);
         Says(seen, "status branch", "phase: Progressing since: ", $"currentStep: waiting for {Waits}", "lastIncident: member: orders-1");
-        Says(seen, "commits", $"2/3 healthy, orders-1 is not; {Lost}");
+        Says(seen, "commits", $"2/3 healthy, orders-1 is unhealthy; {Lost}");
         Says(seen, "metrics", "healthy=\"false\"} 1", "phase=\"progressing\"} 1", "gitops_operator_cluster_phase_timestamp_seconds{");
         Assert.Equal("", seen["drift"]);
         Assert.DoesNotContain("[-]", seen["readyz"], StringComparison.Ordinal);
@@ -88,8 +88,8 @@ public sealed class FaultsToldTests
             run,
             "quorum-lost",
             "no quorum, blocked",
-            "orders-1, orders-2 have not answered beyond the grace period",
-            "Bring enough members back, and it resumes automatically"
+            "orders-1, orders-2 have not responded within the grace period",
+            "Recover enough members to form a quorum"
         );
         Assert.DoesNotContain("orders-0 is lost", seen["Events"], StringComparison.Ordinal);
         await run.FaultAsync("continue", "orders-1", Token);
@@ -112,7 +112,7 @@ public sealed class FaultsToldTests
             blocksPlan: false
         );
         Says(seen, "plan", "size 3 -> 5", "add member orders-3 as a learner", "Plan: 2 ");
-        Says(seen, "readyz", "active, and changes nothing: the operator is stopped by hand: storage is being moved");
+        Says(seen, "readyz", "active, but not making changes: the operator is stopped by hand: storage is being moved");
         var reverted = await run.CommitAsync(3, Version, Token, Options);
         await run.UntilAsync("the reverted size", status => status.Revision == reverted, Token);
         await run.KubectlAsync([.. shared, "annotate", "configmap", "gitops-operator-default", "gitops-operator.dev/stop-"], Token);
@@ -133,8 +133,8 @@ public sealed class FaultsToldTests
             run,
             "member-without-node",
             "2/3 healthy, blocked",
-            $"orders-1 does not run: its node {node} has not been ready since ",
-            "Bring the node back, or let the pod on another"
+            $"orders-1 is not running: node {node} has not been ready since ",
+            "Recover the node, or allow the pod"
         );
         await run.ReturnNodeAsync(node, Token);
         await WellAsync(run);
@@ -145,8 +145,8 @@ public sealed class FaultsToldTests
             run,
             "update-failed",
             "2/3 healthy, blocked",
-            $"does not come back with {Version}: etcd exited with 1; last words: discovery failed: unexpected TLS cipher suite",
-            "Put the former version or fields back in git, and the member is restarted with them"
+            $"failed to restart with etcd {Version}: etcd exited with code 1 (etcd logged: discovery failed: unexpected TLS cipher suite",
+            "Revert or correct the change in Git"
         );
 
         // Its container is started again and again meanwhile, which is no news.
@@ -159,7 +159,7 @@ public sealed class FaultsToldTests
 
         for (var isFull = false; !isFull; )
         {
-            var heard = run.UntilHeardAsync(["blocked by no-space", "disarm the alarm NOSPACE"], Token);
+            var heard = run.UntilHeardAsync(["blocked by no-space", "disarm the NOSPACE alarm"], Token);
             await run.FillQuotaAsync(Token);
             isFull = (await heard).Contains("blocked by no-space", StringComparison.Ordinal);
         }
@@ -167,9 +167,9 @@ public sealed class FaultsToldTests
         await BlockedAsync(
             run,
             "no-space",
-            "3/3 healthy, takes no writes, blocked",
-            "has reached the quota of 16Mi",
-            "Raise options.quotaBackendBytes in git"
+            "3/3 healthy, rejecting writes, blocked",
+            "reached the 16Mi quota",
+            "increase options.quotaBackendBytes"
         );
         await run.KeptItsPlansAsync(Token);
     }
@@ -185,7 +185,7 @@ public sealed class FaultsToldTests
         await run.ApplyAsync(less.ToJsonString(), Token);
         await run.CommitAsync(3, Version, Token, Options);
 
-        await BlockedAsync(run, "write-forbidden", "no member yet, blocked", "is forbidden: User ", "Give the named user that right");
+        await BlockedAsync(run, "write-forbidden", "no members yet, blocked", "is forbidden: User ", "Grant the missing permission");
 
         Assert.DoesNotContain(run.Lines, line => line.Contains("   at ", StringComparison.Ordinal) || line.Contains(" fail: "));
         await run.ApplyAsync(role.ToJsonString(), Token);
@@ -221,7 +221,7 @@ public sealed class FaultsToldTests
 
         if (blocksPlan)
         {
-            Says(seen, "plan", $"Waits [{rule}]: ", reason, remedy, "(since 20", "Plan: waits, nothing is changed.");
+            Says(seen, "plan", $"Waiting [{rule}]: ", reason, remedy, "(since 20", "Plan: waiting.");
         }
 
         Says(seen, "status CLUSTER", "Blocked for ", summary, $"{rule} for ");

@@ -11,9 +11,12 @@ public sealed class FirstDocumentTests
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
 
         await run.CommitAsync(3, Binaries.Etcd(Binaries.Newer), Token, "  nodeSelector: {disk: none-has-this}");
-        await UntilItWaitsForAsync(run, "no node takes its pod");
+        await UntilItWaitsForAsync(run, "its pod cannot be scheduled");
         await run.CommitAsync(3, "3.5.99", Token);
-        await UntilItWaitsForAsync(run, "its container is not started: ErrImagePull: image gcr.io/etcd-development/etcd:v3.5.99");
+        await UntilItWaitsForAsync(
+            run,
+            "its container has not started: ErrImagePull: cannot pull image gcr.io/etcd-development/etcd:v3.5.99"
+        );
 
         await run.ResizeAsync(3, Token);
         Assert.Equal(3, (await run.MembersAsync(Token)).Count);
@@ -37,7 +40,7 @@ public sealed class FirstDocumentTests
             Token
         );
         var blocked = await run.FileUntilAsync(Status, "the namespace's lack", yaml => yaml.Contains("namespace-missing"), Token);
-        Assert.Contains("there is no namespace payments", blocked, StringComparison.Ordinal);
+        Assert.Contains("namespace payments does not exist", blocked, StringComparison.Ordinal);
         Assert.DoesNotContain(run.Lines, line => line.Contains("   at ", StringComparison.Ordinal));
 
         await run.KubectlAsync(["create", "namespace", "payments"], Token);
@@ -49,7 +52,7 @@ public sealed class FirstDocumentTests
         await run.UntilAsync(
             trouble,
             status =>
-                status.CurrentStep is { } step && step.Contains($"orders-0 to answer as the seed: {trouble}", StringComparison.Ordinal),
+                status.CurrentStep is { } step && step.Contains($"orders-0, to respond: {trouble}", StringComparison.Ordinal),
             Token
         );
 }

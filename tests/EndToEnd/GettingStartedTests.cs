@@ -24,7 +24,7 @@ public sealed partial class GettingStartedTests
         Assert.Contains("size 3 -> 5", said, StringComparison.Ordinal);
         Assert.Matches(@"etcd/orders: Converged for \S+\n +current +5/5 healthy", said);
         Assert.Matches(@"status\(etcd/orders\): 5/5 healthy", said);
-        Assert.Contains("of etcd/orders is verified and kept on claim orders-snapshots", said, StringComparison.Ordinal);
+        Assert.Contains("of etcd/orders was verified and stored on PVC orders-snapshots", said, StringComparison.Ordinal);
         Assert.Matches(@"prometheus/monitoring/main +.*Converged", said);
         Assert.Matches(@"alertmanager/monitoring/main +.*Converged", said);
     }

@@ -13,7 +13,7 @@ public sealed class ImportTests
     public async Task A_cluster_of_one_is_taken_over_and_no_acknowledged_write_is_lost()
     {
         await using var run = await BeginAsync(1);
-        Assert.Contains("remove shop-0 of the cluster that is taken over", await PlanAsync(run), StringComparison.Ordinal);
+        Assert.Contains("remove shop-0, an original member", await PlanAsync(run), StringComparison.Ordinal);
 
         await run.ConvergedAsync(await run.CommitAsync(1, Version, Token, From), 1, Token);
 
@@ -107,11 +107,11 @@ public sealed class ImportTests
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.BeginForeignAsync(ForeignEtcd.Yaml(1, Version, peers: "nowhere.example"), "shop", 1, Token);
 
-        var tried = run.UntilHeardAsync(["never joined"], Token);
+        var tried = run.UntilHeardAsync(["failed to join"], Token);
         await run.CommitAsync(1, Version, Token, From);
 
-        Assert.Contains("orders-0 never joined", await tried, StringComparison.Ordinal);
-        await run.UntilHeardAsync(["orders-0 is gone"], Token);
+        Assert.Contains("orders-0 will be removed because it failed to join", await tried, StringComparison.Ordinal);
+        await run.UntilHeardAsync(["orders-0 has been removed"], Token);
         await run.KubectlAsync(["exec", "shop-0", "--", "etcdctl", "put", "still", "served"], Token);
     }
 

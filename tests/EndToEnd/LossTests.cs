@@ -19,7 +19,7 @@ public sealed partial class LossTests
         var before = await run.MembersAsync(Token);
         var uid = await UidAsync(run);
 
-        var anew = run.UntilHeardAsync("as etcd lists them", Token);
+        var anew = run.UntilHeardAsync(["rebuilding the missing record"], Token);
         await run.KubectlAsync(["delete", "configmap", "orders-record"], Token);
         await anew;
         await run.ResizeAsync(1, Token);

@@ -19,8 +19,8 @@ public sealed class MajorityLostTests
         await run.FaultAsync("stop", "orders-2", cancellationToken);
         var lost = EtcdRun.Now();
         var blocked = await run.UntilAsync("the lost majority", Lost, cancellationToken);
-        Assert.Contains("orders-1, orders-2 have not answered", blocked.Blocked!.Reason, StringComparison.Ordinal);
-        Assert.Contains("Bring enough members back", blocked.Blocked.Remediation, StringComparison.Ordinal);
+        Assert.Contains("orders-1, orders-2 have not responded", blocked.Blocked!.Reason, StringComparison.Ordinal);
+        Assert.Contains("Recover enough members", blocked.Blocked.Remediation, StringComparison.Ordinal);
 
         // The operator accepts a new manifest, because it could be the cure. It changes no member, even after a restart.
         var commit = await run.CommitSizeAsync(5, cancellationToken);

@@ -27,7 +27,7 @@ public sealed partial class NodeLostTests
         await run.LoseNodeAsync(node, Token);
         var waiting = await run.UntilAsync("a member without its node", status => status.Blocked?.Rule == "member-without-node", Token);
         Assert.StartsWith(
-            $"orders-1 does not run: its node {node} has not been ready since ",
+            $"orders-1 is not running: node {node} has not been ready since ",
             waiting.Blocked!.Reason,
             StringComparison.Ordinal
         );
@@ -55,7 +55,7 @@ public sealed partial class NodeLostTests
         Assert.Contains("violate the pod's disruption budget", refused.Error, StringComparison.Ordinal);
         var waiting = await run.UntilAsync("a member without its node", status => status.Blocked?.Rule == "member-without-node", Token);
         Assert.Contains(
-            "orders-1 does not run: no node takes its pod: 0/3 nodes are available: ",
+            "orders-1 is not running: its pod cannot be scheduled: 0/3 nodes are available: ",
             waiting.Blocked!.Reason,
             StringComparison.Ordinal
         );
@@ -99,7 +99,7 @@ public sealed partial class NodeLostTests
         {
             // Whom a shrink takes is somebody's wish already, and nobody has said that the node is gone for good.
             Assert.Equal("shrink", change);
-            Assert.Contains($"node {node} does not say that it has", told.Blocked!.Reason, StringComparison.Ordinal);
+            Assert.Contains($"node {node} is down or unreachable", told.Blocked!.Reason, StringComparison.Ordinal);
             Assert.Contains($"data-{victim}-0", await run.VolumesAsync(Token), StringComparison.Ordinal);
             await run.KubectlAsync(["delete", "pod", $"{victim}-0", "--force", "--grace-period=0"], Token);
         }

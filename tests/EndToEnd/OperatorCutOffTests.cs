@@ -36,7 +36,7 @@ public sealed class OperatorCutOffTests
             text => text.Contains("member-out-of-reach", StringComparison.Ordinal),
             Token
         );
-        Assert.Contains($"{leader} does not answer this operator, and the kubelet finds it ready", said, StringComparison.Ordinal);
+        Assert.Contains($"cannot reach {leader}, although the kubelet reports the pod as ready", said, StringComparison.Ordinal);
 
         await run.HealOperatorAsync(Token);
         await run.ConvergedAsync(before.Revision, 3, Token);

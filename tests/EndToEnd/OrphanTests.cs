@@ -45,7 +45,7 @@ public sealed class OrphanTests
         // Whoever starts anew knows it from what is there, and does not even put back what somebody takes away.
         await run.KillOperatorAsync();
         await run.KubectlAsync(["delete", "poddisruptionbudget", "orders-voters"], cancellationToken);
-        var read = run.UntilHeardAsync(": 0 clusters, 0 findings", cancellationToken);
+        var read = run.UntilHeardAsync("(clusters: 0, errors and warnings: 0)", cancellationToken);
         run.StartOperator();
         await read;
         await run.KillAsync(members[0].Name, cancellationToken);

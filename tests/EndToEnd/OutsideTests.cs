@@ -27,8 +27,8 @@ public sealed class OutsideTests
 
         // Without the right to read Secrets nothing is said of what lies in them.
         var unread = await RunAsync(scene, few, 2, "plan", scene.Documents);
-        Assert.Contains($"{Etcd} was not looked at: its certificates are in Secrets", unread.Error, StringComparison.Ordinal);
-        Assert.Contains($"{Prometheus} was not looked at: its configuration is in Secrets", unread.Error, StringComparison.Ordinal);
+        Assert.Contains($"cannot inspect {Etcd}: its certificates are in Secrets", unread.Error, StringComparison.Ordinal);
+        Assert.Contains($"cannot inspect {Prometheus}: its configuration is in Secrets", unread.Error, StringComparison.Ordinal);
         Assert.Contains("deploy/plan/secrets.yaml", unread.Error, StringComparison.Ordinal);
 
         var account = await scene.Commands.PlanAccountAsync(Token, "secrets.yaml");
@@ -44,7 +44,7 @@ public sealed class OutsideTests
             Assert.Equal(2, nothing.Output.Split("No changes. The cluster matches the desired state.").Length - 1);
         }
 
-        Assert.Contains($"{Etcd}: as desired", (await RunAsync(scene, few, 0, "diff")).Output, StringComparison.Ordinal);
+        Assert.Contains($"{Etcd}: matches the desired state", (await RunAsync(scene, few, 0, "diff")).Output, StringComparison.Ordinal);
         Assert.StartsWith($"{Etcd}: Converged", (await RunAsync(scene, few, 0, "explain", Etcd)).Output, StringComparison.Ordinal);
 
         // The plan is a promise.
@@ -79,7 +79,7 @@ public sealed class OutsideTests
         string[] sync = ["sync", "--timeout", "20"];
         var without = await scene.Commands.RunOnRepositoryAsync(await scene.Commands.OperatorAccountAsync(Token), sync, Token, Settings);
         Assert.True(without.ExitCode == 4, $"exit code {without.ExitCode}: {without.Output}{without.Error}");
-        Assert.Contains("this account may not forward ports of pods in namespace default", without.Output, StringComparison.Ordinal);
+        Assert.Contains("permission to port-forward to pods in namespace default", without.Output, StringComparison.Ordinal);
 
         var pass = await scene.Commands.RunOnRepositoryAsync(scene.Commands.Administrator, ["sync"], Token, Settings);
         Assert.True(pass.ExitCode == 0, pass.Output + pass.Error);
@@ -91,15 +91,15 @@ public sealed class OutsideTests
     {
         await scene.FaultAsync("stop", "orders-1-0");
         var silent = await scene.Commands.RunAsync(account, ["plan", scene.Documents], Token);
-        Assert.Contains("orders-1 does not answer, reached through the API server", silent.Output, StringComparison.Ordinal);
+        Assert.Contains("orders-1 does not respond to requests forwarded", silent.Output, StringComparison.Ordinal);
 
         // Nobody is left to be asked, and this account may not forward ports.
         await scene.KubectlAsync("-n", OperatorAccess.Namespace, "delete", "deployment", "gitops-operator", "--wait");
         var closed = await RunAsync(scene, await scene.Commands.OperatorAccountAsync(Token), 2, "plan", scene.Documents);
         Assert.Equal("", closed.Output);
-        Assert.Contains("Assumed instead: etcd.tls: true", closed.Error, StringComparison.Ordinal);
+        Assert.Contains("Assuming these settings: etcd.tls: true", closed.Error, StringComparison.Ordinal);
         Assert.Contains(
-            "not reached from here: this account may not forward ports of pods in namespace default; grant it",
+            "permission to port-forward to pods in namespace default. Grant get and create on pods/portforward",
             closed.Error,
             StringComparison.Ordinal
         );

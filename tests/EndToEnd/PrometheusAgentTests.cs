@@ -47,7 +47,7 @@ public sealed class PrometheusAgentTests
         await run.CommitAsync("bad.yaml", BadMonitor, cancellationToken);
         await run.CommitAsync("edge.yaml", Agent("  replicas: 2\n  shards: 2", Binaries.Prometheus(Binaries.Newer)), cancellationToken);
         var status = await ConvergedAsync(run, 4, cancellationToken);
-        Assert.Contains("ServiceMonitor default/bad is left out", status, StringComparison.Ordinal);
+        Assert.Contains("ServiceMonitor default/bad is skipped", status, StringComparison.Ordinal);
 
         await run.CommitAsync("edge.yaml", Agent("  replicas: 2"), cancellationToken);
         await run.UntilFileAsync(
@@ -67,7 +67,7 @@ public sealed class PrometheusAgentTests
             run.Heard,
             line =>
                 line.Contains(
-                    "waiting for the other replicas of prom-agent-edge to serve before prom-agent-edge-0 is restarted",
+                    "waiting for the other replicas of prom-agent-edge to start serving before restarting prom-agent-edge-0",
                     StringComparison.Ordinal
                 )
         );
@@ -157,7 +157,7 @@ public sealed class PrometheusAgentTests
             text => text.Contains("phase: Converged", StringComparison.Ordinal) && text.Contains("2/3 ready", StringComparison.Ordinal),
             cancellationToken
         );
-        Assert.Contains("its node does not answer", status, StringComparison.Ordinal);
+        Assert.Contains("node does not respond", status, StringComparison.Ordinal);
         await run.FaultAsync("node-up", gone, cancellationToken);
         await ConvergedAsync(run, 3, cancellationToken);
 

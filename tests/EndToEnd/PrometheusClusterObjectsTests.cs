@@ -72,7 +72,7 @@ public sealed class PrometheusClusterObjectsTests
         await run.UntilStatusAsync(
             "the bad rule left out",
             text =>
-                text.Contains("in the cluster: PrometheusRule default/careless is left out: promtool refuses it", StringComparison.Ordinal)
+                text.Contains("in the cluster: PrometheusRule default/careless is skipped: promtool", StringComparison.Ordinal)
                 && text.Contains("phase: Converged", StringComparison.Ordinal),
             cancellationToken
         );
@@ -80,12 +80,12 @@ public sealed class PrometheusClusterObjectsTests
         await IsSaidOnTheObjectsAsync(run, cancellationToken);
         var explained = await run.ExplainAsync("prometheus/main", cancellationToken);
         Assert.Contains(
-            "+ ServiceMonitor default/by-chart (in the cluster): selected: serviceMonitorSelector is empty, which selects all",
+            "+ ServiceMonitor default/by-chart (in the cluster): selected: serviceMonitorSelector is empty",
             explained,
             StringComparison.Ordinal
         );
         Assert.Contains(
-            "- PrometheusRule default/careless (in the cluster): not selected: promtool refuses it",
+            "- PrometheusRule default/careless (in the cluster): not selected: promtool",
             explained,
             StringComparison.Ordinal
         );

@@ -19,7 +19,7 @@ public sealed class PrometheusExampleTests
         await run.UntilFileAsync(
             Status,
             "that there is no namespace",
-            status => status.Contains("there is no namespace monitoring", StringComparison.Ordinal),
+            status => status.Contains("namespace monitoring does not exist", StringComparison.Ordinal),
             cancellationToken
         );
         await run.KubectlAsync(["create", "namespace", "monitoring"], cancellationToken);
@@ -41,7 +41,7 @@ public sealed class PrometheusExampleTests
         await run.UntilFileAsync(
             "status/monitoring/prometheus-main-parts.md",
             "a row of the monitor and of the rule",
-            parts => parts.Contains("2 of 2 are at work", StringComparison.Ordinal),
+            parts => parts.Contains("up to date with Git: 2 of 2.", StringComparison.Ordinal),
             cancellationToken
         );
     }

@@ -15,7 +15,13 @@ public sealed class PrometheusLocalTests
         await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(role), more: "  listenLocal: true"), cancellationToken);
         await run.CommitAsync("one.yaml", Rule("one", "vector(1)"), cancellationToken);
 
-        await run.UntilStatusAsync("ready", text => text.Contains("is ready, and", StringComparison.Ordinal), cancellationToken);
+        await run.UntilStatusAsync(
+            "ready",
+            text =>
+                text.Contains("ready and assumed to run", StringComparison.Ordinal)
+                || text.Contains("ready, and will load", StringComparison.Ordinal),
+            cancellationToken
+        );
         await run.UntilAsync("the first rule", async token => (await RulesAsync(token)).Contains("test:one"), cancellationToken);
         var address = await run.AddressAsync("prometheus-main-0", cancellationToken);
         Assert.Empty(await run.TargetsAsync(address!, "any", cancellationToken));

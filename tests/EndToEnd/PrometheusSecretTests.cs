@@ -50,7 +50,7 @@ public sealed class PrometheusSecretTests
             text =>
                 text.Contains("phase: Converged", StringComparison.Ordinal)
                 && text.Contains(
-                    "ScrapeConfig default/api is left out: Secret default/api-access, key token is missing",
+                    "ScrapeConfig default/api is skipped: Secret default/api-access, key token is missing",
                     StringComparison.Ordinal
                 ),
             cancellationToken

@@ -23,7 +23,7 @@ public sealed class PrometheusSlipTests
 
         await run.UntilStatusAsync(
             "the slip with its place",
-            status => status.Contains("clusters/rule.yaml:1: PrometheusRule default/pay stays as it was", StringComparison.Ordinal),
+            status => status.Contains("clusters/rule.yaml:1: PrometheusRule default/pay keeps its last", StringComparison.Ordinal),
             cancellationToken
         );
         await run.UntilAsync(
@@ -39,8 +39,8 @@ public sealed class PrometheusSlipTests
             "status/default/prometheus-main-parts.md",
             "a row of each",
             parts =>
-                parts.Contains("| PrometheusRule default/pay | as it was last at work: promtool refuses it", StringComparison.Ordinal)
-                && parts.Contains("| PrometheusRule default/other | at work since ", StringComparison.Ordinal),
+                parts.Contains("| PrometheusRule default/pay | using the last known good version: promtool", StringComparison.Ordinal)
+                && parts.Contains("| PrometheusRule default/other | active since ", StringComparison.Ordinal),
             cancellationToken
         );
     }

@@ -72,7 +72,7 @@ public sealed class PrometheusTests
         var status = await run.UntilStatusAsync(
             "a finding on bad.yaml",
             text =>
-                text.Contains("PrometheusRule default/bad is left out", StringComparison.Ordinal)
+                text.Contains("PrometheusRule default/bad is skipped", StringComparison.Ordinal)
                 && text.Contains("phase: Converged", StringComparison.Ordinal)
                 && text.Contains("2 rule groups", StringComparison.Ordinal),
             cancellationToken
@@ -134,11 +134,11 @@ public sealed class PrometheusTests
         await run.CommitAsync("good.yaml", Rule("good", "vector(1)"), cancellationToken);
         var waiting = await run.UntilStatusAsync(
             "the old file",
-            text => text.Contains("its pod still has the files from before", StringComparison.Ordinal),
+            text => text.Contains("has not delivered the new files", StringComparison.Ordinal),
             cancellationToken
         );
         Assert.Contains("reason: NotYet", waiting, StringComparison.Ordinal);
-        Assert.Contains("runs an earlier configuration", waiting, StringComparison.Ordinal);
+        Assert.Contains("runs an older configuration", waiting, StringComparison.Ordinal);
         await run.UntilStatusAsync(
             "the rule confirmed",
             text => text.Contains("phase: Converged", StringComparison.Ordinal) && text.Contains("1 rule group", StringComparison.Ordinal),
@@ -146,7 +146,7 @@ public sealed class PrometheusTests
         );
         Assert.Contains(
             run.Heard,
-            line => line.Contains("not yet: it answered, but its pod still has the files from before", StringComparison.Ordinal)
+            line => line.Contains("not complete yet: the replica reloaded, but the kubelet has not delivered", StringComparison.Ordinal)
         );
         await run.AgreesWithTheModelAsync(cancellationToken);
     }
@@ -169,7 +169,7 @@ public sealed class PrometheusTests
         var restarts = run
             .Heard.Select(line => line[(line.LastIndexOf(": ", StringComparison.Ordinal) + 2)..])
             .Where(line =>
-                line.StartsWith("restart ", StringComparison.Ordinal) || line.Contains("to serve before", StringComparison.Ordinal)
+                line.StartsWith("restart ", StringComparison.Ordinal) || line.Contains("to start serving before", StringComparison.Ordinal)
             )
             .Select(line => line.Split(' ')[0])
             .ToList();
@@ -178,7 +178,7 @@ public sealed class PrometheusTests
             run.Heard,
             line =>
                 line.Contains(
-                    "waiting for the other replicas of prometheus-main to serve before prometheus-main-0 is restarted",
+                    "waiting for the other replicas of prometheus-main to start serving before restarting prometheus-main-0",
                     StringComparison.Ordinal
                 )
         );
@@ -200,7 +200,7 @@ public sealed class PrometheusTests
             text => text.Contains("needs-approval", StringComparison.Ordinal),
             cancellationToken
         );
-        Assert.Contains("history beyond 5d is deleted, where 15d was kept", held, StringComparison.Ordinal);
+        Assert.Contains("retention from 15d to 5d deletes", held, StringComparison.Ordinal);
         var digest = ApprovalAsked().Match(held).Groups[1].Value;
 
         await run.CommitAsync(
@@ -215,7 +215,7 @@ public sealed class PrometheusTests
         );
         await run.UntilStatusAsync(
             "the stale approval",
-            text => text.Contains("approves 0000000000000000, which is for something else", StringComparison.Ordinal),
+            text => text.Contains("(0000000000000000) is for a different change", StringComparison.Ordinal),
             cancellationToken
         );
         Assert.Equal(uid, await run.KubectlAsync(["get", "pod", "prometheus-main-0", "-o", "jsonpath={.metadata.uid}"], cancellationToken));
@@ -241,8 +241,8 @@ public sealed class PrometheusTests
                 .GetProperty("storageRetention")
                 .GetString()
         );
-        Assert.Contains(run.Heard, line => line.Contains($"take up approval {digest}", StringComparison.Ordinal));
-        Assert.Contains(run.Heard, line => line.Contains("note that the approval has been carried out", StringComparison.Ordinal));
+        Assert.Contains(run.Heard, line => line.Contains($"record approval {digest}", StringComparison.Ordinal));
+        Assert.Contains(run.Heard, line => line.Contains("mark the approval as used", StringComparison.Ordinal));
         await run.AgreesWithTheModelAsync(cancellationToken);
     }
 
@@ -291,7 +291,7 @@ public sealed class PrometheusTests
             "the refusal",
             text =>
                 text.Contains("storage-change", StringComparison.Ordinal)
-                && text.Contains("Kubernetes shrinks none", StringComparison.Ordinal),
+                && text.Contains("cannot shrink volumes", StringComparison.Ordinal),
             cancellationToken
         );
         Assert.Equal(pods, await PodsAsync());

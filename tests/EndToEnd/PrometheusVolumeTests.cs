@@ -20,7 +20,7 @@ public sealed partial class PrometheusVolumeTests
         await run.CommitAsync("main.yaml", onVolumes, cancellationToken);
         var asks = await run.UntilStatusAsync(
             "a question",
-            status => status.Contains("each begins anew on its volume", StringComparison.Ordinal),
+            status => status.Contains("moving to persistent volumes deletes", StringComparison.Ordinal),
             cancellationToken
         );
         var approval = $"  name: main\n  annotations: {{gitops-operator.dev/approve: \"{Digest().Match(asks).Groups[1].Value}\"}}";

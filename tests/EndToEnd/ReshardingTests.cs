@@ -61,7 +61,7 @@ public sealed class ReshardingTests(ITestOutputHelper output)
             "converged with one shard",
             text =>
                 text.Contains("phase: Converged", StringComparison.Ordinal)
-                && text.Contains("desired: 1 replica of", StringComparison.Ordinal),
+                && text.Contains("desired: 1 replica,", StringComparison.Ordinal),
             cancellationToken
         );
         await stop.CancelAsync();

@@ -16,7 +16,7 @@ public sealed partial class RestoreTests
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.ResizeAsync(1, Token);
         await run.EtcdctlAsync(["put", "before", "the snapshot"], Token);
-        Assert.StartsWith("snapshot-1.db ", await run.SnapshotAsync("etcd/orders", Token), StringComparison.Ordinal);
+        Assert.StartsWith("Snapshot snapshot-1.db ", await run.SnapshotAsync("etcd/orders", Token), StringComparison.Ordinal);
         await run.EtcdctlAsync(["put", "after", "the snapshot"], Token);
 
         const string Restore = "  restore: {file: snapshot-1.db}";

@@ -74,7 +74,7 @@ public sealed class RollingChangeTests
         int Restarts() =>
             run.Lines.Count(line =>
                 line.Contains("etcd/orders: restart orders-", StringComparison.Ordinal)
-                && !line.Contains(": not yet: ", StringComparison.Ordinal)
+                && !line.Contains(": not complete yet: ", StringComparison.Ordinal)
             );
 
         async Task<string[]> PodsAsync() =>

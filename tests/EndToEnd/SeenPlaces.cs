@@ -59,7 +59,7 @@ internal sealed partial class SeenPlaces
             {
                 return await look();
             }
-            catch (DemoFailedException late) when (late.Message.Contains("no answer within", StringComparison.Ordinal))
+            catch (DemoFailedException late) when (late.Message.Contains("timed out after", StringComparison.Ordinal))
             {
                 TestContext.Current.TestOutputHelper?.WriteLine(late.Message);
             }

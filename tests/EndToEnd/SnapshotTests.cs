@@ -23,11 +23,11 @@ public sealed class SnapshotTests
         var said = await run.SnapshotAsync("etcd/orders", cancellationToken);
 
         Assert.Contains(
-            " of etcd/orders is verified and kept on claim orders-snapshots in namespace default",
+            " of etcd/orders was verified and stored on PVC orders-snapshots in namespace default",
             said,
             StringComparison.Ordinal
         );
-        var file = said.Trim().Split(' ')[0];
+        var file = said.Trim().Split(' ')[1];
         Assert.Equal("snapshot-1.db", file);
         Assert.True(await run.RevisionOfSnapshotAsync(file, version, cancellationToken) > 1, "the snapshot holds nothing");
         await run.UntilAsync(
@@ -46,8 +46,8 @@ public sealed class SnapshotTests
         );
 
         // Two are kept, in turn.
-        Assert.StartsWith("snapshot-2.db ", await run.SnapshotAsync("etcd/orders", cancellationToken), StringComparison.Ordinal);
-        Assert.StartsWith("snapshot-1.db ", await run.SnapshotAsync("etcd/orders", cancellationToken), StringComparison.Ordinal);
+        Assert.StartsWith("Snapshot snapshot-2.db ", await run.SnapshotAsync("etcd/orders", cancellationToken), StringComparison.Ordinal);
+        Assert.StartsWith("Snapshot snapshot-1.db ", await run.SnapshotAsync("etcd/orders", cancellationToken), StringComparison.Ordinal);
         await run.KeptItsPlansAsync(cancellationToken);
     }
 }

@@ -120,9 +120,9 @@ public sealed class TlsTests
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
         var commit = await run.CommitAsync(1, version, Token, Own);
-        await SaysAsync(run, "Secret company-ca is not there");
+        await SaysAsync(run, "Secret company-ca does not exist");
         await run.PutSecretAsync("company-ca", "not a certificate", "not a key", Token);
-        await SaysAsync(run, "tls.crt and tls.key of Secret company-ca are no certificate with its key");
+        await SaysAsync(run, "tls.crt and tls.key in Secret company-ca are not a valid key pair");
 
         var first = await PutAuthorityAsync(run, "company 1");
         await run.ConvergedAsync(commit, 1, Token);
@@ -160,9 +160,9 @@ public sealed class TlsTests
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);
         var commit = await run.CommitAsync(1, version, Token, Given);
-        await SaysAsync(run, "Secret company-member is not there");
+        await SaysAsync(run, "Secret company-member does not exist");
         await PutCertificatesAsync(run, company, "localhost");
-        await SaysAsync(run, "is not valid for orders-0-0.orders-peers.default.svc, orders-0-0");
+        await SaysAsync(run, "missing: orders-0-0.orders-peers.default.svc, orders-0-0");
         await PutCertificatesAsync(run, company, names);
         await run.ConvergedAsync(commit, 1, Token);
         await run.TakeCertificatesAsync(Token);
@@ -198,7 +198,7 @@ public sealed class TlsTests
     [Fact]
     public async Task Another_authority_takes_over_while_clients_write()
     {
-        const string Waits = "applications to be given their new certificate";
+        const string Waits = "applications to receive their new certificates";
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ConvergedAsync(await run.CommitAsync(3, version, Token, Tls), 3, Token);

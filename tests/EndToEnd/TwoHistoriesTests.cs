@@ -59,7 +59,7 @@ public sealed partial class TwoHistoriesTests
         await run.KeptItsPlansAsync(Token);
     }
 
-    [GeneratedRegex("\"([0-9a-f]{16})\"[^\"]*? keeps (?:that|the history) of ([^;(]*?) \\(")]
+    [GeneratedRegex("\"([0-9a-f]{16})\"[^\"]*? keeps? the history of ([^;(]*?) \\(")]
     private static partial Regex Keeping();
 
     private static Task<string> ForceAsync(EtcdRun run, string member, string? force) =>

@@ -52,7 +52,7 @@ public sealed class UpgradeFaultTests
         Assert.Equal(listed, await run.MembersAsync(Token));
         Assert.All(await run.VersionsAsync(status.Members.Select(member => member.Name), Token), version => Assert.Equal(@new, version));
         Assert.Contains(
-            "nothing: live state matches the desired state",
+            "no action: the live state matches the desired state",
             await run.OperatorAsync(["explain", "etcd/orders"], Token),
             StringComparison.Ordinal
         );

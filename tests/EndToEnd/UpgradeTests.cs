@@ -49,7 +49,7 @@ public sealed partial class UpgradeTests
         Assert.Equal(listed, await run.MembersAsync(cancellationToken));
         Assert.Equal(names, after.Members.Select(member => member.Name).Order());
         var said = Assert.Single(after.Conditions, condition => condition.Type == "SnapshotKept").Message;
-        Assert.Matches($"served by etcd {Regex.Escape(@new)} after [0-9]+ s: [0-9]+ keys? at revision [0-9]+$", said);
+        Assert.Matches($"etcd {Regex.Escape(@new)} was ready after [0-9]+ s and reported [0-9]+ keys? at revision [0-9]+$", said);
         var kept = said.Split(' ')[0];
         Assert.True(await run.RevisionOfSnapshotAsync(kept, old, cancellationToken) > 1, "the snapshot holds nothing");
         Assert.Equal(names, Restarts(run).Order());
@@ -81,7 +81,7 @@ public sealed partial class UpgradeTests
     private static IEnumerable<string> Restarts(EtcdRun run) =>
         run.Lines.Select(line => Restart().Match(line)).Where(match => match.Success).Select(match => match.Groups[1].Value).Distinct();
 
-    [GeneratedRegex("restart (orders-[0-9]+) with [0-9.]+(?!.*not yet)")]
+    [GeneratedRegex("restart (orders-[0-9]+) with [0-9.]+(?!.*not complete yet)")]
     private static partial Regex Restart();
 
     /// <summary>What a member says when it ends without being the leader; one that leads looks for an heir.</summary>

@@ -85,7 +85,7 @@ public sealed class WritesRefusedTests
         const string Full = "blocked by no-space";
         for (var cured = 0; ; cured++)
         {
-            var heard = run.UntilHeardAsync([Full, "disarm the alarm NOSPACE"], Token);
+            var heard = run.UntilHeardAsync([Full, "disarm the NOSPACE alarm"], Token);
             await run.FillQuotaAsync(Token);
             if ((await heard).Contains(Full, StringComparison.Ordinal))
             {
