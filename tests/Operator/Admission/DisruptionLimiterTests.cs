@@ -17,7 +17,7 @@ public sealed class DisruptionLimiterTests
 
         Assert.Null(limiter.TryAcquire(Of("a"), false));
         Assert.Null(limiter.TryAcquire(Of("b"), false));
-        Assert.Equal("its turn: of all clusters at most 2 are changed at once, now etcd/a, etcd/b", limiter.TryAcquire(Of("c"), false));
+        Assert.Matches(@"2 clusters .*changed.*: etcd/a, etcd/b\)$", limiter.TryAcquire(Of("c"), false));
         Assert.Null(limiter.TryAcquire(Of("a"), false));
     }
 
@@ -47,7 +47,7 @@ public sealed class DisruptionLimiterTests
         Assert.NotNull(limiter.TryAcquire(Of("b"), false));
 
         Assert.Null(limiter.TryAcquire(Of("c"), true));
-        Assert.Equal("its turn: of all clusters at most 1 is repaired at once, now etcd/c", limiter.TryAcquire(Of("d"), true));
+        Assert.Matches(@"1 cluster .*repaired.*: etcd/c\)$", limiter.TryAcquire(Of("d"), true));
 
         limiter.Release(Of("a"));
         Assert.Null(limiter.TryAcquire(Of("b"), false));

@@ -75,7 +75,7 @@ public sealed class MaintenanceWindowTests
     [Fact]
     public void One_that_never_opens_again_is_said_to() =>
         Assert.Contains(
-            "opens ever again",
+            "no upcoming",
             State("2026-11-25T12:00:00Z", Window(cron: "0 0 0 1 1 ? 2026"))!.Reason,
             StringComparison.Ordinal
         );
@@ -83,10 +83,10 @@ public sealed class MaintenanceWindowTests
     [Theory]
     [InlineData("0 0 22 ? * MON-FRI", "Europe/Berlin", 4, null)]
     [InlineData("0 22 * * 1", "Europe/Berlin", 4, null)]
-    [InlineData("0 22 * *", "Europe/Berlin", 4, "w[0]: cron: '0 22 * *' is no schedule; give minute, hour")]
-    [InlineData("", "UTC", 4, "w[0]: cron: '' is no schedule")]
-    [InlineData("0 0 30 2 *", "UTC", 4, "w[0]: cron: '0 0 30 2 *' never comes")]
-    [InlineData("0 0 22 ? * MON-FRI", "Mars/Olympus", 4, "w[0]: 'Mars/Olympus' is no time zone")]
+    [InlineData("0 22 * *", "Europe/Berlin", 4, "w[0]: invalid cron schedule '0 22 * *': use five cron fields")]
+    [InlineData("", "UTC", 4, "w[0]: invalid cron schedule ''")]
+    [InlineData("0 0 30 2 *", "UTC", 4, "w[0]: cron schedule '0 0 30 2 *' does not match")]
+    [InlineData("0 0 22 ? * MON-FRI", "Mars/Olympus", 4, "w[0]: unknown time zone 'Mars/Olympus'")]
     [InlineData("0 0 22 ? * MON-FRI", "UTC", 0, "w[0].duration: 0 s is too short")]
     [InlineData("0 0 22 ? * MON-FRI", "UTC", 200, "w[0].duration: 8.33")]
     [InlineData("0 0 0 30 2 ?", "UTC", 4, "w[0]: ")]

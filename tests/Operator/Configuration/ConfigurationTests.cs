@@ -85,13 +85,13 @@ public sealed class ConfigurationTests : IDisposable
     [Fact]
     public void A_typo_is_one_sentence_with_its_line_and_what_was_meant() =>
         Assert.Equal(
-            $"The configuration cannot be used: {_path}:2:1: 'limts' is no option here; did you mean \"limits\"?",
+            $"Invalid configuration: {_path}:2:1: unknown option 'limts': did you mean \"limits\"?",
             Assert.Throws<ConfigurationException>(() => Read("repositories: [{name: a, url: /tmp/a}]\nlimts: {}")).Message
         );
 
     [Theory]
-    [InlineData("enabled: true, kubeletService: kubelet", "prometheus.kubeletService: 'kubelet' is no namespace and name")]
-    [InlineData("kubeletService: kube-system/kubelet", "prometheus.kubeletService: nothing keeps it")]
+    [InlineData("enabled: true, kubeletService: kubelet", "prometheus.kubeletService: invalid value 'kubelet'")]
+    [InlineData("kubeletService: kube-system/kubelet", "prometheus.kubeletService: this setting requires prometheus.enabled")]
     public void What_is_wrong_in_the_section_of_a_domain_is_said_with_its_name(string section, string expected) =>
         Assert.Contains(
             expected,
@@ -164,12 +164,12 @@ public sealed class ConfigurationTests : IDisposable
 
         Assert.Collection(
             faults,
-            fault => Assert.Contains("operatorId: 'Not a name'", fault, StringComparison.Ordinal),
-            fault => Assert.Contains("'twice' is given 2 times", fault, StringComparison.Ordinal),
-            fault => Assert.Contains("repositories[0].url holds a user name or password", fault, StringComparison.Ordinal),
+            fault => Assert.Contains("operatorId: invalid ID 'Not a name'", fault, StringComparison.Ordinal),
+            fault => Assert.Contains("'twice' is used 2 times", fault, StringComparison.Ordinal),
+            fault => Assert.Contains("repositories[0].url must not contain credentials", fault, StringComparison.Ordinal),
             fault => Assert.Contains("repositories[1].url is empty", fault, StringComparison.Ordinal),
-            fault => Assert.Contains("repositories[1].interval: 0.01 s is too short; at least 1 s", fault, StringComparison.Ordinal),
-            fault => Assert.Contains("timing.settle: 1 s is too short; at least 5 s", fault, StringComparison.Ordinal),
+            fault => Assert.Matches(@"repositories\[1\]\.interval: 0\.01 s .* 1 s", fault),
+            fault => Assert.Matches(@"timing\.settle: 1 s .* 5 s", fault),
             fault => Assert.Contains("kubeconfig: /there/is/no/such/file does not exist", fault, StringComparison.Ordinal)
         );
         Assert.DoesNotContain(faults, fault => fault.Contains("secret", StringComparison.Ordinal));
@@ -206,17 +206,17 @@ public sealed class ConfigurationTests : IDisposable
         );
         Assert.Equal(configuration.Kinds, configuration.KindsOf(configuration.Repositories[1]));
         Assert.Contains(
-            "repositories[0].alsoRead: documents of 'etcd.io' cannot be read; known are etcd.database.coreos.com, operator.etcd.io",
+            "repositories[0].alsoRead: unsupported API group 'etcd.io'. Supported groups: etcd.database.coreos.com, operator.etcd.io",
             Assert.Throws<ConfigurationException>(() => Read("repositories: [{name: a, url: /tmp/a, alsoRead: [etcd.io]}]")).Message,
             StringComparison.Ordinal
         );
     }
 
     [Theory]
-    [InlineData("namespaces: []", "allow.namespaces: names nothing")]
-    [InlineData("kinds: [EtcdClusters]", "allow.kinds: 'EtcdClusters' is no kind")]
-    [InlineData("images: [\"gcr.io/*\"]", "allow.images: 'gcr.io/*' holds a *")]
-    [InlineData("images: [\"\"]", "allow.images: holds an empty entry")]
+    [InlineData("namespaces: []", "allow.namespaces: an empty list")]
+    [InlineData("kinds: [EtcdClusters]", "allow.kinds: unknown kind 'EtcdClusters'")]
+    [InlineData("images: [\"gcr.io/*\"]", "allow.images: 'gcr.io/*' must not contain '*'")]
+    [InlineData("images: [\"\"]", "allow.images: the list contains an empty entry")]
     public void A_policy_that_means_something_else_than_it_says_is_a_fault(string allow, string fault) =>
         Assert.Contains(
             fault,
@@ -226,22 +226,22 @@ public sealed class ConfigurationTests : IDisposable
 
     [Theory]
     [InlineData("repositores: []", ":1:1: ", "repositores")]
-    [InlineData("repositories: [{name: a, url: /tmp/a, interval: soon}]", ":1:", "'soon' is no duration")]
+    [InlineData("repositories: [{name: a, url: /tmp/a, interval: soon}]", ":1:", "invalid duration 'soon'")]
     [InlineData("repositories: [", ":2:1", "")]
-    [InlineData("- a", ":1:1: ", "is a list; give a mapping with http, ")]
-    [InlineData("repositories: {name: a}", ":1:15: ", "is a mapping; give a list")]
-    [InlineData("leaderElection: true", ":1:17: ", "\"true\" is not taken; give a mapping with enabled, ")]
-    [InlineData("logging: {format: xml}", ":1:19: ", "\"xml\" is not taken; give one of text, json")]
-    [InlineData("logging: {format: {}}", ":1:19: ", "is a mapping; give one of text, json")]
-    [InlineData("limits: {clustersChangedAtOnce: many}", ":1:33: ", "\"many\" is not taken; give a number")]
-    [InlineData("timing: {settle: [5s]}", ":1:18: ", "is a list; give a single value")]
+    [InlineData("- a", ":1:1: ", "list. Specify a mapping with any of these keys: http, ")]
+    [InlineData("repositories: {name: a}", ":1:15: ", "mapping. Specify a list")]
+    [InlineData("leaderElection: true", ":1:17: ", "\"true\". Specify a mapping with any of these keys: enabled, ")]
+    [InlineData("logging: {format: xml}", ":1:19: ", "\"xml\". Valid values: text, json")]
+    [InlineData("logging: {format: {}}", ":1:19: ", "mapping. Valid values: text, json")]
+    [InlineData("limits: {clustersChangedAtOnce: many}", ":1:33: ", "\"many\". Specify a number")]
+    [InlineData("timing: {settle: [5s]}", ":1:18: ", "list. Specify a single value")]
     [InlineData(
         "repositories: [{name: a, waves: [{name: b, selector: {matchLabels: [c]}}]}]",
         ":1:68: ",
-        "is a list; give a mapping of names to values"
+        "list. Specify a mapping of names to values"
     )]
-    [InlineData("namespaces: default", ":1:13: ", "\"default\" is not taken; give a list")]
-    [InlineData("repositories: [{name: a, branch: main}]", ":1:26: ", "'branch' is no option here; it is ref")]
+    [InlineData("namespaces: default", ":1:13: ", "\"default\". Specify a list")]
+    [InlineData("repositories: [{name: a, branch: main}]", ":1:26: ", "'branch'. Use 'ref'")]
     public void A_file_that_cannot_be_read_says_where_and_why(string text, string where, string why)
     {
         var fault = Assert.Single(Assert.Throws<ConfigurationException>(() => Read(text + "\n")).Errors);
@@ -263,13 +263,13 @@ public sealed class ConfigurationTests : IDisposable
         );
 
     [Theory]
-    [InlineData("listen: '*:8080', healthPort: 8080", "no port beside http.listen's 8080")]
-    [InlineData("listen: '*:65535'", "no port beside http.listen's 65535")]
-    [InlineData("listen: '*:8080', healthPort: 65536", "no port beside http.listen's 8080")]
-    [InlineData("listen: '*:8080', healthPort: -1", "no port beside http.listen's 8080")]
-    [InlineData("pageUrl: gitops.example.com", "http.pageUrl: 'gitops.example.com' is no address of a page")]
-    [InlineData("pageUrl: 'https://gitops.example.com/) @all'", "is no address of a page")]
-    [InlineData("healthPort: 8081", "is at the address of http.listen, and that is empty")]
+    [InlineData("listen: '*:8080', healthPort: 8080", "http.listen port (8080)")]
+    [InlineData("listen: '*:65535'", "http.listen port (65535)")]
+    [InlineData("listen: '*:8080', healthPort: 65536", "http.listen port (8080)")]
+    [InlineData("listen: '*:8080', healthPort: -1", "http.listen port (8080)")]
+    [InlineData("pageUrl: gitops.example.com", "http.pageUrl: invalid URL 'gitops.example.com'")]
+    [InlineData("pageUrl: 'https://gitops.example.com/) @all'", "http.pageUrl: invalid URL")]
+    [InlineData("healthPort: 8081", "http.listen is empty")]
     public void A_port_for_probes_that_cannot_be_is_refused(string http, string fault) =>
         Assert.Contains(
             fault,
@@ -294,7 +294,7 @@ public sealed class ConfigurationTests : IDisposable
     [Theory]
     [InlineData("{}", "http.viewers[0].tokenFile: missing")]
     [InlineData("{tokenFile: /tmp/gone-since}", "http.viewers[0].tokenFile: /tmp/gone-since does not exist")]
-    [InlineData("{tokenFile: /dev/null, repositories: [b]}", "http.viewers[0].repositories: 'b' is no name of repositories[]")]
+    [InlineData("{tokenFile: /dev/null, repositories: [b]}", "http.viewers[0].repositories: unknown repository 'b'")]
     public void A_viewer_who_could_see_nothing_is_refused(string viewer, string fault) =>
         Assert.Contains(
             fault,

@@ -127,7 +127,7 @@ public sealed class PlanSettingsTests : IDisposable
         Assert.Equal((url, "", DriftMode.Correct), (only.Url, only.Path, only.Mode));
         Assert.Empty(only.FormerUrls);
         Assert.Empty(only.Waves);
-        Assert.Equal(name == "platform", differing.Any(option => option.Contains("another repository", StringComparison.Ordinal)));
+        Assert.Equal(name == "platform", differing.Any(option => option.Contains("different repository", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class PlanSettingsTests : IDisposable
     {
         var error = Assert.Throws<ConfigurationException>(() => ReadOver("etcd:\n  tlss: true\n", Served(_ => true)));
 
-        Assert.Contains("job.yaml:2:3: 'tlss' is no option here", error.Message, StringComparison.Ordinal);
+        Assert.Contains("job.yaml:2:3: unknown option 'tlss'", error.Message, StringComparison.Ordinal);
     }
 
     private string Served(Predicate<string> shows) => PlanSettings.Write(ReadOver(Own, ""), shows);

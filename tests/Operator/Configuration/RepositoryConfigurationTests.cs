@@ -63,19 +63,19 @@ public sealed partial class RepositoryConfigurationTests
     [InlineData("url: ", "url")]
     [InlineData("url: /srv/a, stopAfterFailures: 0", "stopAfterFailures")]
     [InlineData("url: /srv/a, waves: [{}]", "waves[0].name")]
-    [InlineData("url: /srv/a, waves: [{name: rest}]", "is the wave of those that no other has")]
-    [InlineData("url: /srv/a, waves: [{name: a}, {name: a}]", "the name 'a' is given 2 times")]
+    [InlineData("url: /srv/a, waves: [{name: rest}]", "'rest' is reserved")]
+    [InlineData("url: /srv/a, waves: [{name: a}, {name: a}]", "'a' is used 2 times")]
     [InlineData("url: /srv/a, waves: [{name: a, clusters: []}]", "waves[0].clusters")]
     [InlineData("url: /srv/a, waves: [{name: a, soak: 31d}]", "waves[0].soak")]
     [InlineData("url: /srv/a, waves: [{name: a, atOnce: -1}]", "waves[0].atOnce")]
-    [InlineData("url: /srv/a, waves: [{name: a, selector: {}}]", "waves[0].selector: names no label")]
+    [InlineData("url: /srv/a, waves: [{name: a, selector: {}}]", "waves[0].selector: the selector is empty")]
     [InlineData(
         "url: /srv/a, waves: [{name: a, selector: {matchExpressions: [{key: b, operator: Is}]}}]",
-        "waves[0].selector.matchExpressions[0].operator: 'Is' is none of In, NotIn, Exists, DoesNotExist"
+        "waves[0].selector.matchExpressions[0].operator: unknown selector operator 'Is'. Valid values: In, NotIn, Exists, DoesNotExist"
     )]
     [InlineData(
         "url: /srv/a, waves: [{name: a, selector: {matchExpressions: [{key: b, operator: In}]}}]",
-        "waves[0].selector.matchExpressions[0].values: In needs some"
+        "waves[0].selector.matchExpressions[0].values: the 'In' operator requires"
     )]
     public void What_cannot_be_used_is_a_finding(string options, string named)
     {
@@ -157,7 +157,7 @@ public sealed partial class RepositoryConfigurationTests
             .SelectMany(line => Text().Matches(line))
             .Select(text => Hole().Replace(text.Value, " "))
             .Where(text => text.Contains(' ', StringComparison.Ordinal))
-            .SelectMany(text => Name().Matches(text))
+            .SelectMany(text => Name().Matches(text.Replace(@"\n", " ", StringComparison.Ordinal)))
             .Select(name => name.Value)
             .ToHashSet(StringComparer.Ordinal);
 

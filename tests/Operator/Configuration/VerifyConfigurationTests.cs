@@ -6,11 +6,11 @@ namespace GitOpsOperator.Operator.Tests.Configuration;
 public sealed class VerifyConfigurationTests
 {
     [Theory]
-    [InlineData("{}", "verify.keys '' is no absolute path")]
-    [InlineData("", "verify.keys '' is no absolute path")]
-    [InlineData("{keys: signers}", "verify.keys 'signers' is no absolute path")]
+    [InlineData("{}", "verify.keys '' must be an absolute path")]
+    [InlineData("", "verify.keys '' must be an absolute path")]
+    [InlineData("{keys: signers}", "verify.keys 'signers' must be an absolute path")]
     [InlineData("{keys: /there/is/none}", "verify.keys: /there/is/none does not exist")]
-    [InlineData("{openPgpKeys: keys}", "verify.openPgpKeys 'keys' is no absolute path")]
+    [InlineData("{openPgpKeys: keys}", "verify.openPgpKeys 'keys' must be an absolute path")]
     [InlineData("{openPgpKeys: /there/is/none}", "verify.openPgpKeys: /there/is/none does not exist")]
     [InlineData("{keys: /dev/null}", null)]
     [InlineData("{openPgpKeys: /dev/null}", null)]

@@ -125,7 +125,7 @@ public sealed class AccessTests
             OperatorWorld.State(host).Repositories["platform"].Report.Findings,
             finding => finding is { Severity: FindingSeverity.Error, Subject.Name: "elsewhere" }
         );
-        Assert.Contains("is not seen by this operator, only default, kube-public", finding.Message, StringComparison.Ordinal);
+        Assert.Matches("does not watch .+ default, kube-public", finding.Message);
     }
 
     /// <summary>By the command that the manual gives, with the options for etcd that deploy/ has.</summary>

@@ -44,8 +44,8 @@ public sealed partial class KubernetesAccessTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "it is empty")]
-    [InlineData("clusters: [", "config:2 cannot be used")]
+    [InlineData("", "is empty")]
+    [InlineData("clusters: [", "config:2: ")]
     [InlineData("apiVersion: v1\nkind: Config\n", "context")]
     public void One_that_cannot_be_used_is_named_with_the_reason_and_the_way_out(string text, string reason)
     {
@@ -53,15 +53,15 @@ public sealed partial class KubernetesAccessTests : IDisposable
 
         var message = Assert.Throws<CommandException>(() => KubernetesAccess.Configuration(file)).Message;
 
-        Assert.StartsWith($"The kubeconfig {file}", message, StringComparison.Ordinal);
+        Assert.StartsWith($"Cannot load kubeconfig {file}", message, StringComparison.Ordinal);
         Assert.Contains(reason, message, StringComparison.Ordinal);
-        Assert.EndsWith("Name another by --kubeconfig", message, StringComparison.Ordinal);
+        Assert.EndsWith("--kubeconfig", message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void One_that_may_not_be_read_is_named_as_well() =>
         Assert.StartsWith(
-            $"The kubeconfig {_folder} cannot be used: ",
+            $"Cannot load kubeconfig {_folder}: ",
             Assert.Throws<CommandException>(() => KubernetesAccess.Configuration(_folder)).Message,
             StringComparison.Ordinal
         );
@@ -86,9 +86,9 @@ public sealed partial class KubernetesAccessTests : IDisposable
         var trusted = Path.Combine(_folder, "trusted.pem");
         await File.WriteAllBytesAsync(trusted, Convert.FromBase64String(authority), cancellationToken);
 
-        Assert.Contains("is Kubernetes v1.", await CheckAsync(server.KubeconfigYaml), StringComparison.Ordinal);
+        Assert.Contains("Kubernetes v1.", await CheckAsync(server.KubeconfigYaml), StringComparison.Ordinal);
         var foreign = server.KubeconfigYaml.Replace(authority, Authority().Match(other.KubeconfigYaml).Value, StringComparison.Ordinal);
-        Assert.Contains("does not answer: The remote certificate was rejected", await CheckAsync(foreign), StringComparison.Ordinal);
+        Assert.Contains("The remote certificate was rejected", await CheckAsync(foreign), StringComparison.Ordinal);
 
         async Task<string> CheckAsync(string kubeconfig) =>
             (

@@ -178,8 +178,8 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
 
         var text = await CheckAsync(user: "4242");
 
-        Assert.Matches("error +repository platform: .*could not check a signature: No user exists for uid 4242; OpenSSH needs", text);
-        Assert.Matches("error +status of platform: .*cannot sign .No user exists for uid 4242; OpenSSH needs", text);
+        Assert.Matches("error +repository platform: .*cannot verify a signature.*No user exists for uid 4242.*/etc/passwd", text);
+        Assert.Matches("error +status of platform: .*cannot sign .*No user exists for uid 4242.*/etc/passwd", text);
     }
 
     /// <summary>Makes a repository with a signed commit, and a configuration that checks it and signs the status.</summary>

@@ -38,8 +38,8 @@ public sealed class LeftOutRuleTests : IDisposable
 
         foreach (var (number, head, rule) in new[] { (1, added, "added"), (2, broken, "sound"), (3, stillFaulty, "faulty") })
         {
-            Assert.Equal(("failure", "Refused: 1 document would not be followed because of a fault"), await StatusAsync(forge, head));
-            Assert.Contains($"PrometheusRule default/{rule} is left out", forge.OwnComments(number).Single(), StringComparison.Ordinal);
+            Assert.Equal(("failure", "Refused: 1 manifest would be skipped because of errors"), await StatusAsync(forge, head));
+            Assert.Contains($"PrometheusRule default/{rule} is skipped", forge.OwnComments(number).Single(), StringComparison.Ordinal);
         }
 
         // The rule that was faulty before is not its fault.

@@ -108,7 +108,7 @@ public sealed class LiveClustersTests
 
         Assert.Equal(
             !shard.Has(document.Key),
-            comment.Contains("Not checked: whether a cluster of another shard", StringComparison.Ordinal)
+            comment.Contains("Not checked: repository ownership", StringComparison.Ordinal)
         );
     }
 

@@ -39,7 +39,7 @@ public sealed class DamagedMirrorTests : IAsyncDisposable
         Directory.Delete(Path.Combine(_repository.Folder("mirror"), "objects"), recursive: true);
         Directory.Move(_repository.Bare, _repository.Bare + ".away");
         await follower.PassAsync(Token);
-        Assert.Contains("damaged", follower.Report.Error, StringComparison.Ordinal);
+        Assert.Contains("is corrupt", follower.Report.Error, StringComparison.Ordinal);
         Assert.Equal(polled, _known["platform"].LastPolled);
 
         Directory.Move(_repository.Bare + ".away", _repository.Bare);

@@ -26,13 +26,13 @@ public sealed class KeptClustersTests
     {
         var why = Refuse(OtherNamespaces, wasAccepted: true);
 
-        Assert.StartsWith("Have the operator's configuration allow the namespace again", why.Remediation, StringComparison.Ordinal);
-        Assert.Contains("choose one of these if it is new", why.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("Allow the namespace again", why.Remediation, StringComparison.Ordinal);
+        Assert.Contains("only for a new cluster", why.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Nothing_is_said_to_stay_in_force_for_a_new_cluster() =>
-        Assert.Equal("Correct it in git", Refuse(OtherImages, wasAccepted: false).Remediation);
+        Assert.Equal("Correct the manifest in Git", Refuse(OtherImages, wasAccepted: false).Remediation);
 
     [Fact]
     public void Repairs_that_allow_forbids_are_named_before_one_is_needed()
@@ -41,8 +41,8 @@ public sealed class KeptClustersTests
         var held = Refuse(OtherImages, wasAccepted: true);
 
         Assert.Equal(held.Remediation, Advise(DocumentPolicy.Everything));
-        Assert.Matches("allow refuses spec.image.+ no lost member or StatefulSet is replaced, and no other pod", Advise(OtherImages));
-        Assert.Matches("allow refuses metadata.namespace .+ nothing is repaired", Advise(OtherNamespaces));
+        Assert.Matches("forbid spec.image.+ cannot replace lost members or StatefulSets, or create other pods", Advise(OtherImages));
+        Assert.Matches("forbid metadata.namespace .+ cannot repair", Advise(OtherNamespaces));
 
         string Advise(DocumentPolicy policy) =>
             ReconcileBlockers.WithForbiddenRepairs(held, new(policy, "EtcdCluster", recalled)).Remediation;

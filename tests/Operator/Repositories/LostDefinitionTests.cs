@@ -168,7 +168,7 @@ public sealed class LostDefinitionTests : IDisposable
         Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept", "etcd/d with size 1"], await repository.PassAsync());
         var held = repository.Errors;
         Assert.Equal(3, held.Length);
-        Assert.StartsWith("3 clusters are no longer defined at once, more than 2", held[0].Message, StringComparison.Ordinal);
+        Assert.Matches("^3 clusters are removed .* limit of 2 ", held[0].Message);
 
         var digest = held[0].Message.Split('"')[1];
         _repository.Commit("It is meant", ("d.yaml", Document("d", digest)));

@@ -41,7 +41,7 @@ public sealed class OwnershipTests : IDisposable
         Assert.Equal(["etcd/orders with size 1"], life.Domain.HandedOver);
         var finding = Assert.Single(b.Errors);
         Assert.Equal("cluster-of-another-repository", finding.Rule);
-        Assert.Contains("belongs to the repository 'a'", finding.Message, StringComparison.Ordinal);
+        Assert.Contains("belongs to repository 'a'", finding.Message, StringComparison.Ordinal);
         Assert.Empty(a.Errors);
     }
 
@@ -76,7 +76,7 @@ public sealed class OwnershipTests : IDisposable
         await a.PassAsync();
 
         Assert.Empty(await b.PassAsync());
-        Assert.Contains("belongs to the repository 'a'", Assert.Single(b.Errors).Message, StringComparison.Ordinal);
+        Assert.Contains("belongs to repository 'a'", Assert.Single(b.Errors).Message, StringComparison.Ordinal);
         Assert.Null(life.Known.Find("b", Orders));
     }
 
@@ -112,7 +112,7 @@ public sealed class OwnershipTests : IDisposable
         {
             await using var b = new FollowedRepository("b", _b, life);
             Assert.Empty(await b.PassAsync());
-            Assert.Contains("add the URL to formerUrls of 'b'", Assert.Single(b.Errors).Message, StringComparison.Ordinal);
+            Assert.Contains("formerUrls for repository 'b'", Assert.Single(b.Errors).Message, StringComparison.Ordinal);
         }
 
         await using var next = new OperatorLife(Made(_a), Scope("b", _b) with { FormerUrls = [_a.FileUrl] });

@@ -36,7 +36,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     {
         var error = Assert.Throws<OverBudgetException>(() => Read(Open(512, 2, TimeSpan.FromHours(1)), Clusters(3_000)));
 
-        Assert.StartsWith("Revision 0123456789ab, with 3000 clusters", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith("Revision 0123456789ab (clusters: 3000,", error.Message, StringComparison.Ordinal);
         Assert.Contains("limits.memoryBytes", error.Message, StringComparison.Ordinal);
     }
 

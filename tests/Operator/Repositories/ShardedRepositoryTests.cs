@@ -58,11 +58,8 @@ public sealed class ShardedRepositoryTests : IDisposable
         await other.PassAsync();
 
         Assert.Equal(Names.Length, one.Errors.Length + other.Errors.Length);
-        Assert.StartsWith(
-            "8 clusters are changed at once, more than 7",
-            Assert.Single(one.Errors.Concat(other.Errors).Select(error => error.Message).Distinct()),
-            StringComparison.Ordinal
-        );
+        var message = Assert.Single(one.Errors.Concat(other.Errors).Select(error => error.Message).Distinct());
+        Assert.Matches("^8 clusters are changed .* limit of 7 ", message);
     }
 
     private static ClusterKey Key(string name) => new("etcd", "default", name);

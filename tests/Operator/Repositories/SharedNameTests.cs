@@ -22,7 +22,7 @@ public sealed class SharedNameTests
         Assert.Empty(state.Documents);
         var errors = state.Findings.Where(finding => finding.Severity == FindingSeverity.Error).ToArray();
         Assert.Equal(["metadata.name", "metadata.name"], errors.Select(finding => finding.Field));
-        Assert.All(errors, finding => Assert.Contains("give one of them another name", finding.Message, StringComparison.Ordinal));
+        Assert.All(errors, finding => Assert.Contains("Rename one of the two", finding.Message, StringComparison.Ordinal));
     }
 
     [Theory]

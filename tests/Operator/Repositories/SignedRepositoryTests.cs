@@ -19,8 +19,8 @@ public sealed class SignedRepositoryTests
 
         var known = state.Repositories["platform"];
 
-        Assert.Contains($"Commit {world.Head[..12]}", known.Report.Error, StringComparison.Ordinal);
-        Assert.Contains("it is not signed", known.Report.Error, StringComparison.Ordinal);
+        Assert.Contains($"commit {world.Head[..12]}", known.Report.Error, StringComparison.Ordinal);
+        Assert.Contains("signature is missing", known.Report.Error, StringComparison.Ordinal);
         Assert.Null(known.Applied);
         Assert.Empty(state.Clusters.All);
     }

@@ -176,7 +176,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
         Assert.Equal("up == 0", ExpressionOf(Production, "production"));
         Assert.Contains(
-            "where a part of prometheus/monitoring/canary cannot be used",
+            "prometheus/monitoring/canary has an invalid selected resource",
             _domain.Held[Production].Reason,
             StringComparison.Ordinal
         );

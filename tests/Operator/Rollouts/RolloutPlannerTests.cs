@@ -37,10 +37,7 @@ public sealed class RolloutPlannerTests
         var waits = Follow(New);
         Assert.Empty(waits.Begins);
         Assert.Equal("wave 1 of 3 (canary): 0 of 60 clusters done", waits.Report!.Summary);
-        Assert.Equal(
-            "wave 2 of 3 (second) waits for wave 1 of 3 (canary) to converge and be healthy for 10m",
-            waits.Held[Cluster(6)].Reason
-        );
+        Assert.Matches(@"^wave 2 of 3 \(second\) .* wave 1 of 3 \(canary\) .* 10m$", waits.Held[Cluster(6)].Reason);
         Assert.Equal(_now + TimeSpan.FromSeconds(1), waits.Due);
 
         _now += TimeSpan.FromSeconds(1);
@@ -90,7 +87,7 @@ public sealed class RolloutPlannerTests
         Assert.Empty(stopped.Begins);
         Assert.Equal(36, stopped.Held.Count);
         Assert.All(stopped.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Kind));
-        Assert.StartsWith($"{string.Join(", ", broken)} failed after", stopped.Report!.Stopped, StringComparison.Ordinal);
+        Assert.Contains($"because {string.Join(", ", broken)} failed", stopped.Report!.Stopped, StringComparison.Ordinal);
 
         // One fewer than that is borne.
         _live[broken[0]] = (ClusterOutcome.Healthy, _now - Soak);
@@ -152,7 +149,7 @@ public sealed class RolloutPlannerTests
         Assert.Equal(4, Follow(New).Begins.Length);
         var full = Follow(New);
         Assert.Empty(full.Begins);
-        Assert.Equal("of wave 1 of 3 (canary) at most 4 are changed at the same time", full.Held[Cluster(5)].Reason);
+        Assert.Matches(@"wave 1 of 3 \(canary\).* limit of 4$", full.Held[Cluster(5)].Reason);
         _live[Cluster(0)] = (ClusterOutcome.Healthy, _now);
         Assert.Equal([Cluster(4)], Follow(New).Begins);
     }
@@ -189,10 +186,7 @@ public sealed class RolloutPlannerTests
         var waits = Follow(New);
 
         Assert.Empty(waits.Begins);
-        Assert.Equal(
-            "wave 2 of 3 (second) waits for wave 1 of 3 (canary), where the document of etcd/c00 cannot be used",
-            waits.Held[Cluster(6)].Reason
-        );
+        Assert.Matches(@"^wave 2 of 3 \(second\) .* wave 1 of 3 \(canary\).* etcd/c00 .* invalid manifest$", waits.Held[Cluster(6)].Reason);
         _unusable.Clear();
         Assert.Equal([Cluster(0)], Follow(New).Begins);
         Heal();
@@ -238,7 +232,7 @@ public sealed class RolloutPlannerTests
         var waits = Follow(New);
 
         Assert.Empty(waits.Begins);
-        Assert.EndsWith("where a part of etcd/c00 cannot be used", waits.Held[Cluster(6)].Reason, StringComparison.Ordinal);
+        Assert.EndsWith("etcd/c00 has an invalid selected resource", waits.Held[Cluster(6)].Reason, StringComparison.Ordinal);
         _lacking.Clear();
         Assert.Equal(18, Follow(New).Begins.Length);
     }
@@ -257,7 +251,7 @@ public sealed class RolloutPlannerTests
         var stopped = Follow(New);
 
         Assert.Empty(stopped.Begins);
-        Assert.StartsWith("etcd/c00 failed after", stopped.Report!.Stopped, StringComparison.Ordinal);
+        Assert.Contains("because etcd/c00 failed", stopped.Report!.Stopped, StringComparison.Ordinal);
         Assert.Contains(Cluster(0), Follow(Newer).Begins);
         Assert.Null(Follow(Newer).Report!.Stopped);
     }

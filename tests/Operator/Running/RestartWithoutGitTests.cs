@@ -16,7 +16,7 @@ namespace GitOpsOperator.Operator.Tests.Running;
 public sealed class RestartWithoutGitTests
 {
     private const string Summary = "status/README.md";
-    private const string Banner = "**The repository cannot be followed:**";
+    private const string Banner = "**Cannot sync the repository:**";
 
     /// <summary>Without replicas they converge on an API server that runs no pods.</summary>
     private const string Monitoring = """

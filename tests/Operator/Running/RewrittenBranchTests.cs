@@ -54,7 +54,7 @@ public sealed class RewrittenBranchTests : IDisposable
         Rewrite("Something else");
         host = await StartAsync(world, "second");
         await OperatorWorld.UntilAsync(() => Task.FromResult(Error(host) is not null), "the rewrite is seen");
-        Assert.Contains("was rewritten", Error(host), StringComparison.Ordinal);
+        Assert.Contains("force-pushed", Error(host), StringComparison.Ordinal);
         Assert.Null(Followed(host));
         var configuration = world.Write(
             "config.yaml",

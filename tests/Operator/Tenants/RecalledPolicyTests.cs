@@ -39,11 +39,11 @@ public sealed class RecalledPolicyTests
         });
 
         var why = await world.BlockedAsync("orders", "etcd", NotAllowed);
-        Assert.Contains("only images of registry.example.com", why.Reason, StringComparison.Ordinal);
+        Assert.Contains("registries: registry.example.com", why.Reason, StringComparison.Ordinal);
         Assert.Equal(NotAllowed, world.Plan("orders")?.Forecast.Stop?.Rule);
         Assert.Empty(await ListSetsAsync(world));
         var accepted = world.Report(TeamA, "orders")!.Conditions.Single(condition => condition.Type == "Accepted");
-        Assert.Contains("no lost member or StatefulSet is replaced", accepted.Message, StringComparison.Ordinal);
+        Assert.Contains("cannot replace lost members", accepted.Message, StringComparison.Ordinal);
         Assert.NotNull(await FindServiceAsync(world, "orders-client"));
 
         world.Commit(TeamA, ("orders.yaml", Cluster("orders", TeamA, "image: {repository: registry.example.com/etcd}")));
@@ -83,7 +83,7 @@ public sealed class RecalledPolicyTests
         _allow = allow => allow.Kinds = ["ToyCluster"];
         await world.RestartAsync(() => world.Client.CoreV1.DeleteNamespacedServiceAsync("orders-client", TeamA, cancellationToken: Token));
 
-        Assert.Contains("EtcdCluster may not", (await world.BlockedAsync("orders", "etcd", NotAllowed)).Reason, StringComparison.Ordinal);
+        Assert.Contains("define EtcdCluster", (await world.BlockedAsync("orders", "etcd", NotAllowed)).Reason, StringComparison.Ordinal);
         Assert.Null(await FindServiceAsync(world, "orders-client"));
         await world.TeamBIsServedAsync();
     }

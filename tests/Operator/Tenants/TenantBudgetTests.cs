@@ -23,7 +23,7 @@ public sealed class TenantBudgetTests
         await world.BeginsAsync(TeamA, "orders");
 
         world.Commit(TeamA, ("many.yaml", Toys("many", 200)));
-        await RefusedAsync(world, "201 clusters", Memory);
+        await RefusedAsync(world, "clusters: 201", Memory);
         Assert.Null(world.Report(TeamA, "many-0", "toy"));
         await world.TeamBIsServedAsync();
 
@@ -31,7 +31,7 @@ public sealed class TenantBudgetTests
         await world.BeginsAsync(TeamA, "mended");
 
         world.Commit(TeamA, Noise());
-        await RefusedAsync(world, "no room", Disk);
+        await RefusedAsync(world, "not enough disk space", Disk);
         await world.TeamBIsServedAsync();
     }
 

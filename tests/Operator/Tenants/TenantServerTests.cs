@@ -21,12 +21,8 @@ public sealed class TenantServerTests
 
         world.Commit(TeamA, ("main.yaml", Alertmanager(TeamA)));
 
-        Assert.StartsWith(
-            "Give the service account team-a/deployer the right to get secrets in the namespace team-a, as the ClusterRole "
-                + "gitops-operator-alertmanager does",
-            (await world.BlockedAsync("main", "alertmanager", "403")).Remediation,
-            StringComparison.Ordinal
-        );
+        var blocker = await world.BlockedAsync("main", "alertmanager", "cannot read Secret");
+        Assert.Matches("team-a/deployer .* get .* secrets in namespace team-a.* gitops-operator-alertmanager", blocker.Reason);
     }
 
     [Fact]
@@ -37,11 +33,8 @@ public sealed class TenantServerTests
 
         world.Commit(TeamA, ("main.yaml", $"{Prometheus("30s")}\n  additionalScrapeConfigs: {{name: more, key: jobs.yaml}}"));
 
-        Assert.StartsWith(
-            "Give the service account team-a/deployer the right to get secrets in the namespace team-a",
-            (await world.BlockedAsync("main", "prometheus", "may not be read")).Remediation,
-            StringComparison.Ordinal
-        );
+        var blocker = await world.BlockedAsync("main", "prometheus", "cannot read Secret");
+        Assert.Matches("team-a/deployer .* get .* secrets in namespace team-a", blocker.Reason);
     }
 
     [Fact]
@@ -52,8 +45,8 @@ public sealed class TenantServerTests
         world.Commit(TeamA, ("taken.yaml", Importing(world.Server.Url, "own")));
 
         Assert.Contains(
-            "Secret own may not be read by the service account team-a/deployer",
-            (await world.BlockedAsync("taken", "etcd", "may not be read")).Reason,
+            "Secret team-a/own: service account team-a/deployer",
+            (await world.BlockedAsync("taken", "etcd", "cannot read Secret")).Reason,
             StringComparison.Ordinal
         );
     }

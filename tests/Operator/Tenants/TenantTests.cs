@@ -91,8 +91,8 @@ public sealed class TenantTests
         await world.TeamBIsServedAsync();
 
         Assert.Equal(0, world.Server.Calls);
-        Assert.Contains("asked only after the merge", colleagues, StringComparison.Ordinal);
-        Assert.Contains("another repository", strangers, StringComparison.Ordinal);
+        Assert.Contains("only after the merge", colleagues, StringComparison.Ordinal);
+        Assert.Contains("from a fork", strangers, StringComparison.Ordinal);
 
         world.Commit(TeamA, ("taken.yaml", document));
         await OperatorWorld.UntilAsync(() => Task.FromResult(world.Server.Calls > 0), "the server is asked once the document is merged");

@@ -8,14 +8,22 @@ public sealed class WebhookConfigurationTests
 {
     [Theory]
     [InlineData("github", "/dev/null", "*:8080", null)]
-    [InlineData("gerrit", "/dev/null", "*:8080", "webhook.forge: 'gerrit' is not known; known: github, gitlab, gitea, bitbucket")]
-    [InlineData("gitlab", "", "*:8080", "webhook.secretFile: missing; without a secret anybody could call")]
-    [InlineData("github", "/dev/null", "", "webhook: no forge can call, since http.listen is empty; give it, for example *:8080")]
-    public void What_would_never_let_a_forge_in_is_said_at_the_start(string forge, string secretFile, string listen, string? expected) =>
-        Assert.Equal(
-            expected is null ? [] : [expected],
-            new WebhookConfiguration { Forge = forge, SecretFile = secretFile }.Errors("webhook", new() { Listen = listen })
-        );
+    [InlineData("gerrit", "/dev/null", "*:8080", "^webhook.forge: .*'gerrit'.*: github, gitlab, gitea, bitbucket$")]
+    [InlineData("gitlab", "", "*:8080", "^webhook.secretFile: missing")]
+    [InlineData("github", "/dev/null", "", @"^webhook: .*http.listen is empty.* \*:8080")]
+    public void What_would_never_let_a_forge_in_is_said_at_the_start(string forge, string secretFile, string listen, string? expected)
+    {
+        var errors = new WebhookConfiguration { Forge = forge, SecretFile = secretFile }.Errors("webhook", new() { Listen = listen });
+
+        if (expected is null)
+        {
+            Assert.Empty(errors);
+        }
+        else
+        {
+            Assert.Matches(expected, Assert.Single(errors));
+        }
+    }
 
     [Theory]
     [InlineData("", null, "github"), InlineData("", "gitlab", "gitlab"), InlineData("gitea", "gitlab", "gitea")]

@@ -81,7 +81,7 @@ public sealed class CustomResourceTests
         );
 
         Assert.Equal(2, code);
-        Assert.Contains("it may be out of date", text, StringComparison.Ordinal);
+        Assert.Contains("may be out of date", text, StringComparison.Ordinal);
         Assert.Matches(@"(?m)^etcd/orders +[A-Z][a-z]+ +\d\w+ ago +\S", text);
     }
 
@@ -126,7 +126,7 @@ public sealed class CustomResourceTests
         await OperatorWorld.UntilAsync(
             async () =>
                 (await KubectlAsync(world, "get", "events", "-o", "jsonpath={.items[*].message}")).Contains(
-                    "EtcdCluster/orders spec.size: 7 reverted to 3, changed by kubectl-patch",
+                    "EtcdCluster/orders spec.size: reverted from 7 to 3 (changed by kubectl-patch",
                     StringComparison.Ordinal
                 ),
             "the edit is told"
@@ -209,7 +209,7 @@ public sealed class CustomResourceTests
             () =>
                 Task.FromResult(
                     OperatorWorld.State(host).Clusters.ListByRepository("platform").Single()
-                        is { Revision: var taken, Desired: "5 members of 3.5.16" }
+                        is { Revision: var taken, Desired: "5 members, etcd 3.5.16" }
                         && taken == world.Head
                 ),
             "the commit is taken over"
@@ -283,7 +283,7 @@ public sealed class CustomResourceTests
             ("Ready", "False", "NotFromGit"),
             (ready["type"]!.GetValue<string>(), ready["status"]!.GetValue<string>(), ready["reason"]!.GetValue<string>())
         );
-        Assert.Contains($"into {world.RepositoryUrl}. Otherwise delete", ready["message"]!.GetValue<string>(), StringComparison.Ordinal);
+        Assert.Contains($"to {world.RepositoryUrl}. Otherwise, delete", ready["message"]!.GetValue<string>(), StringComparison.Ordinal);
         Assert.True(JsonNode.DeepEquals(copy["spec"], rejected["spec"]));
 
         world.Commit("payments.yaml", _ => world.Document.Replace("orders", "payments", StringComparison.Ordinal));

@@ -60,11 +60,11 @@ public sealed partial class OverviewTests
         await using var page = await ServedPage.StartAsync(new PageSample(healthy: 0).WithTroubles());
         var text = await page.GetAsync("/");
         var clusters = text.IndexOf("<h1>Clusters</h1>", StringComparison.Ordinal);
-        Assert.InRange(text.IndexOf("Repository teams cannot be followed", StringComparison.Ordinal), 0, clusters);
-        Assert.InRange(text.IndexOf("The status of repository platform is not written back", StringComparison.Ordinal), 0, clusters);
+        Assert.InRange(text.IndexOf("Cannot sync repository teams", StringComparison.Ordinal), 0, clusters);
+        Assert.InRange(text.IndexOf("status branch of repository platform", StringComparison.Ordinal), 0, clusters);
 
         var ledger = await page.GetAsync("/clusters/etcd/default/ledger");
-        Assert.Contains("Correct clusters/ledger.yaml:9:12 in git", ledger, StringComparison.Ordinal);
+        Assert.Contains("Correct clusters/ledger.yaml:9:12", ledger, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class PageTests
         await OperatorWorld.UntilAsync(
             async () =>
                 (text = (await OperatorWorld.AskAsync(host, "/")).Text).Contains(
-                    "waiting for orders-0 to answer as the seed",
+                    "orders-0, to respond",
                     StringComparison.Ordinal
                 ),
             () => $"the cluster is shown: {text}"
@@ -34,7 +34,7 @@ public sealed class PageTests
 
         var (code, cluster) = await OperatorWorld.AskAsync(host, "/clusters/etcd/default/orders");
         Assert.Equal(HttpStatusCode.OK, code);
-        Assert.Contains("3 members of 3.5.16", cluster, StringComparison.Ordinal);
+        Assert.Contains("3 members, etcd 3.5.16", cluster, StringComparison.Ordinal);
         Assert.Contains("orders.yaml", cluster, StringComparison.Ordinal);
         Assert.Contains("<td data-label=\"member\">orders-0</td>", cluster, StringComparison.Ordinal);
     }
@@ -97,7 +97,7 @@ public sealed class PageTests
         await OperatorWorld.UntilAsync(
             async () =>
                 (await OperatorWorld.AskAsync(standby, "/")).Text is var text
-                && text.Contains("waiting for orders-0 to answer as the seed", StringComparison.Ordinal)
+                && text.Contains("orders-0, to respond", StringComparison.Ordinal)
                 && text.Contains(">active</span>", StringComparison.Ordinal),
             "the page of the second shows what the first knows"
         );
@@ -158,7 +158,7 @@ public sealed class PageTests
         );
         var standby = await world.StartOperatorAsync("standby");
         await OperatorWorld.UntilAsync(
-            async () => (await OperatorWorld.AskAsync(standby, "/")).Text.Contains("somebody is active.", StringComparison.Ordinal),
+            async () => (await OperatorWorld.AskAsync(standby, "/")).Text.Contains("replica is somebody", StringComparison.Ordinal),
             "the page says so"
         );
     }

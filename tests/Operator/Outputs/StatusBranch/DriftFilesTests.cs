@@ -97,13 +97,13 @@ public sealed class DriftFilesTests
 
     [Theory]
     [InlineData(0, "")]
-    [InlineData(1, ", 1 difference from git")]
-    [InlineData(2, ", 2 differences from git")]
+    [InlineData(1, ", 1 difference from Git")]
+    [InlineData(2, ", 2 differences from Git")]
     public void A_commit_says_how_many_differ(int open, string suffix) =>
         Assert.Equal(suffix, DriftFiles.Suffix(Report(Orders, Drifts[..open])));
 
     [Fact]
-    public void A_commit_says_that_all_is_cured() => Assert.Equal(", drift cured", DriftFiles.Suffix(Report(Orders, Drifts[3..])));
+    public void A_commit_says_that_all_is_cured() => Assert.Equal(", drift corrected", DriftFiles.Suffix(Report(Orders, Drifts[3..])));
 
     [Fact]
     public void Since_when_a_difference_is_there_outlives_the_operator_until_it_is_gone()

@@ -97,7 +97,7 @@ public sealed class StatusBranchWriterTests : IDisposable
 
         Assert.Equal(ours, _git.Git(_git.Bare, "rev-parse", "gitops-status/default"));
         Assert.Contains(
-            "in another Kubernetes cluster writes there (its id is kubernetes-1)",
+            "another Kubernetes cluster (ID kubernetes-1)",
             state.NotWritten[Repository],
             StringComparison.Ordinal
         );

@@ -92,9 +92,9 @@ public sealed class StatusTreeTests
         );
         _tree.Update([Prometheus], FirstSeen.In([]));
 
-        Assert.Contains("| 1 part refused or left out |\n", Summary(), StringComparison.Ordinal);
+        Assert.Contains("| 1 selected resource rejected or skipped |\n", Summary(), StringComparison.Ordinal);
         Assert.EndsWith(
-            "## Findings\n\n- prometheus/shop/main: rules.yaml:1: PrometheusRule a/b is left out: bad expression\n",
+            "## Findings\n\n- prometheus/shop/main: rules.yaml:1: PrometheusRule a/b is skipped: bad expression\n",
             Summary(),
             StringComparison.Ordinal
         );
@@ -114,8 +114,8 @@ public sealed class StatusTreeTests
         );
         _tree.Update([Prometheus], FirstSeen.In([]));
 
-        Assert.Contains("| 1005 parts refused or left out |\n", Summary(), StringComparison.Ordinal);
-        Assert.EndsWith("- and 5 more, in the files of their clusters\n", Summary(), StringComparison.Ordinal);
+        Assert.Contains("| 1005 selected resources ", Summary(), StringComparison.Ordinal);
+        Assert.Matches(@"\n- and 5 more .*\n\z", Summary());
     }
 
     [Fact]

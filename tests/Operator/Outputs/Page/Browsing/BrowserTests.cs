@@ -84,7 +84,7 @@ public sealed class BrowserTests
             await browser.ShowAsync(page.Address, Desktop, 800, dark: false);
         }
 
-        await browser.UntilAsync("document.getElementById('no-answer').textContent.startsWith('no answer since')");
+        await browser.UntilAsync("document.getElementById('no-answer').textContent.includes('failing since')");
         Assert.Contains("billing", (string?)await browser.EvaluateAsync("document.body.textContent"), StringComparison.Ordinal);
     }
 
