@@ -65,7 +65,7 @@ public sealed partial class DemoTests
         await environment.KubectlAsync(["apply", "-f", Path.Combine(Checkout.Deploy, "namespace.yaml")], cancellationToken);
         var refusal = await RunAsync(arguments, cancellationToken);
         Assert.Equal(1, refusal.ExitCode);
-        Assert.Contains($"has such already: namespace/{OperatorAccess.Namespace}", refusal.Output, StringComparison.Ordinal);
+        Assert.Contains($"already exist: namespace/{OperatorAccess.Namespace}", refusal.Output, StringComparison.Ordinal);
         Assert.Contains(OperatorAccess.Namespace, await ObjectsAsync(environment, cancellationToken), StringComparison.Ordinal);
     }
 

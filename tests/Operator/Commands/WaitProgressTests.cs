@@ -2,7 +2,6 @@ using System.Text.Json;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
 

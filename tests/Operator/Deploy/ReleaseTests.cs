@@ -120,10 +120,10 @@ public sealed class ReleaseTests : IDisposable
 
     /// <param name="pins">FIRST stands for the first image that needs a digest.</param>
     [Theory]
-    [InlineData("", "PINS has no digest of")]
-    [InlineData("FIRST@" + Digest, "PINS has no digest of")]
+    [InlineData("", "PINS has no digest for")]
+    [InlineData("FIRST@" + Digest, "PINS has no digest for")]
     [InlineData("FIRST@sha256:0123", "64 hexadecimal digits")]
-    [InlineData("registry.example.com/prometheus:v1@" + Digest, "which deploy/ does not name")]
+    [InlineData("registry.example.com/prometheus:v1@" + Digest, "unknown image")]
     [InlineData("none", "PINS=none is for a trial")]
     public async Task Without_the_digest_of_each_tool_nothing_is_released(string pins, string said)
     {

@@ -85,7 +85,7 @@ public sealed class PlanGoldenTests
             plan = new FaultChecks(new FakeTimeProvider()).Check(desired, live, plan, Scene.Hashes);
         }
 
-        Golden.Matches($"{name}.txt", PlanText.Write(plan));
+        Golden.Matches($"{name}.txt", PlanText.Write(plan, verbose: true));
         if (name == "replace-wiped")
         {
             Golden.Matches($"{name}.md", PlanMarkdown.Write(plan));
