@@ -81,21 +81,21 @@ spec:
     - expression: >-
         variables.isOfKubelets || (!(request.resource.resource in ['endpoints', 'endpointslices'])
         && ('gitops-operator.dev/owner' in variables.labels || variables.lostItsLabel || variables.isReleased))
-      message: The account of the operator may write only objects that bear the label gitops-operator.dev/owner.
+      message: The operator may write only objects that have the label gitops-operator.dev/owner.
     - expression: >-
         request.resource.resource != 'pods' || request.operation != 'UPDATE'
         || (dyn(object).spec.containers.map(c, c.image) == dyn(oldObject).spec.containers.map(c, c.image)
         && (has(dyn(object).spec.initContainers) ? dyn(object).spec.initContainers.map(c, c.image) : [])
         == (has(dyn(oldObject).spec.initContainers) ? dyn(oldObject).spec.initContainers.map(c, c.image) : []))
-      message: The operator changes no image of a pod that runs.
+      message: The operator must not change the image of a running pod.
     - expression: >-
         request.resource.resource != 'services' || request.operation == 'DELETE' || !has(dyn(object).spec.externalIPs)
-      message: Services of the operator have no externalIPs.
+      message: Managed Services must not set externalIPs.
     # Kubernetes would fill such a Secret with the token of any ServiceAccount in the namespace.
     - expression: >-
         request.resource.resource != 'secrets' || request.operation == 'DELETE'
         || !has(dyn(object).type) || dyn(object).type != 'kubernetes.io/service-account-token'
-      message: The operator writes no Secret of the type kubernetes.io/service-account-token.
+      message: The operator must not write Secrets of type kubernetes.io/service-account-token.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -184,11 +184,11 @@ spec:
         || (!(has(variables.pod.hostNetwork) && variables.pod.hostNetwork)
         && !(has(variables.pod.hostPID) && variables.pod.hostPID)
         && !(has(variables.pod.hostIPC) && variables.pod.hostIPC))
-      message: Pods of the operator have no namespace of their node (hostNetwork, hostPID, hostIPC).
+      message: Managed pods must not use host namespaces (hostNetwork, hostPID or hostIPC).
     - expression: >-
         'privileged' in variables.privileges
         || variables.containers.all(c, !has(c.securityContext) || !has(c.securityContext.privileged) || !c.securityContext.privileged)
-      message: Pods of the operator have no privileged container.
+      message: Managed pods must not have privileged containers.
     # The remaining restrictions of the "baseline" Pod Security Standard.
     - expression: >-
         variables.contexts.all(c,
@@ -200,49 +200,49 @@ spec:
         && ('procMount' in variables.privileges || !has(c.procMount) || c.procMount == 'Default')
         && ('privileged' in variables.privileges
         || !has(c.windowsOptions) || !has(c.windowsOptions.hostProcess) || !c.windowsOptions.hostProcess))
-      message: Pods of the operator keep the profiles of their runtime (seccomp, AppArmor, SELinux, procMount), and are no process of their node.
+      message: Managed pods must not relax the default seccomp, AppArmor, SELinux or procMount settings, or run as a host process.
     - expression: >-
         'appArmor' in variables.privileges
         || variables.podAnnotations.all(key, !key.startsWith('container.apparmor.security.beta.kubernetes.io/')
         || variables.podAnnotations[key] == 'runtime/default' || variables.podAnnotations[key].startsWith('localhost/'))
-      message: Pods of the operator have no annotation that frees them from AppArmor.
+      message: Managed pods must not disable AppArmor with an annotation.
     - expression: >-
         'capabilities' in variables.privileges
         || variables.contexts.all(c, !has(c.capabilities) || !has(c.capabilities.add) || c.capabilities.add.all(name, name in
         ['AUDIT_WRITE', 'CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'KILL', 'MKNOD', 'NET_BIND_SERVICE', 'SETFCAP', 'SETGID', 'SETPCAP',
         'SETUID', 'SYS_CHROOT']))
-      message: Pods of the operator have no capabilities beyond those that a container has.
+      message: Managed pods must not add capabilities beyond the default set.
     - expression: >-
         'sysctls' in variables.privileges
         || variables.contexts.all(c, !has(c.sysctls) || c.sysctls.all(s, s.name in
         ['kernel.shm_rmid_forced', 'net.ipv4.ip_local_port_range', 'net.ipv4.ip_local_reserved_ports', 'net.ipv4.ip_unprivileged_port_start',
         'net.ipv4.ping_group_range', 'net.ipv4.tcp_fin_timeout', 'net.ipv4.tcp_keepalive_intvl', 'net.ipv4.tcp_keepalive_probes',
         'net.ipv4.tcp_keepalive_time', 'net.ipv4.tcp_syncookies']))
-      message: Pods of the operator change no settings of the kernel but those that are safe.
+      message: Managed pods must not set unsafe sysctls.
     - expression: >-
         'hostPorts' in variables.privileges
         || variables.containers.all(c, !has(c.ports) || c.ports.all(p, !has(p.hostPort) || p.hostPort == 0))
-      message: Pods of the operator take no port of their node (hostPort).
+      message: Managed pods must not use hostPort.
     - expression: >-
         'systemPriority' in variables.privileges
         || !has(variables.pod.priorityClassName) || !variables.pod.priorityClassName.startsWith('system-')
-      message: Pods of the operator have no priority of the system.
+      message: Managed pods must not use a system priority class.
     - expression: >-
         variables.volumes.all(v, has(v.configMap) || has(v.downwardAPI) || has(v.emptyDir) || has(v.ephemeral) || has(v.persistentVolumeClaim)
         || has(v.projected) || has(v.secret) || (has(v.hostPath) && 'hostPath' in variables.privileges))
-      message: Pods of the operator have no hostPath, and no volume but of the kinds configMap, downwardAPI, emptyDir, ephemeral, persistentVolumeClaim, projected and secret.
+      message: Managed pods must not use hostPath. The allowed volume types are configMap, downwardAPI, emptyDir, ephemeral, persistentVolumeClaim, projected and secret.
     - expression: >-
         !has(variables.pod.serviceAccountName) || variables.pod.serviceAccountName in ['', 'default']
         || (',' + variables.accounts + ',').contains(',' + variables.pod.serviceAccountName + ',')
       messageExpression: >-
-        !variables.pod.serviceAccountName.matches(variables.name) ? 'No service account can have the name that serviceAccountName gives.' :
-        'The service account ' + variables.pod.serviceAccountName + ' is not for pods of the operator. Who administers the namespace allows it: '
+        !variables.pod.serviceAccountName.matches(variables.name) ? 'serviceAccountName is not a valid name.' :
+        'The service account ' + variables.pod.serviceAccountName + ' is not allowed in managed pods. To allow it, a namespace administrator can run: '
         + 'kubectl annotate --overwrite namespace ' + request.namespace + ' gitops-operator.dev/service-accounts='
         + (variables.accounts == '' ? '' : variables.accounts + ',') + variables.pod.serviceAccountName
     - expression: variables.refusedSecrets.size() == 0
       messageExpression: >-
-        !variables.refusedSecrets.all(l, l.all(name, name.matches(variables.name))) ? 'No Secret can have one of the names that the pod gives.' :
-        'The Secret ' + variables.refusedSecrets[0][0] + ' is not for pods of the operator. Who administers the namespace allows it: '
+        !variables.refusedSecrets.all(l, l.all(name, name.matches(variables.name))) ? 'The pod refers to a Secret with an invalid name.' :
+        'The Secret ' + variables.refusedSecrets[0][0] + ' is not allowed in managed pods. To allow it, a namespace administrator can run: '
         + 'kubectl annotate --overwrite namespace ' + request.namespace + ' gitops-operator.dev/secrets='
         + (variables.secrets == '' ? '' : variables.secrets + ',') + variables.refusedSecrets.map(l, l.join(',')).join(',')
 ---

@@ -83,8 +83,8 @@ public sealed class AdmissionPolicyTests
         var said = await SandboxShell.RunAsync(Script.Replace("VERSION", version, StringComparison.Ordinal), Token);
 
         Assert.Matches($"orders +3 +3 +{Regex.Escape(version)} +Converged", said);
-        Assert.Contains("may write only objects that bear the label gitops-operator.dev/owner", said, StringComparison.Ordinal);
-        Assert.Contains("Pods of the operator have no namespace of their node", said, StringComparison.Ordinal);
+        Assert.Contains("may write only objects that have the label gitops-operator.dev/owner", said, StringComparison.Ordinal);
+        Assert.Contains("must not use host namespaces", said, StringComparison.Ordinal);
     }
 
     [Fact]
