@@ -89,6 +89,6 @@ public sealed record SuspectPart(string Digest, string Template, string? Error)
     [JsonIgnore]
     public string Why =>
         Error is null
-            ? "a replica rejected a configuration in which several resources changed. The operator is testing the changes separately"
+            ? "a replica rejected an update that changed several resources. The operator is isolating the resource that caused the error"
             : $"a replica rejected this resource: {Error}";
 }

@@ -40,7 +40,7 @@ internal static class DriftRules
         new(
             ReconcileBlockers.ReportOnly,
             $"the repository is in report mode, so the operator does not run this step: {step.Describe(context.Live).Sentence}",
-            $"Set mode: correct for the repository, or manually revert the change to the live {context.Words.Name}"
+            $"Set the repository's mode to \"correct\", or undo the change to the live {context.Words.Name} manually"
         );
 
     private static Act? Revert(ServerComparison context, Func<DriftFact, bool> isMeant) =>

@@ -71,7 +71,7 @@ internal static class FileRules
             ? new(
                 context.Words.RefusedByServer,
                 rejected.Error,
-                $"Correct {context.Words.ToFix}, or change the version, image or arguments. There is no earlier configuration to restore"
+                $"Correct {context.Words.ToFix}, or change the version, image or arguments. No earlier configuration exists to roll back to"
             )
             : null;
 

@@ -87,14 +87,14 @@ public static class ReplicaRules
         if (others.Count < expected || !others.TrueForAll(other => CanStandIn(context, shard, other)))
         {
             return new Progress(
-                $"the other replicas of {context.Names.Shard(shard.Index)} {context.Words.ToCatchUp}{Why(context, shard, others)} {before}"
+                $"the other replicas in {context.Names.Shard(shard.Index)} {context.Words.ToCatchUp}{Why(context, shard, others)} {before}"
             );
         }
 
         // A restarted pod loads the published configuration, which may assign the pod's current targets to another shard.
         return context.FilesToLoad is { } files && shard.Index < context.ShardsIn(files) && !context.CanLoad(shard, next, files)
             ? Unanswered(context, context.Readers, before)
-                ?? new Progress($"another shard to take over the targets of {context.Replica(shard, next)} before restarting that replica")
+                ?? new Progress($"another shard to take over {context.Replica(shard, next)}'s targets before that replica is restarted")
             : null;
     }
 
@@ -190,7 +190,7 @@ public static class ReplicaRules
         var name = context.Replica(shard, replica);
         if (replica is { Server: { IsAssumed: true, Ready: true } } && !context.RunsPublished(shard, replica))
         {
-            return new Progress($"{name} to reload automatically (the operator cannot verify this, because spec.listenLocal is set)");
+            return new Progress($"{name} to reload automatically (spec.listenLocal prevents the operator from verifying the reload)");
         }
 
         if (Unanswered(context, [(shard, replica)], "so that its configuration can be verified") is { } silent)

@@ -115,6 +115,6 @@ internal static class SetRules
         }
 
         return ReplicaRules.Unanswered(context, staying.Select(replica => (shard, replica)), "before scaling down")
-            ?? new Progress($"the remaining replicas of {context.Names.Shard(shard.Index)} {context.Words.ToCatchUp} before scaling down");
+            ?? new Progress($"the remaining replicas in {context.Names.Shard(shard.Index)} {context.Words.ToCatchUp} before scaling down");
     }
 }

@@ -25,7 +25,7 @@ internal static class StorageRules
                 return Refuse(
                     context,
                     shard,
-                    $"from {Text(has)} to {Text(desired)}: every volume of {context.Names.Shard(shard.Index)} would have to be replaced"
+                    $"from {Text(has)} to {Text(desired)}: every volume in {context.Names.Shard(shard.Index)} would have to be replaced"
                 );
             }
 
@@ -41,7 +41,7 @@ internal static class StorageRules
 
     public static Progress? StatefulSetEnding(ServerComparison context) =>
         context.Running.FirstOrDefault(shard => shard.Set!.Terminating) is { } ending
-            ? new($"StatefulSet {context.Names.Shard(ending.Index)} to be deleted before recreating it")
+            ? new($"StatefulSet {context.Names.Shard(ending.Index)} to be deleted so that it can be recreated")
             : null;
 
     public static Act? GrowClaims(ServerComparison context)
@@ -86,11 +86,11 @@ internal static class StorageRules
             return null;
         }
 
-        var growth = $"the volume of {context.Live.PodOf(shard.Index, claim.Ordinal)} to grow from {claim.Capacity} to {desired.Size}";
+        var growth = $"{context.Live.PodOf(shard.Index, claim.Ordinal)}'s volume to grow from {claim.Capacity} to {desired.Size}";
         return claim.GrowthFault is { } fault
             ? new Blocked(
                 ReconcileBlockers.StorageChange,
-                $"cannot expand the volume of {context.Live.PodOf(shard.Index, claim.Ordinal)} from {claim.Capacity} to {desired.Size}: "
+                $"cannot expand {context.Live.PodOf(shard.Index, claim.Ordinal)}'s volume from {claim.Capacity} to {desired.Size}: "
                     + fault,
                 "Restore the previous size in spec.storage, or configure the storage class to allow larger volumes. "
                     + "The operator retries automatically"

@@ -64,7 +64,7 @@ internal static class SuspectRules
         context.Live.Suspects.IsAnyUntried
         && (context.FilesToPublish ?? context.Files) is { } files
         && context.Live.Confirmed?.Digest == files.Digest
-            ? new(new ServerStep.Suspect(context.Live.Suspects.Released(), "retry the resources that were held back as a group"))
+            ? new(new ServerStep.Suspect(context.Live.Suspects.Released(), "retry the group of resources that was held back"))
             : null;
 
     /// <summary>

@@ -40,7 +40,7 @@ public sealed partial class FlagValues(Fields spec, SpecNode read, string contai
         IEnumerable<string> texts = value.NonEmptyText is { } single ? [single] : value.Texts;
         foreach (var text in texts.Where(text => !text.Contains("$(", StringComparison.Ordinal) && !isValid(text)))
         {
-            var message = $"invalid value {Shown.Quoted(text)} would prevent the server from starting. {remedy}";
+            var message = $"{Shown.Quoted(text)} is invalid and would prevent the server from starting. {remedy}";
             spec.Findings.Error(node.Location, $"spec.{path}", message, rule);
         }
     }

@@ -16,7 +16,7 @@ public abstract partial record ServerStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Names.Shard(Shard),
-                Sentence = $"delete StatefulSet {before.Names.Shard(Shard)} so that it can be recreated, keeping its pods and volumes",
+                Sentence = $"delete StatefulSet {before.Names.Shard(Shard)} so that it can be recreated (the pods and volumes are kept)",
                 ClientImpact = "none: the pods keep running",
                 Risk = RiskClass.None,
                 Undo = "recreate the previous StatefulSet",

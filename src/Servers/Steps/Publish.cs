@@ -59,7 +59,7 @@ public abstract partial record ServerStep
             Reason switch
             {
                 PublishReason.RollBack => "restore the last known good configuration",
-                PublishReason.NewShards => $"write the configuration of {string.Join(", ", Shards.Select(before.Names.Shard))}",
+                PublishReason.NewShards => $"write the configuration for {string.Join(", ", Shards.Select(before.Names.Shard))}",
                 PublishReason.Change => $"write configuration {Files.Digest}",
                 PublishReason.EditLoaded => $"rewrite configuration {Files.Digest}, because a replica loaded a manually edited copy",
                 _ => throw new InvalidOperationException($"Unknown publish reason: {Reason}"),

@@ -80,7 +80,7 @@ public abstract partial record ServerStep
             var error = new ReloadError(Digest, execution.Rendering.Mask(words, Shard));
             if (!execution.Refusals.TryNote(execution.Live, PodUid, error))
             {
-                return new StepOutcome.NotYet("the pod may still have the previously rejected files");
+                return new StepOutcome.NotYet("the pod may still have the configuration files that were rejected earlier");
             }
 
             execution.Servers.Note(PodUid, error);

@@ -20,7 +20,7 @@ public abstract partial record ServerStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Names.Shard(Shard),
-                Sentence = $"take over the {What(before)} of {before.Names.Shard(Shard)} from prometheus-operator",
+                Sentence = $"take over {before.Names.Shard(Shard)}'s {What(before)} from prometheus-operator",
                 ClientImpact = "none: the pods keep running",
                 Risk = RiskClass.None,
                 Undo =

@@ -72,11 +72,11 @@ internal static class ConfigSelection
         var selector = new LabelSelector(byNamespace);
         if (labels is null && !NamespaceLabels.Suffice(selector))
         {
-            return $"cannot evaluate alertmanagerConfigNamespaceSelector, because the labels of namespace {@namespace} are unknown";
+            return $"cannot evaluate alertmanagerConfigNamespaceSelector, because the labels on namespace {@namespace} cannot be read";
         }
 
         return selector.Mismatch(labels ?? NamespaceLabels.Known(@namespace)) is { } condition
-            ? $"the labels of namespace {@namespace} do not match alertmanagerConfigNamespaceSelector ({condition})"
+            ? $"the labels on namespace {@namespace} do not match alertmanagerConfigNamespaceSelector ({condition})"
             : null;
     }
 }

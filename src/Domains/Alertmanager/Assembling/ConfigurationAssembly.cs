@@ -190,8 +190,8 @@ internal sealed class ConfigurationAssembly(
         if (cluster is { KnowsNamespaces: false } && ConfigSelection.NeedsNamespaceLabels(document))
         {
             configs.Note(
-                "alertmanagerConfigNamespaceSelector matches no namespaces, because the operator cannot read namespace labels when "
-                    + "its namespaces setting is used. Select by kubernetes.io/metadata.name instead"
+                "alertmanagerConfigNamespaceSelector matches no namespaces, because a namespace-scoped operator cannot read "
+                + "namespace labels. Select namespaces by name (kubernetes.io/metadata.name) instead"
             );
         }
 

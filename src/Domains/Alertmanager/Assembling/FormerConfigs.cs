@@ -204,7 +204,7 @@ internal sealed class FormerConfigs(
 
     private void GiveWay(ConfigRendering config, ConfigRendering? instead)
     {
-        var why = $"this resource would make the configuration and its files exceed the Secret size limit of {MaxSize}";
+        var why = $"adding this resource would push the configuration and its files over the Secret size limit of {MaxSize}";
         if (instead is null)
         {
             configs.LeaveOut(config, why);

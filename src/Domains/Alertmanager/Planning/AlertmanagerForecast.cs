@@ -31,7 +31,7 @@ public static class AlertmanagerForecast
             Changes(desired, start),
             forecast.Steps,
             new(Math.Max(0, has - had), Math.Max(0, had - has), 0, forecast.Actions.Count(step => step is AlertmanagerStep.RestartMember)),
-            ["every replica accepts the configuration that amtool validated (if not, the operator rolls the configuration back)"],
+            ["every replica accepts the configuration, which amtool has validated (otherwise the operator rolls it back)"],
             forecast.Verdict,
             forecast.Stop
         )

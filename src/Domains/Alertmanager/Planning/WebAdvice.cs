@@ -14,13 +14,14 @@ internal static class WebAdvice
         var asked = live.Replicas.Select(replica => replica.Address).OfType<ServerAddress>().ToList();
         if (desired.ListensLocally && asked.Count > 0)
         {
-            yield return "after the restart, each replica listens only on localhost. Alerts must be sent through a proxy "
-                + "in spec.containers";
+            yield return "after the restart, each replica will listen only on localhost, so alerts must be sent through a "
+            + "proxy sidecar defined in spec.containers";
         }
         else if (asked.Exists(address => encrypts != (address.CertificateFile is not null)))
         {
-            yield return $"after the restart, each replica serves only {(encrypts ? "HTTPS" : "plain HTTP")}. Update all clients that "
-                + $"send alerts. For a Prometheus, set scheme: {(encrypts ? "https" : "http")} in spec.alerting.alertmanagers";
+            yield return $"after the restart, each replica will serve only {(encrypts ? "HTTPS" : "plain HTTP")}, so update all "
+            + "clients that send alerts. In a Prometheus manifest, "
+            + $"set scheme: {(encrypts ? "https" : "http")} under spec.alerting.alertmanagers";
         }
     }
 }

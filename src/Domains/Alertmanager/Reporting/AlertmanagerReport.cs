@@ -94,7 +94,7 @@ public static class AlertmanagerReport
                 Status: null,
                 "NotConfirmable",
                 "The operator cannot verify the loaded configuration, because the replicas listen only on localhost (spec.listenLocal). "
-                    + "Each replica reloads automatically. Reload errors appear only in the pod's log"
+                    + "The replicas still reload automatically, but reload errors appear only in the pod logs"
             )
             : new("Confirmed", confirmed, confirmed ? "AtWork" : "NotYet", DescribeConfirmation(confirmed, s.Live.Confirmed is not null));
         var refused = decision as Decision<ServerStep>.Refused;
@@ -114,8 +114,8 @@ public static class AlertmanagerReport
         }
 
         return wasAnyConfirmed
-            ? "The replicas are running the last known good configuration or are still loading the configuration from Git"
-            : "No configuration has been confirmed as loaded yet";
+            ? "The replicas are either running the last known good configuration or still loading the new one from Git"
+            : "The operator has not yet confirmed that the replicas have loaded a configuration";
     }
 
     private static string Detail(AlertmanagerComparison s, ReplicaLive member) =>
@@ -126,8 +126,8 @@ public static class AlertmanagerReport
             { Server: null } => "does not respond",
             { NotReadyReason: { } reason } => reason,
             { Server.IsAssumed: true } => s.RunsPublished(s.Live.Shard(0)!, member)
-                ? "ready and assumed to run the published configuration (cannot be verified, because it listens only on localhost)"
-                : "ready, but may still run an older configuration (cannot be verified, because it listens only on localhost)",
+                ? "ready, presumably with the published configuration (unverified, because the replica listens only on localhost)"
+                : "ready, but possibly with an older configuration (unverified, because the replica listens only on localhost)",
             { Refusal: { } refusal } when !s.RunsPublished(s.Live.Shard(0)!, member) => $"rejected the configuration: {refusal.Error}",
             _ when !s.RunsPublished(s.Live.Shard(0)!, member) => "runs an older configuration",
             _ when !s.HasCaughtUp(member) => "runs the published configuration, but is not connected to all peers yet",

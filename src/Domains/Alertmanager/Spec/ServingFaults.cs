@@ -83,7 +83,7 @@ internal static class ServingFaults
                 spec.Findings.Error(
                     client.Location,
                     $"spec.clusterTLS.client.{field}",
-                    $"missing required field. Replicas use mutual TLS, so set {field}: {what}",
+                    $"this field is required, because the replicas use mutual TLS. Set {field}: {what}",
                     program.Rule
                 );
             }
@@ -94,7 +94,7 @@ internal static class ServingFaults
             spec.Findings.Error(
                 client.Location,
                 "spec.clusterTLS.client.serverName",
-                "missing required field. Replicas connect to each other by pod IP address, so certificate verification would fail. "
+                "missing server name. Replicas connect to each other by pod IP, so certificate verification would fail without one. "
                     + "Specify a name that is listed in the clusterTLS.server certificate",
                 program.Rule
             );

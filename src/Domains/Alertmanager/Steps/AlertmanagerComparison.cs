@@ -69,8 +69,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
             {
                 return (
                     live.Rendered.Refusal ?? "cannot render the configuration",
-                    "Correct the manifest, Secret or permission in the message. Until then, the base configuration and the pods are "
-                        + "not changed"
+                    "Correct the manifest, Secret or permission named in the error. Until then, the operator leaves the base "
+                    + "configuration and the pods unchanged"
                 );
             }
 

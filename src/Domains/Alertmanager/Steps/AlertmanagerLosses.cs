@@ -22,8 +22,9 @@ internal static class AlertmanagerLosses
         return new(
             AlertmanagerBlockers.SilencesInPod,
             string.Join(". ", losses.Select(loss => loss.Loss)),
-            $"Export the silences (amtool silence query -o json) and delete StatefulSet {context.Names.Set}. When the new pods are "
-                + $"ready, import the silences (amtool silence import). Alternatively, revert the change. {approval.Remediation}"
+            $"To keep the silences, export them (amtool silence query -o json), then delete StatefulSet {context.Names.Set}. "
+            + "When the new pods are ready, import the silences (amtool silence import). "
+            + $"Alternatively, revert the change. {approval.Remediation}"
         )
         {
             Approval = digest,
@@ -76,7 +77,7 @@ internal static class AlertmanagerLosses
         var why =
             runs.IsEncrypted != wanted.IsEncrypted
                 ? $"spec.clusterTLS is being {(wanted.IsEncrypted ? "enabled" : "disabled")}"
-                : $"the replicas change from {Label(runs.Label)} to {Label(wanted.Label)}";
+                : $"the replicas are switching from {Label(runs.Label)} to {Label(wanted.Label)}";
         return $"{why}, so restarted replicas cannot synchronize with the old replicas. The replicas have no persistent volumes, "
             + "so silences and the notification log would be lost";
     }

@@ -16,7 +16,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? referenced, ISelectableObjects? cluster, TimeProvider time)
 {
     private static readonly string TooLarge =
-        "this resource would make the configuration and its certificates exceed the Secret size limit of "
+        "adding this resource would push the configuration and its certificates over the Secret size limit of "
         + $"{PrometheusLimits.ConfigurationBytes >> 10} KiB";
 
     private static readonly ImmutableDictionary<string, Replacement> None = ImmutableDictionary<string, Replacement>.Empty;
@@ -130,7 +130,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         {
             notes = notes.Add(
                 $"the configuration uses {bytes >> 10} KiB of the {PrometheusLimits.ConfigurationBytes >> 10} KiB limit for Prometheus "
-                    + $"{input.Version}. With version {VersionGates.ScrapeConfigFiles.Range}, the number of monitors is unlimited"
+                    + $"{input.Version}. To use any number of monitors, upgrade to {VersionGates.ScrapeConfigFiles.Range}"
             );
         }
 
@@ -152,8 +152,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         if (fault is not null && refusal is null)
         {
             notes = notes.Add(
-                $"promtool {promtool.Reader(input.Version)} may not support every setting of Prometheus {input.Version}, so the operator "
-                    + $"ignores this error and lets Prometheus validate the configuration: {fault.Text}"
+                $"promtool {promtool.Reader(input.Version)} may not recognize all Prometheus {input.Version} settings, so the operator "
+                + $"leaves validation to Prometheus and ignores this promtool error: {fault.Text}"
             );
         }
 
@@ -197,7 +197,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         if (excess > 0)
         {
             var remediation = canDivide
-                ? "Reduce the size of the certificates or of the largest monitor"
+                ? "Reduce the size of the certificates or the largest monitor"
                 : "Select fewer monitors or use a newer Prometheus version";
             return "the configuration and its certificates exceed the Secret size limit of "
                 + $"{PrometheusLimits.ConfigurationBytes >> 10} KiB. {remediation}";

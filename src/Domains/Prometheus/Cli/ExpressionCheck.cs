@@ -18,7 +18,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
 {
     private readonly Option<string> _promtool = new("--promtool")
     {
-        Description = "Directory that contains VERSION/promtool, used to validate rule expressions and templates",
+        Description = "Directory of promtool binaries (VERSION/promtool) for validating rule expressions and templates",
         DefaultValueFactory = _ => new PrometheusOptions().Promtool,
     };
 
@@ -63,8 +63,8 @@ internal sealed class ExpressionCheck : IDocumentCheck
             findings.DrainToImmutable(),
             unread == 0
                 ? null
-                : $"The expressions in {ReviewMessages.Count(unread, "PrometheusRule")} were not validated. Set --promtool to a "
-                    + "directory that contains VERSION/promtool for your Prometheus version."
+                : $"The expressions in {ReviewMessages.Count(unread, "PrometheusRule")} were not validated. To validate them, set "
+                    + "--promtool to a directory that contains VERSION/promtool for your Prometheus version."
         );
     }
 

@@ -17,7 +17,7 @@ internal sealed class SelectionExplainer : IDocumentExplainer
 {
     private readonly Option<string> _promtool = new("--promtool")
     {
-        Description = "Directory that contains VERSION/promtool, used to validate rules when PATH is specified",
+        Description = "Directory of promtool binaries (VERSION/promtool) for validating rules when PATH is specified",
         DefaultValueFactory = _ => new PrometheusOptions().Promtool,
     };
 

@@ -83,7 +83,7 @@ internal static partial class GlobalSection
         {
             if (!labels.TryAdd(label, context.Version.Major < 3 ? WithLiteralDollars(value.Text ?? "") : value.Text ?? ""))
             {
-                context.Warn($"external label {label} is ignored, because the operator sets a label with that name. Rename either label");
+                context.Warn($"external label {label} is ignored, because the operator already sets that label. Use a different name");
             }
         }
 

@@ -46,7 +46,7 @@ internal static class OtlpSection
         if (strategy == "NoUTF8EscapingWithSuffixes" && context.Spec["nameValidationScheme"].Text == "Legacy")
         {
             context.Refuse(
-                "translationStrategy NoUTF8EscapingWithSuffixes produces names that nameValidationScheme Legacy rejects. "
+                "translationStrategy NoUTF8EscapingWithSuffixes produces names that are invalid under nameValidationScheme Legacy. "
                     + "Change one of these fields"
             );
         }

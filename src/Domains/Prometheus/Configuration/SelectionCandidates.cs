@@ -89,7 +89,7 @@ internal sealed class SelectionCandidates
         [
             .. _refusal is { } refusal ? new[] { refusal } : [],
             .. _byNamespaceLabels.Select(field =>
-                $"{field} matches no namespaces, because the operator cannot read namespace labels when its namespaces setting " + "is used"
+                $"{field} matches no namespaces, because a namespace-scoped operator cannot read namespace labels"
             ),
             .. _live
                 .Findings.Where(finding =>
@@ -97,7 +97,7 @@ internal sealed class SelectionCandidates
                     || (finding.Subject is { } subject && selected.Contains(subject) && _ofCluster.Contains(subject))
                 )
                 .Select(finding =>
-                    $"in the cluster: {NameOf(finding)}{(finding.Severity == FindingSeverity.Error ? " is skipped" : "")}: "
+                    $"in-cluster resource {NameOf(finding)}{(finding.Severity == FindingSeverity.Error ? " is skipped" : "")}: "
                     + $"{(finding.Field.Length == 0 ? "" : finding.Field + ": ")}{finding.Message}"
                 ),
         ];

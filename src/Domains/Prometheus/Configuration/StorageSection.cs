@@ -58,7 +58,8 @@ internal static class StorageSection
             if (floats == "Xor" && context.Spec["enableFeatures"].Texts.Contains("st-storage"))
             {
                 context.Refuse(
-                    "the st-storage feature requires start timestamps, which chunk encoding Xor does not store. Remove either setting"
+                    "the st-storage feature requires start timestamps, which the Xor chunk encoding does not store. "
+                    + "Remove one of these settings"
                 );
             }
 

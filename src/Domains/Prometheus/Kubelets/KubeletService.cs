@@ -95,7 +95,7 @@ public sealed partial class KubeletService(
             _written = addresses;
             _writtenAt = time.GetTimestamp();
             _yielded = true;
-            return $"{other} also manages this Service. Restart {other} without --kubelet-service";
+            return $"{other} also manages this Service. To avoid conflicting updates, restart {other} without --kubelet-service";
         }
 
         leadership.EnsureLeader();

@@ -27,7 +27,7 @@ public static class PrometheusForecast
         }
 
         var replicas = desired.Replicas == 1 ? "1 replica" : $"{desired.Replicas} replicas";
-        var size = desired.Shards == 1 ? replicas : $"{desired.Shards} shards of {replicas}";
+        var size = desired.Shards == 1 ? replicas : $"{desired.Shards} shards with {replicas} each";
         return $"{size}, version {PrometheusRendering.VersionOf(desired)}";
     }
 
@@ -156,7 +156,7 @@ public static class PrometheusForecast
             ?
             [
                 "the nodes have enough capacity for every new pod and its volume",
-                "every replica accepts the configuration that promtool validated (if not, the operator rolls the configuration back)",
+                "every replica accepts the configuration, which promtool has validated (otherwise the operator rolls it back)",
             ]
-            : ["every replica accepts the configuration that promtool validated (if not, the operator rolls the configuration back)"];
+            : ["every replica accepts the configuration, which promtool has validated (otherwise the operator rolls it back)"];
 }

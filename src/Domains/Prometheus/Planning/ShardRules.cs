@@ -32,8 +32,8 @@ internal static class ShardRules
         if (context.Current.Any(entry => !context.HasCaughtUp(entry.Replica)))
         {
             var leaving = other?.Name ?? context.Names.Shard(shard!.Index);
-            return ReplicaRules.Unanswered(context, context.Current, $"before stopping the pods of {leaving}")
-                ?? new Progress($"the remaining replicas to discover their targets before stopping the pods of {leaving}");
+            return ReplicaRules.Unanswered(context, context.Current, $"before stopping the pods in {leaving}")
+                ?? new Progress($"the remaining replicas to discover their targets before the pods in {leaving} are stopped");
         }
 
         return new Act(

@@ -19,7 +19,7 @@ internal static class ThanosAdvice
         var did = replicas.Any(replica => Uploads(replica));
         if (!uploads && did)
         {
-            yield return "this change stops Thanos uploads. At least the last two to three hours of data have not been uploaded. "
+            yield return "this change stops Thanos uploads, so the most recent data (two to three hours or more) will not be uploaded. "
                 + (
                     PrometheusRendering.Claim(desired) is null
                         ? "The replicas have no persistent volumes, so this data is lost when they restart"
@@ -36,9 +36,9 @@ internal static class ThanosAdvice
         if (!did && replicas.Length > 0)
         {
             yield return ThanosBlocks.CompactionOf(desired.Spec) == Compaction.Never
-                ? "Thanos uploads disable local compaction, so long-range queries read more blocks. Blocks that are already compacted "
+                ? "enabling Thanos uploads disables local compaction, so long-range queries read more blocks. Previously compacted blocks "
                     + "are not uploaded unless you add shipper.upload-compacted to thanos.additionalArgs"
-                : "blocks that are already compacted are not uploaded. Prometheus deletes them when spec.retention expires";
+                : "Thanos does not upload previously compacted blocks, and Prometheus deletes them at the end of the retention period";
         }
 
         var block = desired.Spec["thanos"]["blockSize"].NonEmptyText ?? "2h";
@@ -50,8 +50,8 @@ internal static class ThanosAdvice
 
         if (desired.Replicas > 1 && desired.Spec["replicaExternalLabelName"] is { Exists: true, NonEmptyText: null })
         {
-            yield return "all replicas upload blocks with identical labels, which causes the Thanos compactor to halt. Remove "
-                + "spec.replicaExternalLabelName";
+            yield return "all replicas upload blocks with identical labels, which causes the Thanos compactor to halt. To restore the "
+            + "default replica label, remove spec.replicaExternalLabelName";
         }
     }
 

@@ -123,7 +123,7 @@ internal static partial class UpgradeAdvice
             yield return At(
                 prometheus,
                 "spec.nameValidationScheme",
-                "Prometheus 3 accepts any UTF-8 characters in metric and label names. Set Legacy to keep the Prometheus 2 behavior"
+                "Prometheus 3 accepts any UTF-8 characters in metric and label names. To keep the Prometheus 2 behavior, set this to Legacy"
             );
         }
     }
@@ -177,7 +177,7 @@ internal static partial class UpgradeAdvice
 
                 if (DotInRegex().IsMatch(expression))
                 {
-                    yield return At(rule, field, "in Prometheus 3, a dot in a regex also matches newlines. Use [^\\n] to exclude them");
+                    yield return At(rule, field, "in Prometheus 3, a dot in a regex also matches newlines. Use [^\\n] to exclude newlines");
                 }
             }
         }

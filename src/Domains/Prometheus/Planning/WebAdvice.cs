@@ -17,7 +17,7 @@ internal static class WebAdvice
                 .Any(replica => replica.Address is { } address && encrypts != (address.CertificateFile is not null))
         )
         {
-            yield return $"after the restart, each replica serves only {(encrypts ? "HTTPS" : "plain HTTP")}. "
+            yield return $"after the restart, each replica will serve only {(encrypts ? "HTTPS" : "plain HTTP")}. "
                 + $"Set scheme: {(encrypts ? "https" : "http")} in the monitors that scrape this Prometheus, and update the URL in "
                 + "dashboards and other clients";
         }

@@ -38,7 +38,7 @@ internal static class PrometheusConditions
                 Status: null,
                 "NotConfirmable",
                 "The operator cannot verify the loaded configuration, because the replicas listen only on localhost (spec.listenLocal). "
-                    + "Each replica reloads automatically. Reload errors appear only in the log of the config-reloader container"
+                    + "The replicas still reload automatically, but reload errors appear only in the config-reloader container's log"
             )
             : new(
                 "Confirmed",
@@ -67,8 +67,8 @@ internal static class PrometheusConditions
         }
 
         return wasAnyConfirmed
-            ? "The replicas are running the last known good configuration or are still loading the configuration from Git"
-            : "No configuration has been confirmed as loaded yet";
+            ? "The replicas are either running the last known good configuration or still loading the new one from Git"
+            : "The operator has not yet confirmed that the replicas have loaded a configuration";
     }
 
     /// <summary>

@@ -123,7 +123,7 @@ public static class PrometheusReport
             { Server.Ready: false } => situation.Desired.IsAgent ? "replaying unsent samples" : "replaying the write-ahead log",
             { Refusal: { } refusal } when !situation.RunsPublished(shard, replica) => $"rejected the configuration: {refusal.Error}",
             { Server.IsAssumed: true } => situation.RunsPublished(shard, replica)
-                ? "ready and assumed to run the published configuration (cannot be verified, because it listens only on localhost)"
+                ? "ready, presumably with the published configuration (unverified, because the replica listens only on localhost)"
                 : "ready, and will load the published configuration automatically",
             _ when !situation.RunsPublished(shard, replica) => "runs an older configuration",
             _ when situation.HasReadAnEdit(shard, replica) => "runs a manually edited configuration",

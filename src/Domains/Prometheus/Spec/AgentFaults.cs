@@ -27,7 +27,7 @@ internal static class AgentFaults
     /// <summary>Returns the error message for a field that only servers support, or null for any other field.</summary>
     public static string? WordsOfServers(string path) =>
         MonitoringFieldTable.Table.GetFields("PrometheusSpec").Any(field => path == $"spec.{field.Name}")
-            ? "a PrometheusAgent does not support this field, because it does not store data, evaluate rules or serve queries. "
+            ? "PrometheusAgent does not support this field, because agents do not store data, evaluate rules or serve queries. "
                 + "Remove the field"
             : null;
 

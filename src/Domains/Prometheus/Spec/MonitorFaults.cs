@@ -159,7 +159,7 @@ internal sealed class MonitorFaults(FindingList findings)
 #pragma warning restore CA1308
         if (WithTarget.Contains(action) && rule["targetLabel"] is not YamlScalar { Text.Length: > 0 })
         {
-            Error(rule, $"{path}.targetLabel", $"missing target label, which the {action} action requires");
+            Error(rule, $"{path}.targetLabel", $"the {action} action requires a target label");
         }
 
         if (action == "hashmod" && rule["modulus"] is not YamlScalar { Text: not "0" })

@@ -116,11 +116,11 @@ public static class MonitorSelection
 
         if (labels is null)
         {
-            return $"cannot evaluate {field}NamespaceSelector, because the labels of namespace {@namespace} are unknown";
+            return $"cannot evaluate {field}NamespaceSelector, because the labels on namespace {@namespace} cannot be read";
         }
 
         return new LabelSelector(byNamespace).Mismatch(labels) is { } condition
-            ? $"the labels of namespace {@namespace} do not match {field}NamespaceSelector ({condition})"
+            ? $"the labels on namespace {@namespace} do not match {field}NamespaceSelector ({condition})"
             : null;
     }
 
@@ -142,7 +142,8 @@ public static class MonitorSelection
                 .Items.SelectMany((endpoint, index) => FilesOf(endpoint).Select(file => $"endpoints[{index}].{file}"))
                 .FirstOrDefault()
                 is { } first
-            ? $"{first} refers to a file in the Prometheus container, which arbitraryFSAccessThroughSMs.deny forbids. Use a Secret instead"
+            ? $"{first} cannot refer to a file in the Prometheus container, because arbitraryFSAccessThroughSMs.deny is true. "
+            + "Use a Secret instead"
             : null;
     }
 

@@ -12,7 +12,7 @@ internal static class PartlyFollowed
         {
             spec.Warn(
                 "reloadStrategy",
-                "has no effect, because the operator always reloads replicas over HTTP. Any client that can reach a replica can "
+                "has no effect, because the operator always reloads replicas over HTTP. This lets any client that can reach a replica "
                     + "reload or stop it. Restrict access with a NetworkPolicy, or set this field to HTTP to dismiss this warning",
                 PrometheusRules.UnsupportedField
             );
@@ -32,9 +32,9 @@ internal static class PartlyFollowed
         {
             spec.Warn(
                 "shardRetentionPolicy",
-                "has no effect, because deleting the pods of a removed shard would also delete their data. The pods are kept until you "
-                    + "delete them. Set storage.volumeClaimTemplate, and do not set persistentVolumeClaimRetentionPolicy.whenScaled to "
-                    + "Delete",
+                "has no effect, because deleting a removed shard's pods would also delete their data, so the operator keeps the pods "
+                + "until you delete them. To use this policy, set storage.volumeClaimTemplate and make sure that "
+                + "persistentVolumeClaimRetentionPolicy.whenScaled is not Delete",
                 PrometheusRules.UnsupportedField
             );
         }

@@ -66,14 +66,15 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
             return new(
                 PrometheusRules.UnsupportedField,
                 "both this operator and prometheus-operator ignore this field, so the sidecar would accept unencrypted connections from "
-                    + "any client. Set certFile, keyFile and caFile to files on a volume in thanos.volumeMounts",
+                    + "any client. Instead, mount the TLS files with thanos.volumeMounts and set certFile, keyFile and caFile "
+                    + "to their paths",
                 FindingSeverity.Error
             );
         }
 
         return new(
             PrometheusRules.UnsupportedField,
-            ImageParts.Advise(path) ?? "this field is defined by prometheus-operator but has no effect here. Remove it if possible"
+            ImageParts.Advise(path) ?? "this operator ignores this prometheus-operator field. Remove the field if possible"
         );
     }
 

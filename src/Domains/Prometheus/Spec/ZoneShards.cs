@@ -50,7 +50,7 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
 
         if (zones.Length == 0)
         {
-            return "topology.values is empty, so no targets would be scraped. List the zones of your nodes";
+            return "topology.values is empty, so no targets would be scraped. List the zones that your nodes run in";
         }
 
         if (zones.Distinct().Count() < zones.Length)

@@ -44,7 +44,8 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
         DesiredFiles is null
             ? (
                 live.Rendered.Refusal ?? "cannot render the configuration",
-                "Correct the manifest, Secret or permission in the message. Until then, the Prometheus settings and pods are not changed"
+                "Correct the manifest, Secret or permission named in the error. Until then, the operator leaves the Prometheus "
+                + "settings and pods unchanged"
             )
             : null;
 

@@ -57,7 +57,7 @@ internal static class PrometheusLosses
     {
         var beyond = desired.Time is { } time && held.Age > time ? held.Age - time : TimeSpan.Zero;
         var bytes = Math.Max((long)(held.Bytes * (beyond / held.Age)), desired.Bytes is { } most ? held.Bytes - most : 0);
-        return $"{replica} stores {Days(held.Age)} of data in {Size(held.Bytes)} and {DescribeLoss(beyond, bytes)}";
+        return $"{replica} stores {Days(held.Age)} of data ({Size(held.Bytes)}) and {DescribeLoss(beyond, bytes)}";
     }
 
     private static string DescribeLoss(TimeSpan time, long bytes)
@@ -126,8 +126,8 @@ internal static class PrometheusLosses
             yield return new(
                 "storage on volumes",
                 "in the pods",
-                $"moving to persistent volumes deletes the data of {string.Join(", ", without)}. The replicas restart one at a time "
-                    + "with empty volumes"
+                $"moving to persistent volumes deletes the data on {string.Join(", ", without)}, because the replicas restart "
+                + "one at a time with empty volumes"
             );
         }
     }
@@ -155,7 +155,7 @@ internal static class PrometheusLosses
                 yield return new(
                     $"replicas of {s.Names.Shard(shard.Index)} {s.Desired.Replicas}",
                     "more",
-                    $"scaling down deletes the data of {names}, because "
+                    $"scaling down deletes the data on {names}, because "
                         + (claims ? "persistentVolumeClaimRetentionPolicy.whenScaled is Delete" : "the replicas have no persistent volumes")
                 );
             }
@@ -179,7 +179,7 @@ internal static class PrometheusLosses
             yield return new(
                 $"version {desired}",
                 newer.Max().ToString(),
-                $"Prometheus {desired} may fail to start if it cannot read the data written by version {newer.Max()}"
+                $"Prometheus {desired} may be unable to read the data written by version {newer.Max()} and could fail to start"
             );
         }
     }

@@ -19,8 +19,8 @@ internal static class StuckUpgrade
 
         return new(
             PrometheusBlockers.UpgradeStuck,
-            $"no pod of Prometheus {context.Live.Version} can start ({Cause(context)}), but the configuration already requires that "
-                + $"version. Replicas that run {older} cannot load new monitors or rules, and would fail to start after a restart",
+            $"Prometheus {context.Live.Version} pods cannot start ({Cause(context)}), but the configuration already requires that "
+            + $"version. As a result, replicas still on {older} cannot load new monitors or rules and would not survive a restart",
             $"Fix the new pod's startup error, or set spec.version to v{older} and revert any change to spec.image. "
                 + "Until then, do not restart any replica"
         );

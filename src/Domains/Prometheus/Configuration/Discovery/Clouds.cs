@@ -229,7 +229,7 @@ internal static class Clouds
                 entry.Rendered.Add("service", "dedicated_server");
                 break;
             case var other:
-                entry.Context.Warn($"unknown service {other} is ignored. Use VPS or DedicatedServer");
+                entry.Context.Warn($"ignoring unknown service {other}. Use VPS or DedicatedServer");
                 break;
         }
     }

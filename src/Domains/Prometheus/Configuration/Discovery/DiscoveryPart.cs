@@ -98,7 +98,7 @@ internal static class DiscoveryParts
 
             foreach (var field in fields.Where(field => entry.Source[field].Exists))
             {
-                entry.Context.Warn($"{field} is ignored, because the operator applies it only for Prometheus {release} or later");
+                entry.Context.Warn($"{field} is ignored, because the operator supports it only with Prometheus {release} or later");
             }
         };
 
@@ -111,7 +111,7 @@ internal static class DiscoveryParts
         {
             foreach (var field in fields.Where(field => entry.Source[field].Exists))
             {
-                entry.Context.Warn($"{field} is ignored for this type of service discovery, as it is in prometheus-operator");
+                entry.Context.Warn($"{field} is ignored for this type of service discovery (prometheus-operator also ignores it)");
             }
         };
 
