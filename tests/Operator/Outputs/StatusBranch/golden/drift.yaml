@@ -17,7 +17,7 @@ drifts:
     class: immutable
     git: None
     live: 10.0.0.9
-    changedBy: unknown (not recorded by the API), first seen 2026-01-02T12:00:00Z
+    changedBy: unknown (not recorded by the API server), first seen 2026-01-02T12:00:00Z
     firstSeen: 2026-01-02T12:00:00Z
     curedAt: 2026-01-02T12:01:00Z
     action: 'nothing more: live state matches the desired state again'
@@ -37,7 +37,7 @@ drifts:
     path: 8e9e05c52164694d
     class: domain
     live: a learner at http://stray.example:2380
-    changedBy: unknown (not recorded by the API), first seen 2026-01-02T12:00:00Z
+    changedBy: unknown (not recorded by the API server), first seen 2026-01-02T12:00:00Z
     firstSeen: 2026-01-02T12:00:00Z
     action: removed, since git names no such member
     when: at the next pass
