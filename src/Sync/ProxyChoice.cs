@@ -25,7 +25,8 @@ public static class ProxyChoice
         }
 
         return proxy.UserInfo.Length > 0
-            ? "proxy must not contain credentials, which could be exposed. Set the HTTPS_PROXY environment variable from a Secret instead"
+            ? "the proxy URL must not contain credentials, because they could be exposed. "
+            + "Set the HTTPS_PROXY environment variable from a Secret instead"
             : null;
     }
 
@@ -56,7 +57,7 @@ public static class ProxyChoice
         return named is null || TryParse(named, out _)
             ? ""
             : " The proxy in HTTPS_PROXY or ALL_PROXY was ignored because it is not an http:// URL. "
-                + "Specify an http:// URL in that variable or in the proxy setting.";
+                + "Specify an http:// URL in the environment variable or in the proxy setting.";
     }
 
     /// <summary>

@@ -12,7 +12,7 @@ internal sealed class BulkChangeLimit(int limit)
 {
     public static readonly Rule Rule = new(
         "too-many-clusters-changed",
-        "A commit changes more clusters than the operator's configuration allows without an approval."
+        "The commit needs an approval, because it changes more clusters than the configured limit allows."
     );
 
     /// <summary>
@@ -51,12 +51,12 @@ internal sealed class BulkChangeLimit(int limit)
     {
         if (left == 0)
         {
-            return $"{changed} clusters are changed";
+            return $"{changed} clusters would change";
         }
 
         return changed == 0
-            ? $"{left} clusters are removed from Git"
-            : $"{changed + left} clusters are affected ({changed} changed, {left} removed from Git)";
+            ? $"{left} clusters were removed from Git"
+            : $"{changed + left} clusters would be affected ({changed} changed, {left} removed from Git)";
     }
 
     private static string Digest(IEnumerable<ClusterDocument> changed, IEnumerable<ClusterKey> left) =>

@@ -233,7 +233,7 @@ internal sealed partial class PullRequestPass(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "repository {Repository}: reviewing only the oldest {Count} open pull requests. Close unneeded pull requests"
+        Message = "repository {Repository}: too many open pull requests. Only the oldest {Count} are reviewed. Close any you do not need"
     )]
     private partial void LogTooMany(string repository, int count);
 
@@ -245,7 +245,7 @@ internal sealed partial class PullRequestPass(
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "repository {Repository}: cannot set the commit status of pull request {Number}: no permission for the source branch"
+        Message = "repository {Repository}: cannot set the commit status on pull request {Number}: no write access to the source branch"
     )]
     private partial void LogNoStatus(string repository, int number);
 

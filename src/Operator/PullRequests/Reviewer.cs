@@ -79,8 +79,8 @@ internal sealed partial class Reviewer(
         var names = string.Join(", ", others.Take(MaxNames)) + (others.Count > MaxNames ? $" and {others.Count - MaxNames} more" : "");
         return
         [
-            $"repository ownership of clusters on other shards ({names}). "
-                + "After the merge, their plans are also not compared with this review",
+            $"whether this repository may manage the clusters on other shards ({names}). "
+            + "After the merge, the operator will not compare the plans for those clusters with this review",
         ];
     }
 

@@ -30,7 +30,7 @@ internal static class KeptClusters
         return new(
             ReconcileBlockers.DocumentUnusable,
             $"the latest manifest is invalid: {error.Location}: {field}{error.Message}",
-            wasAccepted ? $"{Advise(error)}. Until then, the last accepted manifest remains in effect" : "Correct the manifest in Git"
+            wasAccepted ? $"{Advise(error)}. The last accepted manifest remains in effect for now" : "Correct the manifest in Git"
         )
         {
             RefusesDocument = true,
@@ -39,6 +39,7 @@ internal static class KeptClusters
 
     private static string Advise(Finding error) =>
         error.Rule == DocumentRules.NamespaceNotAllowed.Id
-            ? "Allow the namespace again in the operator's configuration, because a different namespace would create a new, empty cluster"
+            ? "Allow the namespace again in the operator's configuration. Do not change the manifest's namespace, "
+            + "because that would create a new, empty cluster"
             : "Correct the manifest in Git";
 }

@@ -115,7 +115,7 @@ internal static class LostDefinitions
             FindingSeverity.Error,
             new(cause.Location.Path, 1, 1),
             "",
-            $"cannot find the manifest of {cluster}, but it might be in this unreadable file. "
+            $"the manifest for {cluster} is missing and might be in this file, which cannot be read. "
                 + $"The cluster keeps its last accepted manifest. Correct the error at {cause.Location}: {cause.Message}",
             RepositoryRules.NothingDefined.Id,
             cluster
@@ -137,8 +137,9 @@ internal static class LostDefinitions
             FindingSeverity.Error,
             new(file, 1, 1),
             "",
-            $"the file appears to be truncated before the manifest of {cluster}, so the cluster keeps its last accepted manifest. "
-                + "Restore the file. To stop managing the cluster instead, remove the trailing --- or add a comment as the first line",
+            $"the file appears to be truncated and no longer defines {cluster}. The cluster keeps its last accepted manifest. "
+            + "Restore the file. If you meant to stop managing the cluster, remove the trailing --- or add a comment as the first "
+            + "line, so that the file no longer looks truncated",
             RepositoryRules.FileTruncated.Id,
             cluster
         );

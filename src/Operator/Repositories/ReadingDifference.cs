@@ -14,7 +14,7 @@ internal static class ReadingDifference
     {
         if (rendered is null)
         {
-            return plain is null ? null : "With Kustomize, the folder cannot be read";
+            return plain is null ? null : "The folder cannot be rendered with Kustomize";
         }
 
         var (before, after) = (Index(plain), Index(rendered));

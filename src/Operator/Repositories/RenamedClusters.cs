@@ -34,7 +34,7 @@ internal static class RenamedClusters
 
     /// <summary>Describes the effect of the attempted rename on the old and new clusters, as a sentence without a final period.</summary>
     public static string Explain(ClusterKey added, ClusterKey former) =>
-        $"cannot rename a cluster: {added} is created as a new, empty cluster. {former} keeps running with its data, but is no longer "
+        $"clusters cannot be renamed, so {added} will be a new, empty cluster. {former} keeps running with its data, but is no longer "
         + "managed. To migrate the data, see docs/git/removed-manifests.md#rename-a-cluster";
 
     /// <summary>Returns the warning for the author of the change.</summary>

@@ -117,7 +117,7 @@ internal sealed class RenderChoice(
         if (_reported?.Revision != revision)
         {
             var message =
-                "every YAML file is still read as a complete manifest, because the running clusters were created that way. "
+                "the operator still reads this folder as plain YAML, because the running clusters were created without Kustomize. "
                 + $"{DescribeDifference(revision, meter)}. Preview the change with \"plan PATH --render kustomize\". Then set \"render: "
                 + "kustomize\" for the repository in the operator's configuration, or set \"render: plain\" to keep the current mode";
             var folder = mirror.Options.Path.Length == 0 ? "." : mirror.Options.Path;
@@ -132,7 +132,8 @@ internal sealed class RenderChoice(
         try
         {
             var rendered = mirror.ReadFiles(revision, meter is null ? null : meter.Spend, RenderMode.Kustomize);
-            return Compare(revision, rendered, meter is null ? null : new SpendOnlyMeter(meter)) ?? "Kustomize now has the same output";
+            return Compare(revision, rendered, meter is null ? null : new SpendOnlyMeter(meter))
+                ?? "Kustomize now produces the same manifests";
         }
         catch (OverBudgetException)
         {

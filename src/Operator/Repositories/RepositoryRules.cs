@@ -18,7 +18,7 @@ internal static class RepositoryRules
 
     public static readonly Rule FileTruncated = new(
         "file-truncated",
-        "A file was truncated, and a cluster's manifest is now missing. The cluster keeps its last accepted manifest."
+        "The file appears to be truncated, and a cluster's manifest is missing. The cluster keeps its last accepted manifest."
     );
 
     public static readonly Rule OutsidePath = new(
@@ -28,17 +28,17 @@ internal static class RepositoryRules
 
     public static readonly Rule NotRenamed = new(
         "cluster-not-renamed",
-        "Changing the name in a manifest creates a new, empty cluster. The old cluster keeps its data."
+        "Clusters cannot be renamed. Changing the name in a manifest creates a new, empty cluster, and the old cluster keeps its data."
     );
 
     public static readonly Rule PatternUnused = new(
         "pattern-without-cluster",
-        "The name pattern or label selector of a wave or maintenance window matches no cluster in the repository."
+        "A rollout wave or maintenance window has a name pattern or label selector that matches no cluster in the repository."
     );
 
     public static readonly Rule PlainReadingKept = new(
         "plain-reading-kept",
-        "The operator continues to read the folder as plain YAML, because Kustomize would change the running clusters."
+        "The operator continues to read the folder as plain YAML, because switching to Kustomize would change the running clusters."
     );
 
     public static readonly ImmutableArray<Rule> All =

@@ -182,7 +182,7 @@ internal sealed class RevisionHandover(
     private string? WhyNot(ClusterOwners owners, ClusterKey cluster) =>
         owners.IsNew(cluster)
         && known.All.TakeWhile(other => other.Name != repository).FirstOrDefault(other => !other.IsPolled) is { } first
-            ? $"waiting for the first sync of repository '{first.Name}' before creating {cluster}, which that repository might also define"
+            ? $"cannot create {cluster} until repository '{first.Name}' has synced, because that repository might define the same cluster"
             : owners.FindOwnershipConflict(cluster, repository);
 
     /// <param name="defined">The clusters that the revision defines, including clusters with invalid manifests.</param>

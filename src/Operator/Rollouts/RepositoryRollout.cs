@@ -29,7 +29,7 @@ internal sealed class RepositoryRollout(
 {
     private static readonly Blocker Stopped = new(
         AdmissionBlockers.WaveNotBegun,
-        "the rollout is paused because the operator is currently not allowed to make changes",
+        "the rollout is paused because the operator is not currently allowed to make changes",
         "The rollout resumes automatically when changes are allowed again"
     );
 

@@ -207,7 +207,7 @@ internal static class RolloutPlanner
             return Waits($"{place} to converge{Healthy(wave.Soak)}");
         }
 
-        var what = member.IsUnusable ? "an invalid manifest" : "an invalid selected resource";
+        var what = member.IsUnusable ? "an invalid manifest" : "selected an invalid resource";
         return new(
             AdmissionBlockers.WaveNotBegun,
             $"{place}, in which {member.Cluster.Key} has {what}",
@@ -227,7 +227,7 @@ internal static class RolloutPlanner
         return new(
             AdmissionBlockers.RolloutStopped,
             $"the rollout stopped because {names} failed after being updated",
-            $"Revert {PlanText.ShortCommit(revision)} or commit a fix. Failed clusters receive new commits immediately. "
+            $"Revert {PlanText.ShortCommit(revision)} or commit a fix. Failed clusters receive the fix without waiting for their wave. "
                 + $"The rollout resumes automatically when the failed {(isOne ? "cluster recovers" : "clusters recover")}"
         );
     }

@@ -119,7 +119,7 @@ internal sealed partial class WebhookRoutes(
                 ? Text(StatusCodes.Status202Accepted, "forwarded the webhook to the active replica")
                 : Text(
                     StatusCodes.Status503ServiceUnavailable,
-                    "this standby replica cannot forward the webhook to the active replica. Regular polling continues"
+                    "this standby replica cannot forward the webhook to the active replica. Changes are still detected by polling"
                 );
         }
 
@@ -142,7 +142,7 @@ internal sealed partial class WebhookRoutes(
             )
         );
 
-    private static IResult TooMany() => Text(StatusCodes.Status429TooManyRequests, "too many requests. Regular polling continues");
+    private static IResult TooMany() => Text(StatusCodes.Status429TooManyRequests, "too many requests. Polling still detects changes");
 
     private static IResult Text(int code, string text) => Results.Text($"{text}\n", statusCode: code);
 

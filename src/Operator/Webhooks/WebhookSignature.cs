@@ -25,7 +25,7 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
     public string Refusal =>
         Prefix is null
             ? $"missing or invalid {Header} or {StandardWebhook.SignatureHeader} header. Check the webhook secret for this repository. "
-                + $"Signatures expire after {StandardWebhook.MaxAge.TotalMinutes} minutes"
+                + $"Also check the clocks, because signatures expire after {StandardWebhook.MaxAge.TotalMinutes} minutes"
             : $"missing or invalid {Header} header. Check the webhook secret for this repository";
 
     /// <summary>Returns whether the request matches any of the secrets. A signed body is read completely but not stored.</summary>

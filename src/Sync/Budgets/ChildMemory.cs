@@ -74,7 +74,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
         var ended = largest.MaxBy(call => call.Bytes).Child;
         _children.Remove(ended);
         ended.End(
-            $"{ended.Program} was terminated because total memory use exceeded {option}. This repository's guaranteed share is "
+            $"{ended.Program} was terminated because total memory use exceeded {option}. This repository is guaranteed only "
                 + ByteCount.Format(share)
         );
     }

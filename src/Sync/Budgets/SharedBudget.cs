@@ -74,8 +74,8 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
 
     /// <summary>Explains a rejected claim without revealing the names or the usage of other repositories.</summary>
     internal string Describe(string repository, long room) =>
-        $"only {ByteCount.Format(room)} of the {resource} budget ({option}) is available. The repository uses "
-        + $"{ByteCount.Format(UsedBy(repository))}, and its guaranteed share is {ByteCount.Format(Share)} of {ByteCount.Format(Bytes)}";
+        $"only {ByteCount.Format(room)} of the {resource} budget ({option}) is available. This repository uses "
+        + $"{ByteCount.Format(UsedBy(repository))} and is guaranteed {ByteCount.Format(Share)} of the {ByteCount.Format(Bytes)} total";
 
     private sealed class Usage
     {

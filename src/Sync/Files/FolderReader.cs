@@ -79,7 +79,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         return _files.Count == 0 && _refused.Count == 0
             ? new RevisionFiles.Empty(
                 $"No YAML files were found under '{(path.Length == 0 ? "/" : path)}' in {name}, so no changes are applied. "
-                    + "To stop managing the last cluster, remove its manifest and add a placeholder YAML file with only a comment.",
+                    + "If you meant to stop managing the last cluster, add a placeholder YAML file that contains only a comment.",
                 _findings.ToImmutable()
             )
             : new RevisionFiles.Read(_files.ToImmutable(), _findings.ToImmutable(), _refused.ToImmutable());
@@ -124,7 +124,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     {
         if (depth > limits.MaxTreeDepth)
         {
-            throw new LimitPassedException($"has more than {limits.MaxTreeDepth} folder levels at '{Redaction.Printable(path)}'");
+            throw new LimitPassedException($"has folders nested over {limits.MaxTreeDepth} levels deep at '{Redaction.Printable(path)}'");
         }
 
         spend?.Invoke(0);
@@ -252,7 +252,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             return Filter!.ContainsOwnManifest(text) || (size <= limits.MaxFileBytes && KeepsJson(text));
         }
 
-        var message = $"skipped a JSON file of {size} bytes that is too large to check for manifests. Add it to .gitopsignore";
+        var message = $"skipped this JSON file because it is too large to check for manifests ({size} bytes). Add it to .gitopsignore";
         _findings.Add(new(FindingSeverity.Warning, new(Redaction.Printable(path), 1, 1), "", message, RepositoryLimits.FileTooLargeRule));
         return false;
     }

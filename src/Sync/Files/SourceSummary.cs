@@ -40,8 +40,8 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
             {
                 Severity = FindingSeverity.Error,
                 Message =
-                    "cannot read a source that used to provide manifests. Revert this change. To stop managing those manifests, first "
-                    + $"remove them in a separate commit. Cause: {lost.Warning.Message}",
+                    "this change makes the operator skip a source that used to provide manifests. Revert the change. If you meant to stop "
+                    + $"managing those manifests, first remove them in a separate commit. Details: {lost.Warning.Message}",
             };
     }
 }

@@ -44,24 +44,24 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
         var status = (int)response.StatusCode;
         return (status, Asked(response, rateLimitHeaders, now)) switch
         {
-            (429 or 403, { } asked) => For(asked, ForgeErrorKind.RateLimited, $"exceeded the API rate limit of {host}"),
+            (429 or 403, { } asked) => For(asked, ForgeErrorKind.RateLimited, $"exceeded the API rate limit for {host}"),
             (429, null) => For(
                 Delay.After(failures) + WithoutTimeNamed,
                 ForgeErrorKind.RateLimited,
-                $"exceeded the API rate limit of {host}",
+                $"exceeded the API rate limit for {host}",
                 failures
             ),
             (403, null) when IsOfRate(said) => For(
                 Delay.After(failures) + WithoutTimeNamed,
                 ForgeErrorKind.RateLimited,
-                $"exceeded the API rate limit of {host}",
+                $"exceeded the API rate limit for {host}",
                 failures
             ),
             (401, _) => For(
                 AfterRefusedToken,
                 ForgeErrorKind.Auth,
                 $"{host} rejected the token as invalid, expired or revoked. Write a valid token to the token file. "
-                    + "The operator does not need a restart"
+                    + "You do not need to restart the operator"
             ),
             (>= 500, { } asked) => For(asked, ForgeErrorKind.Server, Failed()),
             (>= 500, null) => For(Delay.After(failures), ForgeErrorKind.Server, Failed(), failures),

@@ -33,7 +33,8 @@ public interface IForgeKind
     /// Returns the validation errors for the app options. Each error starts with the option's name, such as <c>id: …</c>. A provider
     /// without app support always returns an error.
     /// </summary>
-    IEnumerable<string> AppErrors(ForgeAppOptions app) => [$"id: apps are not supported for {Name}. Remove app and set tokenFile"];
+    IEnumerable<string> AppErrors(ForgeAppOptions app) =>
+        [$"id: app authentication is not supported for {Name}. Remove the app section and set tokenFile instead"];
 
     IForge Open(ForgeOptions options, TimeProvider time);
 

@@ -103,7 +103,7 @@ public sealed record RepositoryOptions
         if (!RefSelector.IsUsable(Ref))
         {
             errors.Add(
-                $"ref '{Redaction.Printable(Ref)}' is invalid. Specify a branch (main), a tag (refs/tags/v1) or a 40-digit commit ID. "
+                $"ref '{Redaction.Printable(Ref)}' is invalid. Specify a branch (main), a tag (refs/tags/v1) or a full commit SHA. "
                     + "Names can contain letters, digits and these characters: . _ / + = @ # ( ) , ! % -"
             );
         }

@@ -25,7 +25,7 @@ internal static class SyncErrors
         new(
             SyncErrorKind.Unsupported,
             $"{options.Ref} in {options.Url} points to a tree or file instead of a commit. No changes are applied. "
-                + "Tag a commit, or correct the ref setting."
+                + "Point the tag at a commit, or correct the ref setting."
         );
 
     public static SyncError Distrusted(RepositoryOptions options, string commit, string reason) =>
@@ -59,7 +59,7 @@ internal static class SyncErrors
                     + "The operator retries in a few minutes, or at the next sync if you update the token.",
             SyncErrorKind.NotFound when RepositoryUrl.IsSsh(options.Url) =>
                 $"{what}: repository not found{why}. Check that the URL is correct and that the SSH key has access to the repository. "
-                    + "The path in the URL is absolute. For a path in the user's home directory, start with ~/.",
+                    + "The path in an SSH URL is treated as absolute. To use the remote user's home directory, start the path with ~/.",
             SyncErrorKind.NotFound =>
                 $"{what}: repository not found{why}. Check that the URL is correct and that the credentials have access to the repository.",
             SyncErrorKind.RefMissing =>
@@ -81,7 +81,7 @@ internal static class SyncErrors
                     + "separate statusBranch for each operator. If the other Kubernetes cluster no longer exists, delete the branch: "
                     + $"git push {options.Url} --delete {reference}",
             SyncErrorKind.Contended => $"{what}: another client keeps pushing to the branch{why}. The operator retries at the next sync. "
-                + "Check that only one operator uses this ID.",
+                + "Check that no other operator has the same operator ID.",
             SyncErrorKind.Local => $"{what}: local error{why}. Check that the disk is not full and that stateDirectory is writable.",
             _ => $"{what}{why}.",
         };

@@ -78,7 +78,7 @@ internal sealed class FolderRenderer(
             previous = walk;
         }
 
-        throw new RenderLimitException("has Flux variables that depend on each other in a cycle");
+        throw new RenderLimitException("has a circular dependency between Flux variables");
     }
 
     private bool IsUnclaimed(string entry) => _claimed.Count == 0 || !TreePath.FromRoot(entry).Any(_claimed.Contains);

@@ -94,7 +94,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
             throw new BuildException(
                 source.Location,
                 $"cannot render {Shown.Quoted($"/{source.Folder}")}: no such folder in this repository. Correct the path, or "
-                    + "add it to the .gitopsignore file in the repository's root"
+                    + "skip the folder by adding it to .gitopsignore in the repository root"
             );
         }
 

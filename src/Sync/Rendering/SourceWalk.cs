@@ -147,8 +147,8 @@ internal sealed class SourceWalk
             _matcher.Skip(
                 manifest,
                 path: "",
-                "a controller generates its sources at run time. If those sources contain manifests for this operator, add a "
-                    + "repository entry for each folder"
+                "the sources are generated at run time, so the operator cannot read them. If they contain manifests for this operator, "
+                + "add each folder under repositories in the operator's configuration"
             );
         }
 

@@ -20,7 +20,7 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
     {
         if (depth > limits.MaxTreeDepth)
         {
-            return $"has more than {limits.MaxTreeDepth} folder levels";
+            return $"has folders nested more than {limits.MaxTreeDepth} levels deep";
         }
 
         foreach (var entry in proposed)

@@ -50,7 +50,8 @@ internal sealed class PackInspection
         catch (EndOfStreamException e)
         {
             throw new DamagedCopyException(
-                $"The local Git mirror in {directory} is corrupt: a pack index is truncated. The operator rebuilds the mirror.",
+                $"The local Git mirror in {directory} is corrupt: a pack index is truncated. "
+                + "The operator rebuilds the mirror automatically.",
                 e
             );
         }

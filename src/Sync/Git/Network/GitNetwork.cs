@@ -214,7 +214,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             ? new()
             {
                 Error = SyncErrorKind.TooLarge,
-                Message = $"the fetch exceeded the limit of {call.Request.MaxBytes} bytes in limits.maxFetchBytes",
+                Message = $"the fetch exceeded the limit of {call.Request.MaxBytes} bytes (limits.maxFetchBytes)",
                 HasPassedMaxBytes = true,
             }
             : Failure(call, answer);

@@ -86,7 +86,7 @@ internal static partial class GitNetworkErrors
             return new()
             {
                 Error = SyncErrorKind.TooLarge,
-                Message = $"unpacking needs more than the {limits.MaxMemoryBytes} bytes of memory that limits.maxMemoryBytes allows",
+                Message = $"unpacking the repository exceeds the memory limit of {limits.MaxMemoryBytes} bytes (limits.maxMemoryBytes)",
             };
         }
 

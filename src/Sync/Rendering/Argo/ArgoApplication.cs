@@ -34,8 +34,8 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         var destination = application.Text("spec", "destination", "server") + application.Text("spec", "destination", "name");
         if (!IsThisCluster(destination))
         {
-            return $"the destination is {Shown.Quoted(destination)}. If that destination is this Kubernetes cluster, "
-                + "set argoDestination to the same value for this repository";
+            return $"the destination is {Shown.Quoted(destination)}. If that is the Kubernetes cluster where the operator runs, "
+            + "set this repository's argoDestination to that value";
         }
 
         if (application.At("spec", "sourceHydrator") is not null)

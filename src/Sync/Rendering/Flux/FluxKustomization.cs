@@ -49,7 +49,7 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         {
             matcher.Warn(
                 manifest,
-                "is suspended, but the operator still applies its manifests. To stop changes, suspend or pause the clusters"
+                "is suspended in Flux, but the operator still applies the manifests. To stop changes, suspend or pause each cluster"
             );
         }
 
@@ -88,8 +88,8 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         var kind = manifest.Text("spec", "sourceRef", "kind");
         return kind == "GitRepository"
             ? null
-            : $"the source kind is {Shown.Quoted(kind)}, not GitRepository. If the folder is in this repository and you need its "
-                + "manifests, add a repository entry for the folder";
+            : $"the source kind is {Shown.Quoted(kind)}, not GitRepository. If the folder is in this Git repository and the operator "
+            + "should read it, add the folder under repositories in the operator's configuration";
     }
 
     /// <summary>

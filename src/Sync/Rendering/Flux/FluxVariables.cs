@@ -79,14 +79,14 @@ internal static class FluxVariables
 
     private static (FindingSeverity Severity, string Message)? Explain(VariableProblem problem, VariableSet variables)
     {
-        const string Fix = "Define it in postBuild.substitute, or in a ConfigMap of this repository";
+        const string Fix = "Define the variable in postBuild.substitute or in a ConfigMap in this repository";
         var expression = Shown.Shorten(problem.Expression);
         var missing = string.Join(", ", variables.MissingSources.Take(3));
         return problem.Kind switch
         {
             VariableProblemKind.InvalidSyntax => (
                 FindingSeverity.Error,
-                $"invalid variable {expression}. Correct it, or escape it as $${{…}}"
+                $"invalid variable expression {expression}. Correct the syntax, or escape the expression as $${{…}}"
             ),
             VariableProblemKind.TooLarge => (
                 FindingSeverity.Error,
@@ -94,7 +94,7 @@ internal static class FluxVariables
             ),
             _ when variables.Values.ContainsKey(problem.Name) && !variables.HasUnknownValues => (
                 FindingSeverity.Error,
-                $"unresolved variable {expression}: its value comes from a Secret, or has conflicting or unresolved definitions. {Fix}"
+                $"unresolved variable {expression}: it is defined in a Secret, or its definitions conflict or cannot be resolved. {Fix}"
             ),
             _ when variables.HasUnknownValues || (problem.Kind == VariableProblemKind.Undefined && missing.Length > 0) => (
                 FindingSeverity.Error,
@@ -103,7 +103,8 @@ internal static class FluxVariables
             VariableProblemKind.Undefined => (FindingSeverity.Error, $"unresolved variable {expression}. {Fix}, or escape it as $${{…}}"),
             _ when missing.Length > 0 => (
                 FindingSeverity.Warning,
-                $"using the default of {expression}, but Flux may take the value from {missing}, which is not in this repository. {Fix}"
+                $"using the default value for {expression}. Flux might use a different value from {missing}, "
+                + $"which is not in this repository. {Fix}"
             ),
             _ => null,
         };

@@ -39,7 +39,7 @@ internal static class FlowYaml
             default:
                 throw new BuildException(
                     node.Location,
-                    "cannot build: YAML tags and templates are not supported here. Write a plain value"
+                    "cannot build: YAML tags and templates are not supported here. Use a literal value"
                 );
         }
     }

@@ -37,7 +37,7 @@ internal static class HelmCharts
             ? RenderRules.Warn(
                 RenderRules.HelmMigration,
                 location,
-                $"{found} is installed by Helm, which the operator does not run. To migrate the installation, see "
+                $"{found} is installed with Helm, and the operator does not render Helm charts. To migrate it to the operator, see "
                     + "docs/monitoring/migration.md"
             )
             : null;

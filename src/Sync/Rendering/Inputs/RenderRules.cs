@@ -13,7 +13,7 @@ public static class RenderRules
 
     public static readonly Rule HelmSkipped = new("helm-skipped", "A Helm chart was not rendered.");
 
-    public static readonly Rule HelmMigration = new("helm-migration", "The operator can replace a chart that Helm installs.");
+    public static readonly Rule HelmMigration = new("helm-migration", "A Helm release can be migrated to the operator.");
 
     public static readonly Rule SourceSkipped = new("source-skipped", "A Flux Kustomization or an Argo CD Application was skipped.");
 
@@ -22,9 +22,9 @@ public static class RenderRules
         "The operator rendered a Flux Kustomization or an Argo CD Application, but Flux or Argo CD might render it differently."
     );
 
-    public static readonly Rule PatchSkipped = new("patch-skipped", "A file on the command line is a patch, not a complete manifest.");
+    public static readonly Rule PatchSkipped = new("patch-skipped", "A file was skipped because it is a patch, not a complete manifest.");
 
-    public static readonly Rule SecretInManifest = new("secret-in-manifest", "A build copied the value of a Secret into a manifest.");
+    public static readonly Rule SecretInManifest = new("secret-in-manifest", "A build copied a Secret's value into a manifest.");
 
     internal static Finding Warn(Rule rule, SourceLocation location, string message) =>
         new(FindingSeverity.Warning, location, "", message, rule.Id);

@@ -40,7 +40,9 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         var hasOwnUrl = url is not null && identity.HasUrl(url);
         if (url is not null && !hasOwnUrl && identity.HasRemoteUrl)
         {
-            var advice = $"the source is another repository, {ShowUrl(url)}. If this repository also uses that URL, add it to formerUrls";
+            var advice =
+            $"the source points to a different repository ({ShowUrl(url)}). "
+            + "If that is another URL for this repository, add the URL to formerUrls";
             return Skip(manifest, path, obstacle ?? advice);
         }
 
@@ -65,8 +67,8 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
             return Skip(manifest, path, "cannot confirm that the source is this repository");
         }
 
-        var source = url is null ? "its GitRepository" : ShowUrl(url);
-        Warn(manifest, $"is assumed to refer to this repository, because its path exists here. The operator cannot verify {source}");
+        var source = url is null ? "the referenced GitRepository" : ShowUrl(url);
+        Warn(manifest, $"is assumed to use this repository, because the path exists here. Cannot confirm that {source} is this repository");
         return folder;
     }
 

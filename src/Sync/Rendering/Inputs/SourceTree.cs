@@ -120,7 +120,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         {
             throw new BuildException(
                 StartOf(path),
-                $"cannot build a file of {size} bytes: the limit is {RepositoryLimits.MaxInspectedFileBytes}. Split the file"
+                $"cannot build: the file is {size} bytes, but the limit is {RepositoryLimits.MaxInspectedFileBytes} bytes. Split the file"
             );
         }
 
@@ -128,7 +128,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         if (_readBytes > limits.MaxInspectedBytes)
         {
             throw new RenderLimitException(
-                $"has more than {limits.MaxInspectedBytes} bytes of build inputs (4 times limits.maxTotalBytes)"
+                $"has more than {limits.MaxInspectedBytes} bytes of build inputs (the limit is 4 times limits.maxTotalBytes)"
             );
         }
 

@@ -22,6 +22,6 @@ internal sealed class BuildBudget(RepositoryLimits limits, RepositoryShare? shar
     public void Charge(TimeSpan cpuTime) => _used += cpuTime;
 
     public string ExplainTimeLimit() =>
-        $"the Kustomize builds exceed the CPU time limit of {_total.TotalSeconds:0.##} s. Set path to a smaller folder, or raise "
-        + "limits.maxReadSeconds";
+        $"the Kustomize builds exceeded the CPU time limit of {_total.TotalSeconds:0.##} s. "
+        + "Point the repository's path setting at a smaller folder, or raise limits.maxReadSeconds";
 }

@@ -77,7 +77,7 @@ internal static class KustomizationFile
         {
             throw new BuildException(
                 root.Entries[^1].Key.Location,
-                "invalid kustomization: the file appears to be truncated. Restore it, or set \"resources: []\" for an empty list"
+                "invalid kustomization: the file appears to be truncated. Restore it, or set \"resources: []\" if it has no resources"
             );
         }
 

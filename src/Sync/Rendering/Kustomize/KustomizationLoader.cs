@@ -24,7 +24,8 @@ internal sealed class KustomizationLoader(SourceTree tree)
             Kustomization.FindFileName(tree.Find(folder)!)
             ?? throw new BuildException(
                 reference,
-                $"cannot build: the folder {Shown.Quoted(tree.Show(folder))} has no kustomization.yaml. Add one, or list the folder's files"
+                $"cannot build: the folder {Shown.Quoted(tree.Show(folder))} has no kustomization.yaml. "
+                + "Add one, or replace this entry with the paths of the individual files"
             );
         var links = new List<string>();
         var (kind, file) = tree.Resolve(folder, name, links);

@@ -49,7 +49,7 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
 
         var repeated = Run(new(tree, input.Root, withoutSecrets: true));
         return repeated.Error is null
-            ? new([], "invalid Secret generator. The error is hidden because it could expose the Secret. Run kustomize build for details")
+            ? new([], "invalid secretGenerator. The details are hidden because they could expose secrets. To see them, run kustomize build")
             : repeated;
     }
 

@@ -32,7 +32,8 @@ internal static class PluginConfigurations
         {
             throw new BuildException(
                 edit.Key.Location,
-                "cannot build: a folder of generators or transformers may only list resources. Move this setting into the resource files",
+                "cannot build: the kustomization in a generator or transformer folder can only list resources. "
+                + "Remove this field, and make the change directly in the listed files",
                 edit.Key.Text
             );
         }

@@ -102,8 +102,8 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         Skip(
             RenderRules.RemoteBase,
             entry,
-            $"skipped the {what} {SourceMatcher.ShowUrl(entry.Text())}: external sources are not fetched. If it contains manifests or "
-                + "patches for this operator, copy them into the repository"
+            $"skipped the {what} {SourceMatcher.ShowUrl(entry.Text())}: the operator does not fetch external sources. "
+            + "If the source contains manifests or patches for this operator, copy them into this repository"
         );
         return null;
     }
@@ -166,7 +166,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
                 );
             }
 
-            Skip(RenderRules.PluginSkipped, entry, $"skipped the generator {name}: plugins are not supported, so its output is missing");
+            Skip(RenderRules.PluginSkipped, entry, $"skipped the generator {name} and its output, because plugins are not supported");
             return null;
         }
 
@@ -239,7 +239,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
     {
         var problem = kind switch
         {
-            _ when IsRemote(entry) => "is a URL, and builds do not use the network. Commit the file to the repository",
+            _ when IsRemote(entry) => "is a URL, but builds have no network access. Commit the file to the repository",
             PathKind.Outside => "is outside the repository. Move it into the repository",
             PathKind.Submodule => "is in a Git submodule, which the operator does not fetch. Commit the file to the repository",
             PathKind.Folder => "is a folder. Specify a file",
