@@ -76,10 +76,10 @@ internal static class GivenCertificate
 
         if (uses.All(use => use.Value != ClientUse))
         {
-            return "lacks the clientAuth extended key usage, which is required to connect to a member";
+            return "does not have the clientAuth extended key usage, which is required to connect to etcd";
         }
 
-        return serves && uses.All(use => use.Value != ServerUse) ? "lacks the serverAuth extended key usage" : null;
+        return serves && uses.All(use => use.Value != ServerUse) ? "does not have the serverAuth extended key usage" : null;
     }
 
     private static bool IsSignedBy(X509Certificate2 certificate, X509Certificate2 authority, DateTimeOffset now)

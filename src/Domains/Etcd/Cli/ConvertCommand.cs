@@ -18,7 +18,7 @@ internal static class ConvertCommand
 
     public static Command Create(ImmutableArray<DocumentKind> kindsOfOthers)
     {
-        var file = new Argument<string>("file") { Description = "File with manifests for the CoreOS or etcd-io etcd-operator" };
+        var file = new Argument<string>("file") { Description = "YAML file written for the CoreOS or etcd-io etcd-operator" };
         var command = new OperatorCommand(
             "convert",
             """
@@ -26,7 +26,7 @@ internal static class ConvertCommand
             cluster from the original manifest, switching to the converted manifest does not change the cluster. Converting a manifest
             does not migrate a cluster that the other operator still runs. See docs/etcd/migration.md for migration steps.
 
-            Unsupported fields are reported in the same way as in the validate command. Manifests with errors are not printed.
+            Like validate, this command reports unsupported fields. Manifests with errors are not printed.
             """,
             OperatorCommand.Exit(ExitCode.Success, "all manifests were converted"),
             OperatorCommand.Exit(ExitCode.Blocked, "at least one manifest has errors")

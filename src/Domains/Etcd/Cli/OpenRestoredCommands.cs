@@ -20,7 +20,7 @@ internal static class OpenRestoredCommands
         var folder = new Argument<string>("folder");
         var command = new OperatorCommand(
             "make-loopback-keys",
-            "Generate a certificate for a temporary loopback etcd and its root user.",
+            "Generate a certificate for root access to a temporary etcd server on localhost.",
             OperatorCommand.Exit(ExitCode.Success, "the certificate was written")
         )
         {

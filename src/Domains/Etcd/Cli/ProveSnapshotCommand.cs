@@ -38,7 +38,7 @@ internal static class ProveSnapshotCommand
         var retain = new Option<string?>("--retain");
         var command = new OperatorCommand(
             "prove-snapshot",
-            "Verify a snapshot by querying a temporary etcd that serves a copy, then upload the snapshot.",
+            "Verify a snapshot by querying a temporary etcd server restored from it, then upload the snapshot.",
             OperatorCommand.Exit(ExitCode.Success, "the snapshot was verified")
         )
         {
@@ -131,7 +131,7 @@ internal static class ProveSnapshotCommand
             catch (EtcdCallException e)
             {
                 throw new CommandException(
-                    $"The temporary etcd did not serve the snapshot's data within {within.TotalSeconds:0} s: {e.Message}"
+                    $"The temporary etcd server did not serve the restored data within {within.TotalSeconds:0} s: {e.Message}"
                 );
             }
 

@@ -106,8 +106,8 @@ internal static class SnapshotCommand
             await AskAndWaitAsync(connection, cluster, record, file, timeout, time, loggers, cancellationToken)
             ?? throw new CommandException(
                 $"Timed out after {timeout.TotalSeconds:0} s waiting for a snapshot of {cluster}. Check that the operator is "
-                    + "running. Then check the cluster's status, because the operator waits if the cluster is suspended, has no "
-                    + "healthy member, or is changing a member."
+                    + "running, then check the cluster's status. Snapshots are postponed while the cluster is suspended, has "
+                    + "no healthy member, or has a member change in progress."
             );
         if (answer.Fault is { } fault)
         {

@@ -16,7 +16,7 @@ internal static class FaultMessages
         yield return Headline(found);
         if (found.StoppedByRepair > 0)
         {
-            yield return "After some faults, a later step temporarily stops writes";
+            yield return "Some of the simulated faults cause a temporary write outage during a later step";
         }
 
         var blockers = found
@@ -24,17 +24,17 @@ internal static class FaultMessages
             .ToArray();
         if (blockers.Length > 0)
         {
-            yield return $"Some faults require manual recovery [{string.Join(", ", blockers)}]";
+            yield return $"Some of the simulated faults require manual recovery [{string.Join(", ", blockers)}]";
         }
 
         if (found.Ends.ContainsKey(FaultFindings.Never))
         {
-            yield return "Some faults make the operator loop forever, which is a bug";
+            yield return "Some of the simulated faults make the operator loop forever. This is a bug in the operator";
         }
 
         if (!found.IsComplete)
         {
-            yield return "The analysis reached its limit and is incomplete";
+            yield return "The fault simulation reached its limit, so the results are incomplete";
         }
     }
 
@@ -64,8 +64,8 @@ internal static class FaultMessages
 
     private static IEnumerable<string> Details(FaultFindings found)
     {
-        yield return $"Faults were simulated one at a time at {Count(found.Moments, "point")} in the plan: a crash, data loss or node loss "
-            + "for each member, and an operator crash during each step";
+        yield return $"The simulation injected one fault at a time at {Count(found.Moments, "point")} in the plan. It tested a crash, "
+        + "data loss and node loss for each member, and an operator crash during each step";
         yield return $"The simulation explored {Count(found.States, "state")} ({found.Served} with quorum)"
             + (found.IsComplete ? "" : " before it reached its limit");
 
@@ -75,7 +75,7 @@ internal static class FaultMessages
         {
             yield return end switch
             {
-                FaultFindings.Never => $"For {times} of {all}, the operator loops forever, which is a bug",
+                FaultFindings.Never => $"For {times} of {all}, the operator loops forever. This is a bug in the operator",
                 FaultFindings.Unknown => $"For {times} of {all}, the simulation stopped before the outcome was known",
                 _ => $"For {times} of {all}, the cluster requires manual recovery [{end}]",
             };
@@ -83,7 +83,7 @@ internal static class FaultMessages
 
         if (found.StoppedByRepair > 0)
         {
-            yield return $"For {found.StoppedByRepair} of {all}, a later step temporarily stops writes";
+            yield return $"For {found.StoppedByRepair} of {all}, a later step causes a temporary write outage";
         }
 
         yield return "The simulation covers members, pods, volumes and nodes. It does not cover slow disks, network failures or other "

@@ -65,7 +65,7 @@ public static class EtcdRecordJson
             {
                 return (
                     null,
-                    $"a different operator release wrote format version {number}, but this release supports only version "
+                    $"the record uses format version {number}, but this operator release supports only version "
                         + $"{CurrentVersion}"
                 );
             }
@@ -156,7 +156,7 @@ public static class EtcdRecordJson
             && (next.Seed < 0 || next.Seed >= record.NextIndex || (next.From is null && (next.Survivor is null || next.IsRestored)))
         )
         {
-            return $"the pending replacement cluster has no data source, or its seed index ({next.Seed}) is invalid";
+            return $"the pending replacement cluster has either no data source or an invalid first member index ({next.Seed})";
         }
 
         if (

@@ -42,7 +42,7 @@ internal sealed class ForeignMemberQueries(
         {
             return asked?.From.Endpoint == import.From.Endpoint
                 ? await ContinueAsync(asked, import.Members, own, cancellationToken)
-                : Unasked(import.Members, $"the manifest in Git does not request an import from {import.From.Endpoint}");
+                : Unasked(import.Members, $"spec.importFrom in Git no longer points to {import.From.Endpoint}");
         }
 
         addresses.Clear();

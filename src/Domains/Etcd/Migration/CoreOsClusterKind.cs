@@ -47,7 +47,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             Refuse(
                 tls,
                 "static",
-                "CoreOS TLS Secrets are not supported, because they use different key names. Rewrite the manifest for "
+                "CoreOS TLS Secrets are not supported, because their key names differ from this operator's. Rewrite the manifest as "
                     + $"{OwnApiVersion}. Set spec.tls: {{}} to have the operator issue certificates, or set spec.tls.certificates to "
                     + "use your own (see docs/etcd/tls.md)"
             );
@@ -71,9 +71,9 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         TranslateAffinity(pod, translated, cluster);
         TranslateClaim(pod, translated);
         TranslateEnvironment(pod, translated);
-        PassOver(pod, "busyboxImage", "ignored, because pods do not need an init container that waits for DNS");
-        PassOver(pod, "DNSTimeoutInSecond", "ignored, because pods do not need an init container that waits for DNS");
-        PassOver(pod, "ClusterDomain", "ignored, because members find each other without the cluster domain");
+        PassOver(pod, "busyboxImage", "ignored, because this operator does not use an init container to wait for DNS");
+        PassOver(pod, "DNSTimeoutInSecond", "ignored, because this operator does not use an init container to wait for DNS");
+        PassOver(pod, "ClusterDomain", "ignored, because member addresses do not include the cluster domain");
     }
 
     private static void TranslateAffinity(SpecSection pod, TranslatedSpec translated, string cluster)
@@ -128,8 +128,8 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             Refuse(
                 claim,
                 name,
-                "not supported. Remove this field. The operator supports only a volume's size and storage class (spec.storage: "
-                    + "{size: …, storageClassName: …})"
+                "not supported, because only a volume's size and storage class can be configured (spec.storage: "
+                + "{size: …, storageClassName: …}). Remove this field"
             );
         }
     }

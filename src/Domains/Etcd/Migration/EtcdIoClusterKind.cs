@@ -106,7 +106,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
                 tls,
                 "provider",
                 $"certificate provider {Shown.Quoted(provider)} is not supported. Configure the provider to store the "
-                    + $"certificates or the CA in Secrets. Then rewrite the manifest for {OwnApiVersion} and set "
+                    + $"certificates or the CA in Secrets. Then rewrite the manifest as {OwnApiVersion} and set "
                     + "spec.tls.certificates or spec.tls.issuer (see docs/etcd/tls.md)"
             );
             return;

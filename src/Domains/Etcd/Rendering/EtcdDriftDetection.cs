@@ -109,7 +109,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
                 $"{has}",
                 null,
                 Reverts: false,
-                "not reverted, because Kubernetes cannot shrink a volume. Set this size in Git so that new members also get it"
+                "not reverted, because Kubernetes cannot shrink a volume. Update spec.storage.size in Git so that new members match"
             );
         }
     }
@@ -151,7 +151,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
                     ? fact with
                     {
                         Reverts = false,
-                        Action = "restored when the member can serve clients",
+                        Action = "the label is restored once the member can serve clients",
                     }
                     : fact
             );

@@ -78,8 +78,8 @@ internal static class EtcdStateDrift
                 null,
                 null,
                 false,
-                "after a quorum of known members confirms the removal, the operator deletes the member's remaining objects and adds a "
-                    + "replacement with a new index"
+                "once a quorum confirms that the member was removed, the operator deletes its Kubernetes objects and adds a "
+                + "new member"
             );
         }
 

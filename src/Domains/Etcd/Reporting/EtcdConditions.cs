@@ -66,7 +66,8 @@ internal static class EtcdConditions
                 "Protected",
                 false,
                 "NoDisruptionBudgets",
-                "The API server does not support policy/v1 PodDisruptionBudgets (added in Kubernetes 1.21). Drain one node at a time"
+                "No PodDisruptionBudget protects the members, because policy/v1 requires Kubernetes 1.21 or later. "
+                + "Drain one node at a time"
             ),
         ];
     }
@@ -85,7 +86,7 @@ internal static class EtcdConditions
                 true,
                 "Overlap",
                 $"Certificates from the previous CA are accepted until {RestoreRequest.Shown(end)}. Each member then restarts to stop "
-                    + "trusting that CA. To end the overlap now, set spec.tls.overlap to 0s"
+                    + "trusting that CA. To stop trusting it now, set spec.tls.overlap to 0s"
             ),
         ];
     }
@@ -105,7 +106,7 @@ internal static class EtcdConditions
         {
             var message =
                 $"Reverting the import. {joined} {(joined == 1 ? "member" : "members")} must still leave the etcd cluster at {from}, "
-                + $"which will continue with {others}";
+                + $"which will keep running with these original members: {others}";
             return [new("TakenOver", false, "GivingBack", message)];
         }
 
@@ -128,7 +129,7 @@ internal static class EtcdConditions
                 "VolumesRetained",
                 true,
                 "Replacing",
-                "The PVCs of replaced members are kept until the cluster has the desired number of voting members and all are healthy: "
+                "PVCs from replaced members are kept until the cluster is back to full size and all voting members are healthy: "
                     + string.Join(", ", live.RetainedVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))
             ),
         ];
@@ -147,9 +148,9 @@ internal static class EtcdConditions
                 "FormerVolumesKept",
                 true,
                 "Restored",
-                "The data from before the snapshot restore remains on unused PVCs: "
+                "These unused PVCs still contain the data from before the restore: "
                     + string.Join(", ", live.FormerVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))
-                    + ". Delete these PVCs when you no longer need the data"
+                    + ". Delete them when you no longer need that data"
             ),
         ];
     }

@@ -93,7 +93,7 @@ public static class EtcdReport
                 $"{health}, replacing {(had - voters == 1 ? "a lost member" : $"{had - voters} lost members")}",
             ClusterPhase.Progressing when voters != size => $"{health}, scaling {voters}→{size}",
             ClusterPhase.Progressing when context.Live.Record is not null && context.Voters.Count(context.IsOutdated) is > 0 and var left =>
-                $"{health}, restarting, {left} of {voters} remaining",
+                $"{health}, restarting members, {left} of {voters} remaining",
             ClusterPhase.Progressing
                 when context.Voters.Where(member => !MemberHealth.IsHealthyVoter(member)).ToArray() is { Length: > 0 } others =>
                 $"{health}, {context.NamesOf(others)} {(others.Length == 1 ? "is" : "are")} unhealthy",

@@ -31,7 +31,7 @@ internal static class HealthConditions
                 "NoQuorum",
                 "The responding members cannot form a quorum"
             ),
-            { Membership: null } => ((bool?)null, "MembersSilent", "No member responds to the operator"),
+            { Membership: null } => ((bool?)null, "MembersSilent", "No members are responding to the operator"),
             _ when live.Alarms.FirstOrDefault() is { } alarm => (false, Reason(alarm), $"etcd is rejecting writes: {Names(context)}"),
             _ => (
                 voters > 0 && healthy >= Quorum.Majority(voters),

@@ -57,7 +57,8 @@ internal static class EtcdAdvice
         {
             spec.Warn(
                 "resources",
-                "no memory request is set, so members are killed first when their node runs out of memory. Set a request, such "
+                "no memory request is set, so etcd pods are among the first to be killed when a node runs out of memory. "
+                + "Set a request, such "
                     + "as {requests: {memory: 512Mi}}",
                 EtcdRules.MemoryRequest
             );
@@ -71,7 +72,7 @@ internal static class EtcdAdvice
             Below(Below(spec, field), "s3")
                 .Warn(
                     "endpoint",
-                    "snapshots, which contain all keys and values, are transferred unencrypted. Use an https:// URL. If the "
+                    "this endpoint does not use TLS, so snapshots of all your data are sent unencrypted. Use an https:// URL. If the "
                         + "object store uses a private CA, also set caBundle",
                     EtcdRules.PlainText
                 );

@@ -28,7 +28,8 @@ internal static class EtcdAuthReader
         {
             spec.Error(
                 "auth",
-                "authentication requires the operator to issue a certificate for each user. Remove tls.certificates. To sign "
+                "cannot be combined with tls.certificates, because the operator must issue a certificate for each user. "
+                + "Remove tls.certificates. To sign "
                     + "the certificates with your own CA, set tls.issuer",
                 EtcdRules.Auth
             );
@@ -107,7 +108,7 @@ internal static class EtcdAuthReader
         {
             role.Error(
                 "permissions",
-                $"{Shown.Quoted(twice.Key.Display)} is listed with different permission types. List it only once",
+                $"{Shown.Quoted(twice.Key.Display)} is listed more than once with different permission types. Keep only one entry",
                 EtcdRules.Auth
             );
         }

@@ -25,7 +25,7 @@ internal static class EtcdBackupReader
         {
             backup.Error(
                 "retain",
-                "retain applies only to an object store, but backup.s3 is not set. The snapshot PVC keeps only the most recent "
+                "backup.retain requires an object store (backup.s3), because the snapshot PVC keeps only the most recent "
                     + "snapshots",
                 EtcdRules.Backup
             );

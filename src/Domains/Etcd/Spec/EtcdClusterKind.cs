@@ -136,8 +136,8 @@ public sealed class EtcdClusterKind : DocumentKind
         {
             spec.Warn(
                 "size",
-                $"{size} members tolerate the same number of failures ({(size / 2) - 1}) as {size - 1}, but each write must "
-                    + $"wait for one more member. Set size to {size - 1} or {size + 1}",
+                $"a {size}-member cluster tolerates no more failures ({(size / 2) - 1}) than a {size - 1}-member cluster, "
+                + $"but needs a larger quorum for every write. Set size to {size - 1} or {size + 1}",
                 EtcdRules.SizeEven
             );
         }

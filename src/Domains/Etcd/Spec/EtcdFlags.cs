@@ -36,7 +36,7 @@ internal static partial class EtcdFlags
 
         if (Successor(name, version) is { } successor)
         {
-            return $"{missing}. In this version, the flag is named {successor}";
+            return $"{missing}. Use {successor}, which is the flag's name in this version";
         }
 
         if (EtcdFeatureGates.InPlaceOf(name, value, version) is { } gate)

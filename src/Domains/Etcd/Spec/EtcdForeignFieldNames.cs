@@ -67,8 +67,8 @@ internal static class EtcdForeignFieldNames
             "configure cert-manager to store the certificates or the CA in Secrets. Then reference those Secrets in "
             + "certificates: {…} or issuer: {secret: …} (see docs/etcd/tls.md)",
         ["certificates"] = "use tls.certificates: {memberSecret: …, clientSecret: …} for externally issued certificates",
-        ["peerSecret"] = "use memberSecret. A member presents the same certificate to peers and clients",
-        ["serverSecret"] = "use memberSecret. A member presents the same certificate to peers and clients",
+        ["peerSecret"] = "use memberSecret, because members present the same certificate to peers and clients",
+        ["serverSecret"] = "use memberSecret, because members present the same certificate to peers and clients",
         ["peerTLS"] = Tls,
         ["clientTLS"] = Tls,
         ["passwordSecret"] = "passwords are not supported. Users authenticate with client certificates that the operator issues",
@@ -108,7 +108,7 @@ internal static class EtcdForeignFieldNames
         ["metadata"] = "use podLabels and podAnnotations",
         ["hostNetwork"] = "host networking is not supported, because each member is reached by its own DNS name",
         ["podDisruptionBudgetTemplate"] =
-            "the operator manages the PodDisruptionBudget based on the voting members, so you cannot customize it",
+            "the PodDisruptionBudget cannot be customized, because the operator derives it from the number of voting members",
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the hint for a third-party field name, or null if the name is unknown.</summary>

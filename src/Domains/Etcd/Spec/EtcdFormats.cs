@@ -68,7 +68,7 @@ internal static partial class EtcdFormats
         Create("server", IsServer),
         Create("authorities", text => TrustBundle.Read(text).Count > 0) with
         {
-            Explain = (_, advice) => $"no certificate found: {advice}",
+            Explain = (_, advice) => $"the value contains no valid certificate: {advice}",
         },
     ];
 

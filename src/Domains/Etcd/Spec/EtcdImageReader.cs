@@ -34,8 +34,8 @@ internal static class EtcdImageReader
         {
             spec.Warn(
                 "version",
-                $"{version} is newer than the latest patch that this operator knows about ({release.Latest}). Check that the "
-                    + "version exists, or members will fail to start",
+                $"{version} is newer than the latest patch release known to this operator ({release.Latest}). Check that "
+                + "this version exists. If it does not, members will fail to start",
                 EtcdRules.EtcdRelease
             );
         }

@@ -21,7 +21,7 @@ internal static class EtcdImportReader
         {
             spec.Error(
                 "importFrom",
-                "cannot be combined with tls, because the members of both clusters communicate without TLS during the import. "
+                "cannot be combined with tls, because new and original members communicate without TLS during the import. "
                     + "Remove tls for now. After the import has finished, remove importFrom and add tls again",
                 EtcdRules.Import
             );

@@ -21,7 +21,7 @@ internal static class EtcdOwnedFlags
         ("initial-cluster", "the operator manages cluster membership"),
         ("advertise-client-urls", "the operator sets the advertised URLs to match the Services"),
         ("discovery", "the operator manages cluster membership"),
-        ("force-new-cluster", "forcing a new cluster discards the data of the other members"),
+        ("force-new-cluster", "forcing a new cluster discards the other members' data"),
         ("strict-reconfig-check", "etcd needs this check to reject membership changes that would break quorum"),
         ("unsafe-", "unsafe flags can cause the loss of acknowledged writes"),
         ("config-file", "a configuration file would override all other flags"),

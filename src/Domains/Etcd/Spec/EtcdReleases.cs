@@ -129,8 +129,8 @@ public static class EtcdReleases
         (
             new(3, 6, 0),
             new(3, 6, 3),
-            "after a member that joined as a learner is removed, the remaining members crash on restart "
-                + "(https://github.com/etcd-io/etcd/issues/20340). The operator adds all new members as learners"
+            "removing a member that joined as a learner makes the remaining members crash on restart "
+            + "(https://github.com/etcd-io/etcd/issues/20340). This bug affects every member that the operator adds"
         ),
     ];
 

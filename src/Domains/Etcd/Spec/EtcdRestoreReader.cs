@@ -71,7 +71,7 @@ internal static partial class EtcdRestoreReader
         {
             restore.Error(
                 "claim",
-                "claim and s3 are mutually exclusive. Keep only the field that points to the snapshot",
+                "claim and s3 are mutually exclusive. Use claim for a snapshot on a PVC, or s3 for a snapshot in a bucket",
                 EtcdRules.Restore
             );
         }

@@ -9,7 +9,7 @@ public static class EtcdRules
     public static readonly Rule SizeRange = new("size-range", "An etcd cluster must have 1 to 7 voting members.");
     public static readonly Rule SizeEven = new(
         "size-even",
-        "An even cluster size tolerates no more failures than the next smaller odd size."
+        "The cluster size should be odd, because an even size adds a member without improving fault tolerance."
     );
     public static readonly Rule EtcdVersionFormat = new(
         "etcd-version",
@@ -30,11 +30,11 @@ public static class EtcdRules
     );
     public static readonly Rule NeverCompacted = new(
         "never-compacted",
-        "Without compaction, etcd keeps every old revision until the database reaches its quota."
+        "Automatic compaction should be enabled. Otherwise, etcd keeps every old revision until the database reaches its quota."
     );
     public static readonly Rule MemoryRequest = new(
         "memory-request",
-        "Pods without a memory request are killed first when a node runs out of memory."
+        "Members should have a memory request, because pods without a request are killed first when a node runs out of memory."
     );
     public static readonly Rule ImageRepository = new(
         "image-repository",
@@ -51,23 +51,23 @@ public static class EtcdRules
     public static readonly Rule Tls = new("tls", "The TLS settings must be valid and must not conflict with each other.");
     public static readonly Rule PlainText = new(
         "plain-text",
-        "Without TLS, any client that can reach a member can read and write all data."
+        "TLS should be enabled. Without it, any client that can reach a member can read and write all data."
     );
     public static readonly Rule Auth = new("auth", "Users and roles must be valid, and etcd must be able to enforce their permissions.");
-    public static readonly Rule Backup = new("backup", "Backups require persistent storage and a valid schedule that runs at least once.");
+    public static readonly Rule Backup = new("backup", "Backups require persistent storage and a schedule that matches a real date.");
     public static readonly Rule ObjectStore = new(
         "object-store",
         "An object store requires a bucket name. Stores other than Amazon S3 also require a URL."
     );
     public static readonly Rule Hibernate = new("hibernate", "Only a cluster with persistent storage can hibernate.");
-    public static readonly Rule Maintenance = new("maintenance", "The defragmentation schedule must be valid and must run at least once.");
+    public static readonly Rule Maintenance = new("maintenance", "The defragmentation schedule must be valid and match a real date.");
     public static readonly Rule Restore = new(
         "restore",
         "A restore requires exactly one snapshot source and a cluster with persistent storage."
     );
     public static readonly Rule Import = new(
         "import",
-        "An import requires the URL of the existing cluster. Members cannot use TLS with each other during the import."
+        "An import requires the URL of the existing cluster. TLS between members must be disabled during the import."
     );
     public static readonly Rule Grace = new("grace", "The grace period must be between 10 seconds and 24 hours.");
     public static readonly Rule StorageContradiction = new(
@@ -79,7 +79,7 @@ public static class EtcdRules
     public static readonly Rule Mode = new("drift-mode", "The drift mode must be either \"correct\" or \"report\".");
     public static readonly Rule RolloutPolicy = new(
         "rollout-policy",
-        "The rollout policy, which controls when members restart, must be OnChange or Always."
+        "The rollout policy must be OnChange or Always. It controls when members restart."
     );
     public static readonly Rule DeletionPolicy = new(
         "deletion-policy",
@@ -98,11 +98,11 @@ public static class EtcdRules
     );
     public static readonly Rule SpecSize = new(
         "spec-size",
-        "The spec must not exceed 192 KiB, because it must fit into the operator's record (ConfigMap)."
+        "The spec must not exceed 192 KiB, because the operator stores a copy of it in a ConfigMap."
     );
     public static readonly Rule NoCounterpart = new(
         "no-counterpart",
-        "A manifest written for another operator uses a field that this operator does not support or handles differently."
+        "Some fields in manifests written for other operators are unsupported or behave differently in this operator."
     );
 
     public static readonly ImmutableArray<Rule> All =

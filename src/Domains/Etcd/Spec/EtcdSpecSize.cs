@@ -27,7 +27,7 @@ internal static class EtcdSpecSize
             spec.Findings.Error(
                 spec.Location,
                 "spec",
-                $"the spec is too large for the operator's record (ConfigMap): {size} bytes exceeds the limit of {Most}. "
+                $"the spec is too large for the operator to store in a ConfigMap ({size} bytes, limit {Most}). "
                     + "Reduce the size of the annotations, podTemplate or auth",
                 EtcdRules.SpecSize
             );

@@ -36,7 +36,7 @@ internal static class EtcdTlsReader
         {
             tls.Error(
                 "rotate",
-                "rotate applies only to a CA that the operator generates. To rotate your own CA, update the Secret in tls.issuer",
+                "tls.rotate works only with a CA that the operator generates. To rotate your own CA, update the Secret named in tls.issuer",
                 EtcdRules.Tls
             );
         }
@@ -123,7 +123,7 @@ internal static class EtcdTlsReader
         {
             tls.Warn(
                 "subjectAltNames",
-                $"{Shown.Quoted(name)} is interpreted as the IP address {normal}. Write the address in that form",
+                $"{Shown.Quoted(name)} is interpreted as the IP address {normal}. If you meant this address, write it as {normal}",
                 EtcdRules.Tls
             );
         }
@@ -149,7 +149,7 @@ internal static class EtcdTlsReader
         {
             tls.Warn(
                 "clusterDomain",
-                $"the domain is too long, so certificates may omit the fully qualified names of members. Use at most {most} characters",
+                $"the domain is too long, so the members' fully qualified names may not fit in certificates. Use at most {most} characters",
                 EtcdRules.Tls
             );
         }

@@ -19,10 +19,10 @@ internal static class PodTemplateReader
         ["command"] = "Use spec.image.path instead",
         ["args"] = "Use spec.options to set etcd flags",
         ["resources"] = "Use spec.resources instead",
-        ["ports"] = "Members need these ports to reach each other",
+        ["ports"] = "Members use the predefined ports to reach each other",
         ["envFrom"] = "The operator uses envFrom to pass the list of peers to a member",
         ["terminationMessagePath"] = "The operator reads etcd's termination message from this path",
-        ["terminationMessagePolicy"] = "The operator needs this policy to read etcd's termination message",
+        ["terminationMessagePolicy"] = "The operator sets terminationMessagePolicy so that it can report why etcd exited",
         ["restartPolicy"] = "Kubernetes must restart members automatically",
     };
 

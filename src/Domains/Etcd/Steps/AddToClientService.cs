@@ -19,7 +19,7 @@ public abstract partial record EtcdStep
                 Sentence = $"route client traffic to {Names(before).Member(Index)}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };

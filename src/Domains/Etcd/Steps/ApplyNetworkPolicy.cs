@@ -17,7 +17,7 @@ public abstract partial record EtcdStep
                 Sentence = $"apply NetworkPolicy {Names(before).NetworkPolicy}",
                 ClientImpact = "only clients that the NetworkPolicy allows can open connections",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous object",
+                Undo = "reapply the previous Kubernetes object",
                 IsMinor = before.NetworkPolicy?.Hash is null,
                 IsDisruptive = false,
             };

@@ -26,7 +26,7 @@ public abstract partial record EtcdStep
                 Sentence = Sentence(before),
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = ClientServiceType is null,
                 IsDisruptive = false,
             };

@@ -25,7 +25,7 @@ public abstract partial record EtcdStep
                 Sentence = $"create a CA in Secret {Names(before).Authority}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "the Secret is deleted with the cluster",
+                Undo = "not needed, because the Secret is deleted with the cluster",
                 IsMinor = true,
                 IsDisruptive = false,
             };

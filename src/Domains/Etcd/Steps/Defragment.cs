@@ -31,7 +31,7 @@ public abstract partial record EtcdStep
                 Sentence = $"defragment {Names(before).Member(Index)} to reclaim unused disk space",
                 ClientImpact = "the member is unavailable for a few seconds per gigabyte of data",
                 Risk = before.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
-                Undo = "not needed, because the database grows again as data is written",
+                Undo = "not needed, because defragmentation frees only unused space",
                 IsMinor = false,
                 // The manifest's maintenance schedule counts as a maintenance window.
                 IsDisruptive = before.MaintenanceDue is null,

@@ -14,7 +14,7 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Remove,
                 Subject = Holder.Secret(Names(before)),
                 Sentence =
-                    $"delete the certificate of {Holder.Describe(Names(before))}, "
+                    $"delete the certificate for {Holder.Describe(Names(before))}, "
                     + (Holder is CertificateHolder.Member ? "which has been removed" : "which is not declared in Git"),
                 ClientImpact =
                     Holder is CertificateHolder.User ? $"pods that mount Secret {Holder.Secret(Names(before))} cannot start" : "",

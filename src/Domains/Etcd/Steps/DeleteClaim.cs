@@ -16,7 +16,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Names(before).Member(Index),
-                Sentence = $"delete the PVC of {Names(before).Member(Index)}",
+                Sentence = $"delete {Names(before).Member(Index)}'s PVC",
                 ClientImpact = "",
                 Risk = IsEmpty(before) ? RiskClass.None : RiskClass.Data,
                 Undo = IsEmpty(before) ? "create a new PVC" : null,

@@ -16,10 +16,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Names(before).Member(Index),
-                Sentence = $"delete the StatefulSet and boot ConfigMap of {Names(before).Member(Index)}",
+                Sentence = $"delete the StatefulSet and boot ConfigMap for {Names(before).Member(Index)}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };

@@ -21,7 +21,7 @@ public abstract partial record EtcdStep
                     : $"delete Service {Names(before).ClientService} and the PodDisruptionBudget to stop client traffic",
                 ClientImpact = Peers ? "" : "clients can no longer reach the cluster",
                 Risk = Peers ? RiskClass.None : RiskClass.Outage,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = Peers,
                 IsDisruptive = false,
             };

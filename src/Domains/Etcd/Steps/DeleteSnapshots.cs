@@ -13,7 +13,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Names(before).SnapshotClaim,
-                Sentence = $"delete PVC {Names(before).SnapshotClaim} and its snapshots, as approved, so that a new PVC can be created",
+                Sentence = $"delete PVC {Names(before).SnapshotClaim} and its snapshots so that a new PVC can be created (approved)",
                 ClientImpact = "",
                 Risk = RiskClass.Data,
                 Undo = null,

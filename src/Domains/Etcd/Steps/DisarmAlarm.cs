@@ -21,7 +21,7 @@ public abstract partial record EtcdStep
                 Sentence = $"disarm the {Alarm.Name} alarm {Whose(before)}",
                 ClientImpact = "etcd accepts writes again",
                 Risk = RiskClass.None,
-                Undo = "etcd raises the alarm again if the cause persists",
+                Undo = "not needed, because etcd raises the alarm again if the cause persists",
                 IsMinor = false,
                 IsDisruptive = false,
             };

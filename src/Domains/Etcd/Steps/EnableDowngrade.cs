@@ -21,7 +21,7 @@ public abstract partial record EtcdStep
                 Sentence = $"enable the downgrade to etcd {To.MinorRelease}, which converts each member's data to the older format",
                 ClientImpact = $"features introduced in etcd {From.MinorRelease} become unavailable",
                 Risk = RiskClass.None,
-                Undo = "revert the version in Git to cancel the downgrade",
+                Undo = "cancel the downgrade by reverting spec.version in Git",
                 IsMinor = false,
                 IsDisruptive = true,
             };

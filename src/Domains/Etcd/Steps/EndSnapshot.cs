@@ -22,7 +22,7 @@ public abstract partial record EtcdStep
                 Sentence = $"delete the snapshot pod and keep the snapshot file on PVC {Names(before).SnapshotClaim}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };

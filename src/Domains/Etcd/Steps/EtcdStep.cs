@@ -14,7 +14,7 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
     private static readonly StepOutcome Done = new StepOutcome.Done();
 
     private static readonly StepOutcome NoVoter = new StepOutcome.NotYet(
-        "cannot apply the change because no voting member responds to linearizable reads"
+        "cannot apply the change because no voting member can serve linearizable reads"
     );
 
     private EtcdStep() { }

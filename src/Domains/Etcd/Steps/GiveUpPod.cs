@@ -17,7 +17,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Names(before).Member(Index),
-                Sentence = $"force-delete pod {Names(before).Pod(Index)}, as approved, because its node is permanently lost",
+                Sentence = $"force-delete pod {Names(before).Pod(Index)}, whose node is permanently lost (approved)",
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = null,

@@ -14,7 +14,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(Index),
-                Sentence = $"expand the volume of {Names(before).Member(Index)} from {From} to {To}",
+                Sentence = $"expand {Names(before).Member(Index)}'s volume from {From} to {To}",
                 ClientImpact = "none if the storage class supports online expansion",
                 Risk = RiskClass.None,
                 Undo = null,

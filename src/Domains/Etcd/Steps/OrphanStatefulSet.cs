@@ -19,7 +19,7 @@ public abstract partial record EtcdStep
                 Sentence = $"delete StatefulSet {Names(before).Member(Index)} in order to recreate it, keeping its pod and volume",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous object",
+                Undo = "reapply the previous Kubernetes object",
                 IsMinor = true,
                 IsDisruptive = false,
             };

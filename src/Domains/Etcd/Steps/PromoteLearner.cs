@@ -17,7 +17,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(Index),
-                Sentence = $"promote {Names(before).Member(Index)} to voter",
+                Sentence = $"promote {Names(before).Member(Index)} to a voting member",
                 ClientImpact = "none",
                 Risk = RiskClass.Availability,
                 Undo = "remove the member",

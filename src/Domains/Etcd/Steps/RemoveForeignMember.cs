@@ -22,7 +22,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Remove,
                 Subject = Member.Name,
-                Sentence = $"remove {Member.Name}, an original member of the imported cluster (its etcd process exits automatically)",
+                Sentence = $"remove {Member.Name}, one of the imported cluster's original members (its etcd process then exits)",
                 ClientImpact = $"clients connected to {Member.ClientUrls} must reconnect to another member",
                 Risk = RiskClass.Availability,
                 Undo = "not needed, because the remaining members have all the data. The removed member cannot rejoin with its old data",

@@ -16,7 +16,7 @@ public abstract partial record EtcdStep
                 Sentence = $"stop routing new client connections to {Names(before).Member(Index)}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };

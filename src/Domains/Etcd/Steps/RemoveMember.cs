@@ -20,7 +20,7 @@ public abstract partial record EtcdStep
                 Sentence = $"remove member {Names(before).Member(Index)}",
                 ClientImpact = "none: the member no longer receives new connections, and open connections move to other members",
                 Risk = RiskClass.Availability,
-                Undo = "add a new member with a new index. The removed member's data is not reused",
+                Undo = "add a new member. The removed member's data is not reused",
                 IsMinor = false,
                 // A learner serves no clients, so its removal is not disruptive.
                 IsDisruptive = !before.Members.Any(member => member.Entry is { IsLearner: true, Id: var id } && id == MemberId),

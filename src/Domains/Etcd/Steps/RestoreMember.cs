@@ -20,10 +20,10 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Names(before).Member(Index),
-                Sentence = $"recreate the Kubernetes objects of {Names(before).Member(Index)}, keeping its data",
+                Sentence = $"recreate the Kubernetes objects for {Names(before).Member(Index)}, keeping its data",
                 ClientImpact = "none, except that the member is unavailable until it starts",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = false,
                 IsDisruptive = false,
             };

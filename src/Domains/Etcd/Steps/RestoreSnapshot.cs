@@ -18,7 +18,7 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Add,
                 Subject = Names(before).Claim(Index),
                 Sentence = $"restore {From.Describe(Names(before).SnapshotClaim)} to the new PVC {Names(before).Claim(Index)}",
-                ClientImpact = "none: no member uses the snapshot or the new PVC",
+                ClientImpact = "none: this step does not affect running members",
                 Risk = RiskClass.None,
                 Undo = "delete the new PVC",
                 IsMinor = false,

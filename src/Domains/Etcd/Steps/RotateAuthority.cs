@@ -39,7 +39,7 @@ public abstract partial record EtcdStep
                 || CertificateSecret.PairIn(stored) is not { } former
             )
             {
-                return new StepOutcome.NotYet($"the CA in Secret {names.Authority} has already changed");
+                return new StepOutcome.NotYet($"the CA in Secret {names.Authority} changed after this step was planned");
             }
 
             var made = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);

@@ -19,7 +19,7 @@ public abstract partial record EtcdStep
                 Sentence = $"seal {Names(before).Member(Index)} so that it can start only from its existing data",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };

@@ -30,7 +30,7 @@ public abstract partial record EtcdStep
                 Sentence = $"start {Names(before).Member(Index)}",
                 ClientImpact = "none",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = true,
                 IsDisruptive = false,
             };

@@ -27,7 +27,7 @@ public abstract partial record EtcdStep
                     $"start {Names(before).Member(Index)} as the seed of a new cluster" + (IsRestored ? ", using the restored data" : ""),
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = false,
                 IsDisruptive = false,
             };

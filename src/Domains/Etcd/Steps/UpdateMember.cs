@@ -48,7 +48,7 @@ public abstract partial record EtcdStep
             };
 
         private string DescribeUndo(EtcdLive before) =>
-            EndsDowngrade(before) ? "perform a regular upgrade" : "revert the change in Git, which restarts the member again";
+            EndsDowngrade(before) ? "upgrade etcd again" : "revert the change in Git, which restarts the member again";
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
@@ -183,7 +183,7 @@ public abstract partial record EtcdStep
             {
                 { Pod: not null } => $"restart {name} to re-establish peer connections (data is kept)",
                 { From: { } from } when from == To => $"restart {name} with the desired configuration (data is kept)",
-                { NoReturn: true } => $"restart {name} with {To}, which irreversibly raises the cluster version to {To.MinorRelease}",
+                { NoReturn: true } => $"restart {name} with {To}, which permanently raises the cluster version to {To.MinorRelease}",
                 _ => $"restart {name} with {To}",
             };
 

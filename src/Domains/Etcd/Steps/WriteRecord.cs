@@ -50,7 +50,7 @@ public abstract partial record EtcdStep
                 Sentence = $"update the operator's record: {Why}",
                 ClientImpact = "",
                 Risk = RiskClass.None,
-                Undo = "reapply the previous objects",
+                Undo = "reapply the previous Kubernetes objects",
                 IsMinor = true,
                 // A restart or removal counts as started once it is recorded, so this write must wait for the maintenance window.
                 IsDisruptive = announced is not null || BeginsDeletion(before) || PrecedesDisruption,

@@ -133,7 +133,7 @@ internal sealed partial class SnapshotStore : IDisposable
 
             return told is null || told == await HashAsync(File.OpenRead(path), cancellationToken)
                 ? name
-                : throw new SnapshotStoreException($"checksum mismatch: the content of {name} differs from the snapshot that was uploaded");
+                : throw new SnapshotStoreException($"checksum mismatch: {name} differs from the snapshot that was originally uploaded");
         });
 
     private Task<string?> StoredHashAsync(string name, CancellationToken cancellationToken) =>
