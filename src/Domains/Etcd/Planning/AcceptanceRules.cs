@@ -248,7 +248,7 @@ internal static class AcceptanceRules
                 SnapshotDue = IsSnapshotDue(context, intent),
                 DowngradedFrom = DowngradeRules.From(context),
             },
-            $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} is "
+            $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} was "
                 + $"{(isWhole ? "" : "partially ")}accepted{Changes(context)}"
         );
     }

@@ -26,7 +26,7 @@ internal static class AdditionRules
                 context,
                 gone,
                 RemovalReason.Departed,
-                "was removed from etcd externally while joining"
+                "was dropped from the etcd member list by another client while joining"
             ),
             { Entry: null } => Gated(context, new EtcdStep.AddLearner(index)),
             { Entry.IsLearner: false } => Write(
@@ -102,9 +102,9 @@ internal static class AdditionRules
             : new Blocked(
                 MemberHealth.NodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
                 $"cannot start new member {context.Name(learner.Index)}: {reason}",
-                $"Check the events of {MemberCircumstances.Evented(context, learner)} and fix the reported problem "
+                $"Check the events for {MemberCircumstances.Evented(context, learner)} and fix the reported problem "
                     + "(image, registry, storage, quota or node capacity). The operator then resumes automatically. "
-                    + "If you correct the manifest instead, the operator removes this member and applies the correction"
+                    + "If you correct the manifest instead, the operator removes this member and applies the corrected manifest"
             );
 
     private static bool MustMakeWay(EtcdPlanningContext context, MemberLive learner) =>

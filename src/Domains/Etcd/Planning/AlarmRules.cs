@@ -58,7 +58,7 @@ internal static class AlarmRules
         var others = context.Voters.Except(corrupt).ToArray();
         if (corrupt is not [var one] || others.Length < Quorum.Majority(context.Voters.Length))
         {
-            return ByHand(context, corrupt, "Too few intact members remain to determine which data is correct");
+            return ByHand(context, corrupt, "The operator cannot determine which data is correct, because too few members are intact");
         }
 
         if (Awaited(context, others) is { } awaited)
@@ -69,12 +69,12 @@ internal static class AlarmRules
         var same = others.Where(Answers(context)).GroupBy(m => context.Live.Hashes!.ByIndex[m.Index]).ToArray();
         if (same.Length > 1)
         {
-            return ByHand(context, corrupt, "The remaining members also have different data hashes");
+            return ByHand(context, corrupt, "The other members' data hashes also differ from each other");
         }
 
         return same.Length == 1 && same[0].Count() >= Quorum.Majority(context.Voters.Length)
             ? RepairRules.Replace(context, one, RemovalReason.Corrupt, "has corrupt data (the other members have matching data hashes)")
-            : Refusing(context, others, corrupt) ?? ByHand(context, corrupt, "Too few members responded to identify the correct data");
+            : Refusing(context, others, corrupt) ?? ByHand(context, corrupt, "Too few members responded to show which data is correct");
     }
 
     /// <summary>
@@ -129,7 +129,7 @@ internal static class AlarmRules
             ? ByHand(
                 context,
                 corrupt,
-                $"The operator cannot read the data hash of {context.Name(index)}: {context.Live.Hashes!.Refusals[index]}"
+                $"The operator cannot read {context.Name(index)}'s data hash: {context.Live.Hashes!.Refusals[index]}"
             )
             : null;
 
@@ -164,7 +164,7 @@ internal static class AlarmRules
 
         return new(
             EtcdBlockers.NoSpace,
-            $"etcd is rejecting writes because the database of {context.NamesOf(full)} has reached the {QuotaOf(context) >> 20}Mi quota. "
+            $"etcd is rejecting writes because the database on {context.NamesOf(full)} has reached the {QuotaOf(context) >> 20}Mi quota. "
                 + "Compaction and defragmentation cannot free enough space"
                 + (context.Live.MostKeys is { } most ? $". Of the stored keys, {most}" : ""),
             "If the volume has enough space, increase options.quotaBackendBytes in Git. This restarts the members one at a time. "
@@ -234,7 +234,7 @@ internal static class AlarmRules
             $"etcd is rejecting writes because it detected {finding}. {why}",
             "Save a snapshot of each member and decide which data is correct. Remove any corrupt members one at a time with "
                 + "etcdctl member remove. Do not delete a member's pod, StatefulSet or PVC first, because the cluster could lose quorum. "
-                + "Finally, run etcdctl alarm disarm, even if no member was corrupt. The operator then replaces the removed members"
+                + "Finally, run etcdctl alarm disarm, even if no member was corrupt. The operator then replaces any removed members"
         );
     }
 }

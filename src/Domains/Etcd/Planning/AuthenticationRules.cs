@@ -133,7 +133,7 @@ internal static class AuthenticationRules
                 EtcdBlockers.ClientsCutOff,
                 "cannot enable spec.auth while applications use certificates from spec.tls.certificates. These certificates do not "
                     + "identify etcd users, so the applications would lose access. No changes from this commit are applied",
-                "First remove spec.tls.certificates and switch the applications to the certificate that the operator issues in Secret "
+                "First, remove spec.tls.certificates and switch the applications to the operator-issued certificate in Secret "
                     + $"{context.Names.ClientCertificate}. Then add spec.auth"
             );
         }

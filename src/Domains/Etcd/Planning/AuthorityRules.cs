@@ -116,7 +116,7 @@ internal static class AuthorityRules
 
     private static string Reason(EtcdPlanningContext context, AuthorityLive authority) =>
         authority.Fault
-        ?? "some members do not trust the current CA, and the private key of the previous CA is missing"
+        ?? "some members do not trust the current CA, and the previous CA's private key is missing"
             + (
                 context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
                     ? ". Members with ephemeral storage cannot be restarted to load the current CA"

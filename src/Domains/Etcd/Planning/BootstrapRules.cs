@@ -84,7 +84,7 @@ internal static class BootstrapRules
         {
             return new Blocked(
                 EtcdBlockers.BootstrapForgotten,
-                "the operator's record (ConfigMap) contains neither a cluster ID nor a bootstrap in progress",
+                "the operator's record (ConfigMap) has no cluster ID and does not show a bootstrap in progress",
                 $"Restore the last known good version of ConfigMap {context.Names.Record}"
             );
         }
@@ -136,7 +136,7 @@ internal static class BootstrapRules
                 {
                     Intent = founding with { IsRestored = false },
                 },
-                $"the volume of {context.Name(seed.Index)} was deleted, so the snapshot will be restored again"
+                $"{context.Name(seed.Index)}'s volume was deleted, so the snapshot will be restored again"
             ),
             { StatefulSet: null } or { Boot: null } => new Act(
                 new EtcdStep.StartSeed(seed.Index) { IsRestored = founding.From is not null }
@@ -216,8 +216,8 @@ internal static class BootstrapRules
                         Accepted = taken,
                         Intent = founding with { EmptyClaim = null, HasRun = true },
                     },
-                    $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} is accepted while the first member "
-                        + "is still unreachable"
+                    $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} was accepted, although the first "
+                    + "member is still unreachable"
                 )
                 : null;
         }
@@ -247,7 +247,7 @@ internal static class BootstrapRules
                     IsRestored = isKept,
                 },
             },
-            $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} is accepted for the initial bootstrap"
+            $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} will be used to bootstrap the cluster"
         );
     }
 

@@ -177,7 +177,7 @@ internal static class CertificateRules
     public static Blocker NotManaged() =>
         new(
             EtcdBlockers.SecretsNotManaged,
-            "spec.tls requires certificates in Secrets, but the operator is not configured to manage Secrets",
+            "spec.tls requires Secrets to store the certificates, but the operator is not configured to manage Secrets",
             "Set etcd.tls: true in the operator's configuration, and grant the permissions in deploy/etcd-tls"
         );
 
@@ -207,7 +207,7 @@ internal static class CertificateRules
 
         return new(
             EtcdBlockers.AuthorityUnusable,
-            $"the certificate in Secret {needed.From} does not cover all DNS names of {context.Name(index)} "
+            $"the certificate in Secret {needed.From} does not cover all of {context.Name(index)}'s DNS names "
                 + $"(missing: {string.Join(", ", missing)})",
             "Reissue the certificate with the missing names. The wildcard "
                 + $"*.{context.Names.PeerService}.{context.Live.Cluster.Namespace}.svc covers all members"

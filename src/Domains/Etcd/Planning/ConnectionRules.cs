@@ -36,7 +36,7 @@ internal static class ConnectionRules
 
         if (!missing.RestartIsDue && context.Record.Reconnects < EtcdRecord.MaxReconnects)
         {
-            return new Progress($"the voting members to reconnect so that etcd accepts a new member: {Named(context, pairs)}");
+            return new Progress($"the voting members to reconnect so that a new member can be added: {Named(context, pairs)}");
         }
 
         if (NotRestarted(context) is { } why)
@@ -68,7 +68,7 @@ internal static class ConnectionRules
 
         if (context.Accepted.Spec.Storage is EtcdStorage.Ephemeral)
         {
-            return "The operator will not restart a member, because the cluster uses ephemeral storage";
+            return "The operator will not restart a member, because storage is ephemeral and the member would lose its data";
         }
 
         return context.Voters.Any(context.IsOutdated)

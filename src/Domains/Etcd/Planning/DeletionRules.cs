@@ -66,8 +66,8 @@ internal static class DeletionRules
                         [.. Union(context.Record.Deleted?.Volumes, volumes.Select(member => context.Names.Claim(member.Index)))]
                     ),
                 },
-                $"the tombstone annotation in {context.Desired.Source.Path} requests the deletion of this "
-                    + $"cluster{(volumes.Length > 0 ? " and its volumes" : ", but not its volumes")}"
+                $"the tombstone annotation in {context.Desired.Source.Path} marks this cluster"
+                + (volumes.Length > 0 ? " and its volumes for deletion" : " for deletion. The volumes will be kept")
             );
         }
 

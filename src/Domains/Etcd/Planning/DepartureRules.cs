@@ -94,9 +94,9 @@ internal static class DepartureRules
 
         return new Blocked(
             EtcdBlockers.DepartureUnconfirmed,
-            $"{name} is no longer in the etcd member list, but the removal is confirmed by only {witnesses} of {all} known members "
+            $"{name} is no longer in the etcd member list, but only {witnesses} of {all} known members confirmed the removal "
                 + $"({quorum} required). The other members may have a different Raft history that still includes {name}, "
-                + "so the operator does not delete its resources"
+                + "so the operator does not delete that member's resources"
                 + Behind(context),
             "Recover the other members. "
                 + Remedy.Join(". ", new[] { RemovedOnPurpose(context, gone), ForcedToBeAlone(context, silent) }.OfType<Remedy>())

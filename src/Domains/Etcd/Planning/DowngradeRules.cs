@@ -60,7 +60,7 @@ internal static class DowngradeRules
         return RepairRules.VotersAnswer(context)
             ?? (
                 isKept
-                    ? new Progress($"etcd to migrate the data of {context.NamesOf(unready)} to version {to.MinorRelease}")
+                    ? new Progress($"etcd to migrate the data on {context.NamesOf(unready)} to version {to.MinorRelease}")
                     : new Act(new EtcdStep.EnableDowngrade(from, to))
             );
     }
@@ -127,7 +127,7 @@ internal static class DowngradeRules
             return new(
                 EtcdBlockers.VersionDowngrade,
                 $"cannot downgrade to {to} during bootstrap: the data is from etcd {running.Min()}, "
-                    + "and only running members can migrate it",
+                    + "and the members must be running to migrate the data to an older version",
                 $"Revert spec.version to {running.Max()}. Once the cluster is running, downgrade to {to} in a separate commit"
             );
         }
@@ -136,7 +136,7 @@ internal static class DowngradeRules
         {
             return new(
                 EtcdBlockers.VersionDowngrade,
-                "cannot downgrade a cluster with ephemeral storage: its members must be replaced, and a new member running "
+                "cannot downgrade a cluster with ephemeral storage: the members would have to be replaced, and a new member running "
                     + $"etcd {to} cannot join a {running.Min().MinorRelease} cluster",
                 $"Revert spec.version to {running.Max()}. To use etcd {to.MinorRelease}, create a separate cluster"
             );
@@ -147,7 +147,7 @@ internal static class DowngradeRules
             return new(
                 EtcdBlockers.VersionDowngrade,
                 $"cannot downgrade to {to}: all members were upgraded to {running.Min().MinorRelease} outside of Git, "
-                    + "and their data has not been migrated back",
+                    + "and their data has not been migrated back to the older format",
                 $"Set spec.version to {running.Max()}. Once the operator accepts that commit, downgrade to {to} in a separate commit"
             );
         }

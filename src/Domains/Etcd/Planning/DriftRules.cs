@@ -117,7 +117,7 @@ internal static class DriftRules
         new(
             ReconcileBlockers.ReportOnly,
             $"spec.mode is \"report\", so the operator skips this step: {step.Describe(context.Live).Sentence}",
-            "Set spec.mode to \"correct\", or manually revert the change to the live cluster"
+            "Set spec.mode to \"correct\", or manually undo the change that was made to the live cluster"
         );
 
     public static Decision<EtcdStep>? Reached(EtcdPlanningContext context) =>

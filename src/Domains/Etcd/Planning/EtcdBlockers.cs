@@ -10,7 +10,7 @@ internal static class EtcdBlockers
     public static readonly BlockerRule Suspended = new("suspended");
 
     /// <summary>
-    /// A user approved deleting the cluster's data, but the operator has been unable to use the manifest since it last started.
+    /// A user approved deleting the cluster's data, but the manifest has been unreadable or invalid since the operator last started.
     /// </summary>
     /// <remarks>
     /// Correct the manifest. If the corrected manifest still has the approval, the deletion continues. Otherwise the remaining data is
@@ -27,7 +27,7 @@ internal static class EtcdBlockers
     /// </remarks>
     public static readonly BlockerRule ClusterOfOtherOperator = new("cluster-of-other-operator");
 
-    /// <summary>A majority of the members is unresponsive, so etcd cannot serve clients.</summary>
+    /// <summary>A majority of the members are unresponsive, so etcd cannot serve clients.</summary>
     /// <remarks>
     /// Recover the members. Their data is on their volumes, and the operator resumes automatically. If the manifest prevents them from
     /// running, <see href="../troubleshooting.md#pods-do-not-start-after-a-commit">correct the commit</see>. If they are permanently lost,
@@ -36,10 +36,10 @@ internal static class EtcdBlockers
     /// </remarks>
     public static readonly BlockerRule QuorumLost = new("quorum-lost");
 
-    /// <summary>A snapshot could not be restored, or Kubernetes does not run the restore pod. Running members are not affected.</summary>
+    /// <summary>A snapshot could not be restored, or the restore pod cannot start. Running members are not affected.</summary>
     /// <remarks>
     /// If the manifest is wrong, commit a correction to retry. Otherwise fix the problem in the message and delete the pod
-    /// <c>NAME-restore</c>. You can also name another file in <c>spec.restore</c>, or remove the approval.
+    /// <c>NAME-restore</c>. You can also specify another file in <c>spec.restore</c>, or remove the approval.
     /// </remarks>
     public static readonly BlockerRule RestoreFailed = new("restore-failed");
 
@@ -48,7 +48,7 @@ internal static class EtcdBlockers
     /// not replaced.
     /// </summary>
     /// <remarks>
-    /// Allow the operator to reach port 2379 of the pod (check network policies and routes). If labels in the manifest are the cause,
+    /// Allow the operator to reach port 2379 on the pod (check network policies and routes). If labels in the manifest are the cause,
     /// correct them. The operator then restarts the member. If the member has actually failed, delete its pod.
     /// </remarks>
     public static readonly BlockerRule MemberOutOfReach = new("member-out-of-reach");
@@ -66,7 +66,7 @@ internal static class EtcdBlockers
     public static readonly BlockerRule MemberWithoutNode = new("member-without-node");
 
     /// <summary>
-    /// Kubernetes has not run a member's container for longer than the grace period. The image cannot be pulled, the volume is not
+    /// A member's container has been unable to start for longer than the grace period. The image cannot be pulled, the volume is not
     /// attached, the pod is not created, or the old pod does not terminate. The member does not count as lost until its container has run
     /// on a ready node for a full grace period without responding. The operator also waits for a joining member, but removes it if a newer
     /// commit or the repair of a voter requires that.
@@ -103,7 +103,7 @@ internal static class EtcdBlockers
     public static readonly BlockerRule TwoHistories = new("two-histories");
 
     /// <summary>
-    /// etcd's member list lacks a member that the operator did not remove, and fewer than a quorum of the known members confirm that list.
+    /// A member is missing from etcd's member list, although the operator did not remove it. Too few known members confirm that list.
     /// The other members may have a different history that includes the member, so its volume is kept. In a two-member cluster, one member
     /// cannot confirm that the other was removed.
     /// </summary>
@@ -130,7 +130,7 @@ internal static class EtcdBlockers
     public static readonly BlockerRule RecordLost = new("record-lost");
 
     /// <summary>
-    /// The cluster's record ConfigMap is missing and no quorum responds, but Kubernetes objects of the members remain. The members' volumes
+    /// The cluster's record ConfigMap is missing and no quorum responds, but the members' Kubernetes objects remain. The members' volumes
     /// may hold data of this cluster or of an earlier cluster with the same name.
     /// </summary>
     /// <remarks>
@@ -198,7 +198,7 @@ internal static class EtcdBlockers
     /// </remarks>
     public static readonly BlockerRule RecordUnreadable = new("record-unreadable");
 
-    /// <summary>The cluster's record ConfigMap contains neither an etcd cluster ID nor a bootstrap in progress.</summary>
+    /// <summary>The cluster's record ConfigMap has no etcd cluster ID and does not show a bootstrap in progress.</summary>
     /// <remarks>Restore the last valid version of the record.</remarks>
     public static readonly BlockerRule BootstrapForgotten = new("bootstrap-forgotten");
 
@@ -207,7 +207,7 @@ internal static class EtcdBlockers
     public static readonly BlockerRule IndexAheadOfRecord = new("index-ahead-of-record");
 
     /// <summary>The cluster's record ConfigMap belongs to an operator with a different ID.</summary>
-    /// <remarks>Let the other operator manage the cluster, or stop the other operator and assign its ID to this operator.</remarks>
+    /// <remarks>Let the other operator manage the cluster, or stop that operator and configure this operator with the same ID.</remarks>
     public static readonly BlockerRule ForeignOwner = new("foreign-owner");
 
     /// <summary>
@@ -260,7 +260,7 @@ internal static class EtcdBlockers
     /// <remarks>Move the field to the manifest of a new cluster, or remove it.</remarks>
     public static readonly BlockerRule ImportIntoExisting = new("import-into-existing");
 
-    /// <summary>A member was added again manually while the operator was removing it.</summary>
+    /// <summary>A member was manually added back while the operator was removing it.</summary>
     /// <remarks>Remove the member with the command in the message.</remarks>
     public static readonly BlockerRule MemberAddedByHand = new("member-added-by-hand");
 
@@ -300,7 +300,7 @@ internal static class EtcdBlockers
     /// </remarks>
     public static readonly BlockerRule VotersDisconnected = new("voters-disconnected");
 
-    /// <summary>A member fails to restart with the new version or options.</summary>
+    /// <summary>A member failed to restart with the new version or options.</summary>
     /// <remarks>
     /// Check the log line in the message, and revert or correct the version or fields. The operator then restarts the member. If the
     /// operator rejects the revert, delete the member's StatefulSet and PVC so that a new member replaces the failed member.
@@ -311,8 +311,8 @@ internal static class EtcdBlockers
     /// <remarks>Set <c>spec.version</c> to the version in the image, or use an image that matches <c>spec.version</c>.</remarks>
     public static readonly BlockerRule AnotherVersionAnswers = new("another-version-answers");
 
-    /// <summary>A version change cannot be checked, because a member does not report which release it runs.</summary>
-    /// <remarks>Run a release of etcd on that member, or revert <c>spec.version</c>.</remarks>
+    /// <summary>A version change cannot be checked, because a member does not report a valid etcd release version.</summary>
+    /// <remarks>Run a released version of etcd on that member, or revert <c>spec.version</c>.</remarks>
     public static readonly BlockerRule VersionUnsaid = new("version-unsaid");
 
     /// <summary>The etcd release has been withdrawn because it can lose data.</summary>
@@ -343,7 +343,7 @@ internal static class EtcdBlockers
     /// <remarks>Commit the versions in the message one at a time.</remarks>
     public static readonly BlockerRule VersionJump = new("version-jump");
 
-    /// <summary>The snapshot before a version change could not be taken or verified, so no member is changed.</summary>
+    /// <summary>The snapshot required before a version change could not be taken or verified, so no member is changed.</summary>
     /// <remarks>
     /// Fix the problem in the message and delete the pod <c>NAME-snapshot</c> to try again, or revert <c>spec.version</c>. If the snapshot
     /// volume is lost or full, add the annotation from the message to replace it.
@@ -352,12 +352,12 @@ internal static class EtcdBlockers
 
     /// <summary>The new version failed to start on a copy of the data, so no member is changed.</summary>
     /// <remarks>
-    /// Use a version and an image that start, or revert <c>spec.version</c>. If the cause is elsewhere, fix it and delete the pod
+    /// Use a working version and image, or revert <c>spec.version</c>. If the cause is elsewhere, fix it and delete the pod
     /// <c>NAME-snapshot</c> to try again.
     /// </remarks>
     public static readonly BlockerRule VersionDoesNotStart = new("version-does-not-start");
 
-    /// <summary>Kubernetes does not run the pod that takes the snapshot before a version change, so no member is changed.</summary>
+    /// <summary>The pod that takes a snapshot before a version change cannot start, so no member is changed.</summary>
     /// <remarks>
     /// Fix the problem in the message, and the operator resumes automatically. Alternatively, revert <c>spec.version</c>. If the snapshot
     /// volume is lost, add the annotation from the message to replace it.

@@ -114,7 +114,7 @@ public static class EtcdForecast
                 .. was.Auth == desired.Auth ? Array.Empty<string>() : ["users and roles change"],
                 .. was.Size == desired.Size || !Restarts(was, desired)
                     ? Array.Empty<string>()
-                    : ["the operator first repairs any failed members, then restarts the members, then resizes the cluster"],
+                    : ["the operator repairs any failed members and performs the rolling restart before resizing the cluster"],
             ];
 
     private static bool Restarts(EtcdSpec was, EtcdSpec desired) =>
@@ -180,8 +180,8 @@ public static class EtcdForecast
             .. IsAuthorityReplaced(desired, start, actions) && desired.Spec.Tls!.TimeToChangeOver is { Ticks: > 0 } overlap
                 ? new[]
                 {
-                    $"clients switch to the new CA within {AgeText.Format(overlap)}. After that, the operator restarts each member again "
-                        + "to stop trusting the previous CA",
+                    $"clients switch to the new CA within {AgeText.Format(overlap)}. After that, the operator restarts the members again "
+                    + "so that they stop trusting the previous CA",
                 }
                 : [],
             .. Version(start, actions),

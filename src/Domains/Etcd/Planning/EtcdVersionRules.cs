@@ -104,7 +104,7 @@ public static class EtcdVersionRules
             return new(
                 EtcdBlockers.VersionFloor,
                 $"cannot downgrade to {to}: etcd {from.MinorRelease} requires all members to run {left[0].Floor} or later "
-                    + $"({left[0].Source}). With {to}, you would be unable to cancel the downgrade partway or to upgrade again",
+                    + $"({left[0].Source}). With {to}, you could neither cancel the downgrade partway through nor upgrade again",
                 $"Use {left[0].Floor} or a later {to.MinorRelease} patch release"
             );
         }
@@ -159,7 +159,7 @@ public static class EtcdVersionRules
             EtcdBlockers.VersionDowngrade,
             $"cannot downgrade to {to}: all members already run {without.Major}.{without.Minor} or later, and etcd {to} cannot start "
                 + "with their data. Only etcd 3.6 and later can migrate data to the previous minor version",
-            $"Revert spec.version to {from}. To return to {to.MinorRelease}, restore a snapshot that was taken with {to.MinorRelease}. "
+            $"Revert spec.version to {from}. To return to {to.MinorRelease}, restore a snapshot taken with etcd {to.MinorRelease}. "
                 + "All writes made after that snapshot will be lost"
         );
 

@@ -114,7 +114,7 @@ internal static class FailedRestartRules
             ? "Check the pod's events for the cause. The operator resumes automatically when the pod is running. If the manifest is the "
                 + "cause, correct it in Git. The operator then restarts the member"
             : "Revert or correct the change in Git. The operator then restarts the member. If the operator rejects the revert, "
-                + "delete the member's StatefulSet and PVC so that the member is replaced";
+                + "delete the member's StatefulSet and PVC so that the operator replaces the member";
         return new(
             EtcdBlockers.UpdateFailed,
             $"{context.Name(member.Index)} failed to restart with etcd {context.Accepted.Spec.Version}: "

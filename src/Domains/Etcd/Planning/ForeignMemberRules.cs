@@ -54,7 +54,7 @@ internal static class ForeignMemberRules
         return new Blocked(
             EtcdBlockers.ImportUnreachable,
             $"cannot continue the import from {import.From.Endpoint}: the original and new members report conflicting member lists",
-            "Run etcdctl member list against each member to find the member that has diverged, and remove it. "
+            "Run etcdctl member list against each member and compare the results. Then remove the member that has diverged. "
                 + "A member diverges if it is started with --force-new-cluster or from an outdated volume"
         );
     }
@@ -89,8 +89,8 @@ internal static class ForeignMemberRules
             return context.Live.Settled
                 ? new Blocked(
                     EtcdBlockers.DepartureUnconfirmed,
-                    $"the etcd member list no longer includes {names}, but the removal is confirmed by only {confirming} of {known} "
-                        + $"known members ({quorum} required). The other members may have a different Raft history",
+                    $"the etcd member list no longer includes {names}, but only {confirming} of {known} known members "
+                    + $"confirmed the removal ({quorum} required). The other members may have a different Raft history",
                     $"Recover the other members. If the removal of {names} was intentional, add the annotation "
                         + $"{new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
                 )

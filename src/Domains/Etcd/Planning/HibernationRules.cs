@@ -106,7 +106,7 @@ internal static class HibernationRules
             ? KeptSnapshots.Keep(
                 context,
                 $"{purpose}.db",
-                "the snapshot before hibernation",
+                "the pre-hibernation snapshot",
                 "or revert spec.hibernate",
                 KeptSnapshots.Take(context, $"{purpose}.db", member.Index, of, image),
                 kept => KeptSnapshots.WithKept(context, kept, of) with { SnapshotDue = false }

@@ -61,7 +61,7 @@ internal static class HinderedMember
     private static Remedy FixStart(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
     {
         var events = string.Join(", ", held.Select(member => MemberCircumstances.Evented(context, member)));
-        return $"Check the events of {events} and fix the reported problem (image, registry, volume or quota). The operator then resumes "
+        return $"Check the events for {events} and fix the reported problem (image, registry, volume or quota). The operator then resumes "
             + $"automatically. If you correct the manifest instead, the operator restarts the affected members. "
             + $"As a last resort, {Approve(context, held)}";
     }

@@ -65,8 +65,8 @@ internal static class HistoryRules
     }
 
     private static Remedy KeepOne(EtcdPlanningContext context, IEnumerable<HistoryChoice.Side> sides) =>
-        "Save a snapshot of each side with etcdctl. Choose the history that clients have written to, which usually has more members "
-        + "and the higher Raft index. Then add one of these annotations to the manifest in "
+        "Use etcdctl to save a snapshot from each side of the split. Choose the history that clients have written to, which usually "
+        + "has more members and the higher Raft index. Then add one of these annotations to the manifest in "
         + $"{context.Desired.Source.Path}: "
         + Remedy.Join(", or ", sides.Select(side => Keep(context, side)));
 
@@ -196,7 +196,7 @@ internal static class HistoryRules
                 $"the data on {context.NamesOf(context.Voters)} is at Raft index {now.Index} (term {now.Term}), "
                     + $"but the operator previously recorded index {reached.Index} (term {reached.Term}). "
             )
-                + "These values never decrease, so the cluster is running on an older copy of its data, and recent writes are missing. "
+                + "Raft positions never decrease, so the cluster must be running on an older copy of its data. Recent writes are missing. "
                 + "The operator will not change or delete any resources",
             $"Restore the newer volumes. If they are lost and you want to continue with the older data, add the annotation "
                 + $"{new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}"

@@ -31,7 +31,7 @@ internal static class ImportRules
         {
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
-                $"cannot query the source cluster at {from.Endpoint} for the import: {fault}",
+                $"cannot query the import's source cluster at {from.Endpoint}: {fault}",
                 "In spec.importFrom, set an endpoint that the operator can reach. If the source cluster uses TLS, also set clientSecret. "
                     + "To create an empty cluster instead, remove spec.importFrom"
             );
@@ -182,7 +182,7 @@ internal static class ImportRules
             EtcdBlockers.ImportNotAsked,
             $"the operator's record (ConfigMap) shows an unfinished import from {from.Endpoint}, but {git}. The operator makes no "
                 + "changes, and the members of both clusters keep running",
-            $"Keep spec.importFrom with the endpoint {from.Endpoint} in the manifest until the import is complete. If this import was "
+            $"Set spec.importFrom.endpoint to {from.Endpoint}, and keep that setting until the import is complete. If this import was "
                 + $"never requested, remove the import field from ConfigMap {context.Names.Record}"
         );
     }
@@ -197,8 +197,8 @@ internal static class ImportRules
             .FirstOrDefault(known => known is not null && known != context.Live.Cluster)
             is { } managed
             ? (
-                $"GitOps Operator already manages its members as cluster {managed} and would replace each member that the import removes",
-                "To change that cluster, edit its own manifest"
+                $"GitOps Operator already manages the source cluster as {managed} and would replace each member that the import removes",
+                "To change the source cluster, edit that cluster's manifest instead"
             )
             : null;
 

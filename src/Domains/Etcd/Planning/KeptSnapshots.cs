@@ -56,7 +56,7 @@ internal static class KeptSnapshots
             { State: SnapshotState.Verified } when noted(pod) is { Snapshot: { File: var place } } record => Write(
                 context,
                 record,
-                $"{what} is saved as {place} on PVC {names.SnapshotClaim}"
+                $"{what} was saved as {place} on PVC {names.SnapshotClaim}"
             ),
             { State: SnapshotState.Failed } => ReplaceClaim(context) ?? (Decision<EtcdStep>)Failed(context, what, or, pod),
             { CannotStart: true, WaitingReason: { } reason } => ReplaceClaim(context)
@@ -72,7 +72,7 @@ internal static class KeptSnapshots
     /// </summary>
     public static string Doing(string name, SnapshotLive pod) =>
         pod.Running is var (container, since)
-            ? $" (container {container} in pod {name} has been running since {RestoreRequest.Shown(since)} and logs its progress)"
+            ? $" (for progress, see the log for container {container} in pod {name}, running since {RestoreRequest.Shown(since)})"
             : "";
 
     /// <summary>
@@ -99,7 +99,7 @@ internal static class KeptSnapshots
         new(
             EtcdBlockers.SnapshotCannotStart,
             $"cannot take {what}, because pod {context.Names.SnapshotPod} cannot start: {reason}. The members are not affected",
-            $"The operator resumes automatically when the pod starts. Fix the problem that Kubernetes reports, correct the manifest, "
+            $"The operator resumes automatically when the pod starts. You can fix the reported problem, correct the manifest, "
                 + $"{or}{AnotherClaim(context)}"
         );
 
@@ -187,8 +187,8 @@ internal static class KeptSnapshots
             return Remedy.None;
         }
 
-        return $". If the volume of PVC {context.Names.SnapshotClaim} is lost or full, you can replace the PVC, which deletes its "
-            + $"snapshots. To approve this, add the annotation {new Cure.Approve(context.Digests.ReplaceSnapshotVolume(claim.Uid))} "
+        return $". If the volume for PVC {context.Names.SnapshotClaim} is lost or full, you can replace the PVC, which deletes all its "
+        + $"snapshots. To approve this, add the annotation {new Cure.Approve(context.Digests.ReplaceSnapshotVolume(claim.Uid))} "
             + $"to the manifest in {context.Desired.Source.Path}";
     }
 }

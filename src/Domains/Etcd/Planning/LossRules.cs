@@ -35,7 +35,7 @@ internal static class LossRules
             context,
             uid,
             EtcdBlockers.ClusterLost,
-            $"cannot find the members, volumes or record (ConfigMap {context.Names.Record}) of the cluster with UID {uid}. Either the "
+            $"cannot find any members, volumes or record (ConfigMap {context.Names.Record}) for the cluster with UID {uid}. Either the "
                 + "namespace was deleted, or the operator is connected to a different Kubernetes cluster. The operator does not create "
                 + "an empty replacement without approval",
             "Restore the namespace and its volumes, or connect the operator to the correct Kubernetes cluster"
@@ -97,7 +97,7 @@ internal static class LossRules
                 EtcdBlockers.EphemeralDataGone,
                 $"the {voters}-member cluster cannot regain quorum: storage is ephemeral, so {context.NamesOf(wiped)} "
                     + "lost all data when the pods stopped",
-                $"To continue without the data, {approve}. This also deletes the data of the remaining members. If you need that data, "
+                $"To continue without the data, {approve}. This also deletes the remaining members' data. If you need that data, "
                     + $"run etcdctl snapshot save against a remaining member first"
             );
         }
@@ -106,7 +106,7 @@ internal static class LossRules
             ?? new Blocked(
                 EtcdBlockers.NothingLeft,
                 $"no member of cluster {context.Record.ClusterId:x} has any data left: "
-                    + $"the volumes of {context.NamesOf(members)} are missing or empty",
+                    + $"the volumes for {context.NamesOf(members)} are missing or empty",
                 $"Restore the volumes.{LostQuorumRules.Ways(context)} If you do not need the data, {approve}"
             );
     }

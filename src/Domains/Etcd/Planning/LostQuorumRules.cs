@@ -69,7 +69,7 @@ internal static class LostQuorumRules
         if (Survivor(context) is { } survivor)
         {
             yield return new(
-                $"the data of {context.Name(survivor.Index)} (the most up-to-date member that responds)",
+                $"the data on {context.Name(survivor.Index)} (the most up-to-date reachable member)",
                 DigestWith(context, survivor)
             )
             {

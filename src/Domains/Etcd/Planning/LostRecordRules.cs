@@ -59,7 +59,7 @@ internal static class LostRecordRules
                     + "The operator makes no changes without the record",
                 $"Restore the ConfigMap. To rebuild the record from the etcd member list and the manifest in Git instead, add the "
                     + $"annotation {new Cure.Approve(context.Digests.RebuildRecord(incarnation, left))} to the manifest in "
-                    + $"{context.Desired.Source.Path}. The volumes of unlisted members are deleted once a quorum confirms the list"
+                    + $"{context.Desired.Source.Path}. Once a quorum confirms the list, the operator deletes any unlisted member's volume"
             );
         }
 
@@ -77,7 +77,7 @@ internal static class LostRecordRules
         if (context.Live.Auth is null && context.Voters.Any(MaySayWhetherAuthIsOn))
         {
             return SafetyRules.AuthenticationEnabled(context)
-                ?? (Decision<EtcdStep>)new Progress("etcd's authentication status before rebuilding the operator's record (ConfigMap)");
+                ?? (Decision<EtcdStep>)new Progress("etcd's authentication status, which is needed to rebuild the operator's record");
         }
 
         return Write(
@@ -112,7 +112,7 @@ internal static class LostRecordRules
 
         if (context.Live.RecordGone?.Whole is { } last)
         {
-            return Write(context, last, "restoring the missing record from the last observed copy, which is still current");
+            return Write(context, last, "restoring the missing record from the operator's last copy, which is still up to date");
         }
 
         var digest = context.Digests.StartWithoutRecord(left);
@@ -123,7 +123,7 @@ internal static class LostRecordRules
 
         return new Refused(
             EtcdBlockers.LeftoversWithoutRecord,
-            $"the operator's record (ConfigMap {context.Names.Record}) is missing, but Kubernetes objects of {context.NamesOf(left)} "
+            $"the operator's record (ConfigMap {context.Names.Record}) is missing, but Kubernetes objects for {context.NamesOf(left)} "
                 + "still exist. The volumes may contain data from this cluster or from an earlier cluster with the same name",
             AreStopped(context, left) ? WithStart(context, digest) : $"{BringRecordBack}"
         );
@@ -143,7 +143,7 @@ internal static class LostRecordRules
 
     private static Remedy WithStart(EtcdPlanningContext context, string digest)
     {
-        return $"{BringRecordBack}. All members are currently stopped. To start them with their existing data and the etcd version in "
+        return $"{BringRecordBack}. All members are currently stopped. To start them with their existing data, using the etcd version in "
             + $"{context.Desired.Source.Path}, add the annotation {new Cure.Approve(digest)} to that manifest";
     }
 
@@ -211,7 +211,7 @@ internal static class LostRecordRules
             { Length: > 0 } silent
         )
         {
-            return $"some members are unresponsive or have missing Kubernetes objects ({context.NamesOf(silent)})";
+            return $"some members are unresponsive or are missing Kubernetes objects ({context.NamesOf(silent)})";
         }
 
         return left.Any(m => MemberHealth.Status(m)!.ClusterId != membership.ClusterId) ? "members report different cluster IDs" : null;

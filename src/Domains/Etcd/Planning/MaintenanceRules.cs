@@ -68,7 +68,7 @@ internal static class MaintenanceRules
 
         return new(
             EtcdBlockers.NoSpace,
-            "etcd has reached its storage quota and rejects writes. "
+            "etcd has reached its storage quota and is rejecting writes. "
                 + $"Defragmentation would free space, but it failed on {context.NamesOf(kept)}: "
                 + kept[0].DefragmentationFault,
             "If the volume is too small for a second copy of the data, increase spec.storage.size, which triggers an immediate retry. "

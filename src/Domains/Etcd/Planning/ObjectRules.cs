@@ -144,7 +144,7 @@ internal static class ObjectRules
             ),
             { StatefulSet: null, Pod.Terminating: false } => new Blocked(
                 EtcdBlockers.PodWithoutStatefulSet,
-                $"pod {context.Names.Pod(member.Index)} {whose}. No controller will stop the pod, because its StatefulSet was deleted",
+                $"pod {context.Names.Pod(member.Index)} {whose}. Its StatefulSet was deleted, so no controller will stop the pod",
                 $"Delete the pod: {new Cure.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index))}"
             ),
             { Entry: null, Pod: { Terminating: true, Uid: var uid } pod }

@@ -39,8 +39,9 @@ internal static class ProposedImport
             Noun = "member",
             Warnings =
             [
-                $"cannot check whether the cluster at {from.Endpoint} can be imported, because the operator contacts it only after the "
-                    + "merge. To check before the merge, add the address to repositories.allow.importFrom in the operator's configuration",
+                $"cannot check whether the cluster at {from.Endpoint} can be imported, because the operator does not contact that "
+                + "address until this pull request is merged. To run the check before merging, add the address to "
+                + "repositories.allow.importFrom in the operator's configuration",
             ],
         };
 }

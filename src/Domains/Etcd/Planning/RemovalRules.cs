@@ -61,7 +61,7 @@ internal static class RemovalRules
                 {
                     Intent = new EtcdIntent.Add(member.Index),
                 },
-                $"resuming the addition of {context.Name(member.Index)} because it now responds"
+                $"{context.Name(member.Index)} is now responding, so it will continue joining the cluster"
             );
         }
 
@@ -90,7 +90,7 @@ internal static class RemovalRules
                 {
                     Intent = null,
                 },
-                $"keeping {context.Name(member.Index)} because its alarm was disarmed"
+                $"keeping {context.Name(member.Index)} because its corruption alarm was disarmed"
             );
         }
 
@@ -103,7 +103,7 @@ internal static class RemovalRules
                 {
                     Intent = null,
                 },
-                $"keeping {context.Name(member.Index)} because removing it would shrink the cluster below size {context.Size}"
+                $"keeping {context.Name(member.Index)} because the cluster would otherwise be smaller than spec.size ({context.Size})"
             );
         }
 

@@ -20,7 +20,7 @@ internal static class RepairRules
                 {
                     Intent = new EtcdIntent.Add(learner.Index),
                 },
-                $"resuming the addition of {context.Name(learner.Index)}, which etcd lists as a learner"
+                $"etcd lists {context.Name(learner.Index)} as a learner, so the operator will finish adding this member"
             )
             : null;
 
@@ -119,7 +119,7 @@ internal static class RepairRules
             EtcdBlockers.MemberOutOfReach,
             $"cannot reach {context.NamesOf(cut)}, although the kubelet reports the {(cut.Length == 1 ? "pod" : "pods")} as ready. "
                 + "This indicates a network problem, so the operator does not replace any member",
-            $"Allow the operator to reach port 2379 of {string.Join(", ", cut.Select(m => $"pod {context.Names.Pod(m.Index)}"))} (check "
+            $"Allow the operator to reach port 2379 on {string.Join(", ", cut.Select(m => $"pod {context.Names.Pod(m.Index)}"))} (check "
                 + "network policies and routes). If a member has actually failed, delete its pod"
         );
 }

@@ -45,8 +45,8 @@ internal static class RestoreRequest
         return new(
             new Blocker(
                 ReconcileBlockers.NeedsApproval,
-                $"spec.restore would replace all data in this cluster with {Described(context, from)}. All later writes would be "
-                    + $"lost{Unlisted(context, from)}. No changes from this commit are applied",
+                $"spec.restore would replace all data in this cluster with {Described(context, from)}. Any newer data would be "
+                + $"lost{Unlisted(context, from)}. No changes from this commit are applied",
                 $"To approve the restore, add {Annotation(Digest(context, from))} to the manifest in {context.Desired.Source.Path}. The "
                     + $"operator then restores the snapshot, stops the cluster and restarts it with the restored data. The current "
                     + $"volumes are kept. To cancel the restore, remove spec.restore"
@@ -99,7 +99,7 @@ internal static class RestoreRequest
                 EtcdBlockers.RestoreFailed,
                 $"cannot combine spec.restore with a change to {(was.Tls != desired.Tls ? "spec.tls" : "spec.networkPolicy")}. That change "
                     + "is rolled out one member at a time, but a restore stops all members. No changes from this commit are applied",
-                "Split the change into two commits. Merge the second commit after the first has been applied"
+                "Make the two changes in separate commits. Merge the second commit after the first has been applied"
             );
         }
 

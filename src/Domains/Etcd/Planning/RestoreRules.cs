@@ -72,7 +72,7 @@ internal static class RestoreRules
             { CannotStart: true, WaitingReason: { } reason } => new Blocked(
                 EtcdBlockers.RestoreFailed,
                 $"cannot restore {what}, because pod {pod} cannot start: {reason}",
-                $"The operator resumes automatically when the pod starts. Fix the problem that Kubernetes reports, {or}"
+                $"The operator resumes automatically when the pod starts. You can fix the reported problem, {or}"
             ),
             { WaitingReason: { } reason } => new Progress($"{what} to be restored: {reason}"),
             { } restoring => new Progress($"{what} to be restored{KeptSnapshots.Doing(pod, restoring)}"),

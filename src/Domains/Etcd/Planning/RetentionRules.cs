@@ -48,12 +48,12 @@ internal static class RetentionRules
 
         if (!context.Live.Settled)
         {
-            return new Progress("the cluster to stabilize before deleting the volumes of replaced members");
+            return new Progress("the cluster to stabilize before deleting the replaced members' volumes");
         }
 
         if (context.Live.RetainedVolumes.FirstOrDefault() is not { } kept)
         {
-            return Write(context, context.Record with { Retained = null }, "the volumes of the replaced members have been deleted");
+            return Write(context, context.Record with { Retained = null }, "the replaced members' volumes have been deleted");
         }
 
         return kept.Claim.Terminating

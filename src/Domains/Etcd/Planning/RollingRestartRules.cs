@@ -156,7 +156,7 @@ internal static class RollingRestartRules
     private static Blocked AnotherVersionAnswers(EtcdPlanningContext context, MemberLive member) =>
         new(
             EtcdBlockers.AnotherVersionAnswers,
-            $"{context.Name(member.Index)} runs {member.Pod?.Image ?? "an unknown image"} and reports etcd "
+            $"{context.Name(member.Index)} runs {member.Pod?.Image ?? "an unknown image"} and reports etcd version "
                 + $"{MemberHealth.Status(member)!.Version}, but spec.version is {context.Accepted.Spec.Version}",
             "Set spec.version to the etcd version in the image, or use an image that matches spec.version"
         );

@@ -45,7 +45,7 @@ internal static class RuleAnswers
 
         return blocker.Rule == EtcdBlockers.NoOtherLearner
             ? "The operator resumes automatically when the learner has been promoted or removed"
-            : "The operator resumes automatically when the members respond and are healthy";
+            : "The operator resumes automatically when the members are reachable and healthy";
     }
 
     /// <summary>Returns the blocker that pauses an approved deletion of data until the approval can be read again.</summary>

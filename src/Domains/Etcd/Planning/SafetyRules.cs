@@ -32,8 +32,8 @@ internal static class SafetyRules
 
         return new(
             EtcdBlockers.ClusterOfOtherOperator,
-            $"the manifest was written for {project}, and {namesake} exists, which indicates that the other operator already runs this "
-                + "cluster. GitOps Operator does not adopt the cluster or create a duplicate",
+            $"the manifest was written for {project}. That operator appears to be running this cluster already, because {namesake} "
+            + "exists. GitOps Operator does not adopt the cluster or create a duplicate",
             "To leave the cluster with the other operator, remove the manifest's API group from repositories.alsoRead in the GitOps "
                 + "Operator configuration. To migrate the cluster, run gitops-operator convert, choose a different metadata.name, and set "
                 + "restore: {endpoint: URL} to copy the data (docs/etcd/migration.md). If you do not need the data, delete the cluster "
@@ -83,7 +83,7 @@ internal static class SafetyRules
             EtcdBlockers.ForeignOwner,
             $"the cluster's record (ConfigMap {context.Names.Record}) belongs to operator '{record.OwnerId}', "
                 + $"but this operator's ID is '{context.Desired.Owner.Value}'",
-            "Let the other operator manage the cluster, or stop the other operator and assign its ID to this operator"
+            "Let the other operator manage the cluster, or stop the other operator and configure this operator with the same ID"
         );
     }
 
@@ -175,8 +175,8 @@ internal static class SafetyRules
             EtcdBlockers.OtherClusterId,
             $"cluster ID mismatch: the operator's record (ConfigMap) has ID {latched:x}, "
                 + $"but {(strays.Length == 0 ? "the etcd member list" : context.NamesOf(strays))} reported a different ID",
-            "Find the source of the other cluster ID, such as a restored or copied volume or a second writer. The operator makes no "
-                + "changes until the IDs match"
+            "Find the source of the other cluster ID, such as a restored or copied volume, or another operator that writes the record. "
+            + "The operator makes no changes until the IDs match"
         );
     }
 
@@ -196,7 +196,7 @@ internal static class SafetyRules
                 {
                     Accepted = accepted with { Spec = read },
                 },
-                $"reverting an edit to the recorded spec, which no longer matched {accepted.Path} at {accepted.Commit}"
+                $"undoing a manual edit of the spec in the operator's record, which no longer matched {accepted.Path} at {accepted.Commit}"
             )
             : null;
 
@@ -237,7 +237,7 @@ internal static class SafetyRules
                 EtcdBlockers.AuthenticationEnabled,
                 "cannot add, remove or restart members: etcd authentication is enabled, and the operator has no etcd user. "
                     + "The members continue to serve clients",
-                "Run etcdctl auth disable as the etcd root user. To enable authentication again, configure TLS and set spec.auth. "
+                "Run etcdctl auth disable as the etcd root user. To re-enable authentication afterward, configure TLS and set spec.auth. "
                     + "The operator then connects as root"
             )
             : null;

@@ -29,7 +29,7 @@ internal static class ScalingRules
                         : "Make sure that the members of both clusters can reach each other at the addresses in etcdctl member list. "
                 )
                     + "Check why the new pods did not start (image, storage class, node capacity). The operator retries automatically "
-                    + "after a delay that grows from five minutes to one hour. A new commit to the manifest triggers an immediate retry"
+                    + "after a delay that grows from five minutes to one hour. To retry immediately, commit a change to the manifest"
             )
             : Gated(
                 context,

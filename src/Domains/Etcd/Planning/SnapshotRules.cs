@@ -65,7 +65,7 @@ internal static class SnapshotRules
             : KeptSnapshots.Keep(
                 context,
                 file,
-                $"the snapshot for the change to etcd {accepted.Spec.Version}",
+                $"the snapshot required before switching to etcd {accepted.Spec.Version}",
                 "or revert spec.version",
                 KeptSnapshots.Take(context, file, member.Index, of, image) with
                 {

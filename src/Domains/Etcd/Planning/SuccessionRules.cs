@@ -111,7 +111,7 @@ internal static class SuccessionRules
             successor.Seed,
             successor.Incarnation,
             from,
-            "or remove the approval to cancel the restore",
+            "or cancel the restore by removing the approval",
             () => PutInPlace(context, successor, from)
         );
 
@@ -189,7 +189,7 @@ internal static class SuccessionRules
             return "the manifest in Git no longer requests it";
         }
 
-        return IsOtherFile(context, successor) ? $"{successor.From!.File} was overwritten after the approval" : null;
+        return IsOtherFile(context, successor) ? $"{successor.From!.File} was overwritten after the restore was approved" : null;
     }
 
     /// <summary>
@@ -230,7 +230,7 @@ internal static class SuccessionRules
                 context,
                 $"{context.Name(index)}-alone-{successor.Seed}.db",
                 $"the snapshot of {context.Name(index)}",
-                "or remove the approval",
+                "or cancel the recovery by removing the approval",
                 KeptSnapshots.Take(context, $"{context.Name(index)}-alone-{successor.Seed}.db", index, of, image),
                 kept =>
                     KeptSnapshots.WithKept(context, kept, of) is { Snapshot: { } newest } record

@@ -76,7 +76,7 @@ internal static class VersionChangeRules
             $"changing spec.tls.client directly from {opposite} to {desired} would disconnect all existing clients. "
                 + "No changes from this commit are applied",
             "First set tls: {client: {mode: Allowed}}, which accepts both plain text and TLS. When all members use that mode and all "
-                + $"clients have switched, set the mode to {(desired == TlsMode.Required ? "Required" : "Disabled or remove tls")}"
+                + $"clients have switched, set the mode to {(desired == TlsMode.Required ? "Required" : "Disabled (or remove spec.tls)")}"
         );
     }
 
@@ -119,7 +119,7 @@ internal static class VersionChangeRules
 
         return new(
             EtcdBlockers.VersionUnsaid,
-            $"cannot validate the change of spec.version from {context.Accepted.Spec.Version} to {context.Desired.Spec.Version}: "
+            $"cannot validate the spec.version change from {context.Accepted.Spec.Version} to {context.Desired.Spec.Version}: "
                 + $"{context.NamesOf(silent)} did not report a valid etcd release version",
             "Run a released version of etcd on every member, or revert spec.version"
         );

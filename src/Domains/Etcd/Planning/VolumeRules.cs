@@ -56,7 +56,7 @@ internal static class VolumeRules
         }
 
         return set.Terminating
-            ? new Progress($"StatefulSet {context.Name(member.Index)} to be deleted before recreating it")
+            ? new Progress($"StatefulSet {context.Name(member.Index)} to be deleted so that it can be recreated")
             : new Act(new EtcdStep.OrphanStatefulSet(member.Index, set.Uid));
     }
 
@@ -75,7 +75,7 @@ internal static class VolumeRules
         )
         {
             return !small.Claim!.IsRefused(wanted)
-                ? new Progress($"the volume of {context.Name(small.Index)} to expand to {wanted}")
+                ? new Progress($"{context.Name(small.Index)}'s volume to expand to {wanted}")
                 : NotGrown(context, small, wanted);
         }
 
@@ -99,7 +99,7 @@ internal static class VolumeRules
     private static Blocked NotGrown(EtcdPlanningContext context, MemberLive member, Quantity wanted) =>
         new(
             EtcdBlockers.VolumeNotEnlarged,
-            $"cannot expand the volume of {context.Name(member.Index)} to {wanted}: {member.Claim!.GrowthFault!.Reason}",
+            $"cannot expand {context.Name(member.Index)}'s volume to {wanted}: {member.Claim!.GrowthFault!.Reason}",
             "Revert the size in spec.storage, or set a storageClassName that supports volume expansion. Changing the storage class "
                 + "replaces the members. The operator retries the expansion automatically at increasing intervals"
         );
@@ -124,7 +124,7 @@ internal static class VolumeRules
         var large = context.Voters.FirstOrDefault(m => MemberHealth.Status(m)?.DbSizeBytes + EtcdVolumeSizing.Log > (long)size.Units);
         return large is null
             ? null
-            : Refuse($"{change}: the volume would be too small for the data of {context.Name(large.Index)} and the write-ahead log");
+            : Refuse($"{change}: the volume would be too small for {context.Name(large.Index)}'s data and write-ahead log");
     }
 
     /// <summary>Returns whether no voter has a volume yet, so that a switch to persistent storage can still be reverted.</summary>
