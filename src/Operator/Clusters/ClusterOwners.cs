@@ -36,7 +36,7 @@ internal sealed class ClusterOwners(
         {
             null => $"{cluster} was created from {origin.Repository}, which is not one of this operator's repositories. "
                 + "If the repository has moved, or if you want to take over the cluster, "
-                + $"add that URL to formerUrls for repository '{repository}' in the operator's configuration",
+                + $"add that URL to formerUrls under repository '{repository}' in the operator's configuration",
             var owner when owner.Name == repository || known.IsCertain(owner.Name) => null,
             var owner => BelongsTo(cluster, owner.Name),
         };

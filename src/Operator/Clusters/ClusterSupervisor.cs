@@ -252,7 +252,7 @@ internal sealed class ClusterSupervisor(
                     orphan,
                     ClusterEventKind.Orphaned,
                     nameof(ClusterPhase.Orphaned),
-                    "the manifest was removed from Git. The cluster keeps running but is no longer managed. "
+                    "the cluster's manifest was removed from Git. The cluster keeps running but is no longer managed. "
                         + "To manage the cluster again, restore the manifest"
                 )
             );

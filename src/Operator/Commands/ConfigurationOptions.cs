@@ -29,8 +29,8 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
         new("--kubeconfig")
         {
             Description =
-                "Path to the kubeconfig file (env: GITOPS_OPERATOR_KUBECONFIG). Defaults to KUBECONFIG or ~/.kube/config, and then to "
-                + "the pod's service account",
+                "Path to the kubeconfig file (env: GITOPS_OPERATOR_KUBECONFIG). Defaults to KUBECONFIG or ~/.kube/config, "
+                + "with the pod's service account as a fallback",
         };
 
     public static Option<string?> Context() => new("--context") { Description = "Kubeconfig context. Defaults to the current context" };

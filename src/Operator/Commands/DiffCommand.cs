@@ -29,9 +29,9 @@ internal static class DiffCommand
             By default, the command queries the running operator. If you specify a configuration file, the command
             inspects the clusters directly. Settings in the file override the operator's settings.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "no differences"),
-            OperatorCommand.Exit(ExitCode.Changes, "differences found"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the newest commit is not fully applied yet"),
+            OperatorCommand.Exit(ExitCode.Success, "no differences were found"),
+            OperatorCommand.Exit(ExitCode.Changes, "differences were found"),
+            OperatorCommand.Exit(ExitCode.Progressing, "the latest commit is still being applied"),
             OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid or was rejected by a rule")
         )
         {

@@ -12,7 +12,7 @@ internal static class DisabledDomains
 {
     public static readonly Rule Rule = new(
         "domain-disabled",
-        "The operator ignores a manifest because its workload type is not enabled in the configuration."
+        "The operator ignores the manifest because its workload type is not enabled in the configuration."
     );
 
     public static IEnumerable<Finding> Find(ImmutableArray<SourceFile> files, ImmutableArray<IDomainModule> modules) =>
@@ -25,7 +25,7 @@ internal static class DisabledDomains
             document.Location,
             "",
             $"the operator ignores this manifest, because {module.Options?.Section}.enabled is false or missing in the configuration. "
-                + "If the setting is missing, a Kustomize component in your installation may still enable it",
+                + "This warning may not apply if a Kustomize component adds the missing setting during installation",
             Rule.Id,
             document.Key
         );

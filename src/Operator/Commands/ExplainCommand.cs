@@ -30,16 +30,16 @@ internal static class ExplainCommand
             "explain",
             """
             Show a cluster's observed state, the result of each safety check, and the next step. If the cluster is
-            waiting, the output shows the reason and how to unblock it. This command makes no changes.
+            waiting, the output shows why and how to unblock the cluster. This command makes no changes.
 
             The command queries the running operator. If the operator does not respond and a configuration file
-            specifies the repository, the command prints a notice and inspects the cluster directly. In that case, it
-            assumes that the cluster has been stable.
+            specifies the repository, the command prints a notice and inspects the cluster directly. A direct
+            inspection has no history, so the command assumes that the cluster has been stable.
 
             If you specify PATH, the command explains the manifests in that path instead. This requires neither a
-            Kubernetes cluster nor a configuration file, but only some kinds support it.
+            Kubernetes cluster nor a configuration file, but it works only for some kinds of cluster.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "success"),
+            OperatorCommand.Exit(ExitCode.Success, "the explanation was printed"),
             OperatorCommand.Exit(ExitCode.Blocked, "the manifests do not produce a valid configuration")
         )
         {
@@ -133,7 +133,7 @@ internal static class ExplainCommand
         if (modules.First(module => module.Kinds.Any(kind => kind.Domain == found.Key.Domain)).Explainer is not { } explainer)
         {
             await Console.Error.WriteLineAsync(
-                $"Cannot explain {named} from its manifest, because this kind requires a running cluster. Omit the path, or run "
+                $"Cannot explain {named} offline, because this kind of cluster must be inspected live. Omit the path, or run "
                     + $"gitops-operator validate {path} to check the manifest"
             );
             return ExitCode.Error;

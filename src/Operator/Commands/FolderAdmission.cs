@@ -56,9 +56,9 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
 
         var why = folder.Place switch
         {
-            null => "The folder is not in a clone of a configured repository, so removed manifests cannot be detected either",
-            { IsGuessed: true } => "The folder matches no configured URL, so its repository was guessed from the cluster names",
-            _ => "Another repository or configuration entry is the current owner, so remove the manifest from there first",
+            null => "The folder is not in a clone of a configured repository, so the check for removed manifests was also skipped",
+            { IsGuessed: true } => "No Git remote matches a configured URL, so the repository was inferred from the cluster names",
+            _ => "Another repository or configuration entry is the current owner. To transfer a cluster, first remove it from that owner",
         };
         var clusters = string.Join(", ", doubtful.Select(entry => entry.Cluster));
         yield return $"Not checked: whether this repository may manage {clusters}. {why}.";

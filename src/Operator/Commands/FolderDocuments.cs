@@ -19,7 +19,7 @@ internal sealed record FolderDocuments(
 {
     public static readonly Rule OutsideRule = new(
         "outside-path",
-        "A manifest is outside the folder that the operator reads, which is set by repositories[].path in the configuration."
+        "The operator ignores the manifest because it is outside the folder that repositories[].path specifies."
     );
 
     /// <summary>The folder's location in a configured repository, or null if the folder is not in a configured repository.</summary>
@@ -94,7 +94,7 @@ internal sealed record FolderDocuments(
                         FindingSeverity.Warning,
                         document.Location,
                         "",
-                        $"the operator ignores this manifest, because it reads only {place.Followed} in this repository",
+                        $"the operator ignores this manifest, because only {place.Followed} is read from this repository",
                         OutsideRule.Id,
                         document.Key
                     )),

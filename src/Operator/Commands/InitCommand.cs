@@ -22,9 +22,9 @@ internal static partial class InitCommand
         var command = new OperatorCommand(
             "init",
             """
-            Print commented manifests for a new cluster. The output is ready to commit to Git.
+            Print starter manifests, with comments, for a new cluster. The output is ready to commit to Git.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "success")
+            OperatorCommand.Exit(ExitCode.Success, "the manifests were printed")
         )
         {
             cluster,
@@ -60,7 +60,7 @@ internal static partial class InitCommand
             To use the schema with the YAML language server, add this comment as the first line of the manifest:
             `# yaml-language-server: $schema=FILE`
             """,
-            OperatorCommand.Exit(ExitCode.Success, "success")
+            OperatorCommand.Exit(ExitCode.Success, "the schema was printed")
         )
         {
             kind,

@@ -35,8 +35,8 @@ internal sealed record JudgedFolder(DesiredState State, ImmutableArray<string> R
         Repositories switch
         {
             [] => null,
-            [var guessed] when IsGuessed => $"Validated with the settings of repository {guessed}. This repository is a guess, because "
-                + "no Git remote of the folder matches a configured URL. Use --repository to specify the repository",
+            [var guessed] when IsGuessed => $"Validated with the settings of repository {guessed}. The repository was inferred, because "
+                + "none of the folder's Git remotes match a configured URL. Use --repository to specify the repository",
             _ => $"Validated with the settings of repository {string.Join(" and repository ", Repositories)}",
         };
 }

@@ -114,8 +114,8 @@ internal sealed class LiveClusterSession : IAsyncDisposable
                 if (!review.Status.Allowed)
                 {
                     var where = @namespace is null ? "all namespaces" : $"namespace {@namespace}";
-                    return $"the current user cannot list Secrets in {where}. Grant the permissions in deploy/plan/secrets.yaml, or run "
-                        + "the command inside the Kubernetes cluster";
+                    return $"the current user cannot list Secrets in {where}. Grant the permissions listed in deploy/plan/secrets.yaml, "
+                        + "or run the command inside the Kubernetes cluster";
                 }
             }
             catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound)

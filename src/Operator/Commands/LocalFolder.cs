@@ -90,7 +90,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             return new([file], []);
         }
 
-        var message = $"the file was not checked, because it is a patch in {kustomization}. Pass the folder of that kustomization instead";
+        var message = $"cannot check this file on its own, because it is a patch in {kustomization}. Specify that kustomization's folder";
         return new([], [new(FindingSeverity.Warning, new(path, 1, 1), "", message, RenderRules.PatchSkipped.Id)]);
     }
 

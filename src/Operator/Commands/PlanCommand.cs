@@ -22,7 +22,7 @@ internal static class PlanCommand
         var options = new PlanningOptions(modules);
         var path = new Argument<string?>("path")
         {
-            Description = "Folder with the manifests to plan. Defaults to the repositories of the configuration file or running operator",
+            Description = "Folder of manifests to plan. Defaults to the repositories set in the configuration file or the running operator",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var output = new Option<string>("--output", "-o")
@@ -33,7 +33,7 @@ internal static class PlanCommand
         output.AcceptOnlyFromAmong("text", "markdown", "json", "json-list");
         var revision = new Option<string?>("--revision")
         {
-            Description = "Show the plan for merging a branch or ref, such as refs/heads/feature, as in a pull request comment",
+            Description = "Branch or ref to plan as if it were merged, such as refs/heads/feature. The plan matches a pull request comment",
         };
         var repository = new Option<string?>("--repository") { Description = "Repository that --revision refers to" };
         var documentsOnly = new Option<bool>("--documents-only")
@@ -54,19 +54,20 @@ internal static class PlanCommand
             "plan",
             """
             Show the steps that would make each cluster match Git. The plan shows the members, voting members and quorum
-            before and after, the impact on clients, and any irreversible steps. This command makes no changes.
+            before and after the change, the impact on clients, and any irreversible steps. This command makes no changes.
 
             The command uses the settings of the running operator, unless a configuration file overrides them. If you
             specify neither PATH nor a configuration file, the command shows the operator's own plans. If the operator
             does not respond, the command prints the settings that it assumes.
 
             If PATH is in a Git checkout that is behind the operator's current commit, the output starts with a warning,
-            because the plan would appear to undo the missing commits. The JSON formats print this warning to standard
-            error. The json format also lists it in the "warnings" field. The warning does not affect the exit code.
+            because the plan would appear to undo the missing commits. With json or json-list output, the warning is
+            printed to standard error. With json output, it also appears in the "warnings" field.
+            The warning does not affect the exit code.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "no changes"),
-            OperatorCommand.Exit(ExitCode.Changes, "changes planned"),
-            OperatorCommand.Exit(ExitCode.Progressing, "progressing"),
+            OperatorCommand.Exit(ExitCode.Success, "no changes are needed"),
+            OperatorCommand.Exit(ExitCode.Changes, "changes are planned"),
+            OperatorCommand.Exit(ExitCode.Progressing, "a cluster is still progressing"),
             OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid or an approval is missing"),
             OperatorCommand.Exit(ExitCode.Unmanaged, "a cluster is no longer managed")
         )

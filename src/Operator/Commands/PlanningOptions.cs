@@ -113,7 +113,7 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         if (differing.Count > 0)
         {
             await Console.Error.WriteLineAsync(
-                $"{configuration.File} differs from the settings of the operator {running.Name} in {string.Join(", ", differing)}. "
+                $"{configuration.File} and operator {running.Name} have different values for {string.Join(", ", differing)}. "
                     + "The values in the file take precedence"
             );
         }

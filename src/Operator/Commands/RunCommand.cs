@@ -19,7 +19,7 @@ internal static class RunCommand
 
             On SIGTERM, the operator finishes the current step and exits. It is also safe to kill the process.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "stopped")
+            OperatorCommand.Exit(ExitCode.Success, "the operator shut down normally")
         );
         options.AddTo(command);
         command.SetAction((parsed, cancellationToken) => RunAsync(options.Read(parsed), cancellationToken));

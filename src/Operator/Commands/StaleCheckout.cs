@@ -40,7 +40,7 @@ internal static class StaleCheckout
 
     private static string? Check(WorkingCopy copy, string repository, string commit)
     {
-        var followed = $"commit {commit[..ShortCommit]}, which the operator follows in repository {repository}";
+        var followed = $"the operator's current commit ({commit[..ShortCommit]} in repository {repository})";
         try
         {
             return copy.Contains(commit) ? null : $"this checkout is behind {followed}. {Consequence}";

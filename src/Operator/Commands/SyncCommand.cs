@@ -29,9 +29,9 @@ internal static class SyncCommand
             """
             Read the configured repositories once, reconcile every cluster, write the status to Git, and exit.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "all clusters converged"),
-            OperatorCommand.Exit(ExitCode.Progressing, "progressing"),
-            OperatorCommand.Exit(ExitCode.Blocked, "blocked")
+            OperatorCommand.Exit(ExitCode.Success, "all clusters have converged"),
+            OperatorCommand.Exit(ExitCode.Progressing, "a cluster is still progressing"),
+            OperatorCommand.Exit(ExitCode.Blocked, "a cluster is blocked or a manifest is invalid")
         )
         {
             timeout,
@@ -76,7 +76,7 @@ internal static class SyncCommand
         {
             throw new IOException(
                 "Cannot acquire the Lease, because another operator with the same ID is active in this Kubernetes cluster. "
-                    + "Let that operator reconcile the clusters, or stop it and try again. See the Lease message above for details"
+                    + "Let that operator reconcile the clusters, or stop it and try again. The log above names the Lease holder"
             );
         }
     }

@@ -22,21 +22,21 @@ internal static class ValidateCommand
         var checks = known.Select(module => module.Check).OfType<IDocumentCheck>().ToImmutableArray();
         var alsoRead = new Option<string[]>("--also-read")
         {
-            Description = "Also validate manifests in this API group of another operator. Equivalent to alsoRead in the configuration",
+            Description = "Another operator's API group whose manifests should also be validated. Same as the alsoRead setting",
             HelpName = "GROUP",
         };
         alsoRead.AcceptOnlyFromAmong([.. groups]);
         var config = new Option<string?>("--config", "-c")
         {
             Description =
-                "Operator configuration file to validate against. Forbidden manifests are reported as errors, and ignored manifests as "
-                + "warnings. The token, key and kubeconfig files in the configuration do not have to exist",
+                "Operator configuration file to validate against. Manifests that it forbids are errors, and manifests that it "
+                + "ignores are warnings. The token, key and kubeconfig files that it refers to do not have to exist",
         };
         var repository = new Option<string?>("--repository")
         {
             Description =
-                "Apply the allow and limits settings of this repository. Requires --config. Defaults to the repository that matches a "
-                + "Git remote of the folder, or otherwise to the repository that produces the fewest errors",
+                "Repository whose 'allow' and 'limits' settings to apply. Requires --config. Defaults to the repository that matches "
+                + "one of the folder's Git remotes. If none matches, the repository that produces the fewest errors is used",
         };
         var output = new Option<string>("--output", "-o") { Description = "Output format: text, json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
@@ -51,10 +51,10 @@ internal static class ValidateCommand
             The last line shows the number of clusters, monitors, rules and receivers. Each manifest counts once, even if
             it contains several entries. JSON output has the same numbers in the "counts" field.
 
-            A file that is empty or contains only manifests for other tools is valid, so a pre-commit hook can pass any
+            A file that is empty or contains only manifests for other tools is valid, so a pre-commit hook can check any
             YAML file. If a folder contains no supported manifests, the exit code is 2, because the path is probably wrong.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "no errors"),
+            OperatorCommand.Exit(ExitCode.Success, "no errors were found"),
             OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid")
         )
         {

@@ -82,7 +82,7 @@ public sealed class AllowConfiguration
         {
             if (allowed is not { Count: > 0 })
             {
-                yield return $"{where}.{name}: an empty list would reject every manifest. Omit the option to allow all values";
+                yield return $"{where}.{name}: an empty list would reject every manifest. To allow all values, omit the option";
             }
             else if (allowed.Any(string.IsNullOrWhiteSpace))
             {
@@ -119,7 +119,7 @@ public sealed class AllowConfiguration
         foreach (var image in (Images ?? []).Where(image => image != "*" && image.Contains('*', StringComparison.Ordinal)))
         {
             yield return $"{where}.images: '{image}' must not contain '*'. "
-                + "Specify a registry or a registry path to allow all images under that prefix";
+                + "To allow all images under a prefix, specify only the registry or registry path";
         }
     }
 }

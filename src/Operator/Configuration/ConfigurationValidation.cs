@@ -35,7 +35,7 @@ internal static partial class ConfigurationValidation
 
         if (configuration.Repositories.Count == 0)
         {
-            yield return "repositories: no repository is configured. Add at least one repository with a name and a url";
+            yield return "repositories: no repository is configured. Add at least one repository with 'name' and 'url'";
         }
 
         foreach (var name in configuration.Repositories.GroupBy(repository => repository.Name).Where(group => group.Count() > 1))
@@ -109,7 +109,7 @@ internal static partial class ConfigurationValidation
 
         if (configuration.Http is { Listen: "", HealthPort: not 0 })
         {
-            yield return $"http.healthPort: cannot serve port {configuration.Http.HealthPort}, because http.listen is empty. "
+            yield return $"http.healthPort: cannot listen on port {configuration.Http.HealthPort}, because http.listen is empty. "
                 + "Set http.listen to an address such as *:8080";
         }
 
@@ -191,7 +191,7 @@ internal static partial class ConfigurationValidation
                 ? (string[])[]
                 :
                 [
-                    $"leaderElection.retryPeriod: {election.RetryPeriod.TotalSeconds} s is too long. The period must be at most half of "
+                    $"leaderElection.retryPeriod: {election.RetryPeriod.TotalSeconds} s is too long. The period must not exceed half of "
                         + $"renewDeadline ({election.RenewDeadline.TotalSeconds} s)",
                 ],
         ];

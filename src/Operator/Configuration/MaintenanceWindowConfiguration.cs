@@ -45,7 +45,7 @@ public sealed class MaintenanceWindowConfiguration
 
         if (Clusters is not { Count: > 0 })
         {
-            yield return $"{where}.clusters: the list is empty. Omit the option to select all clusters in the repository";
+            yield return $"{where}.clusters: the list is empty. To select all clusters in the repository, omit the option";
         }
 
         if (Malformed() is { } malformed)

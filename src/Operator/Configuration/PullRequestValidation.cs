@@ -59,7 +59,7 @@ internal static class PullRequestValidation
             else if (options.TokenFile.Length == 0)
             {
                 yield return $"{where}.tokenFile: missing token file. The operator needs a token to comment on pull requests. "
-                    + "Set this option or the repository's tokenFile";
+                    + "Set tokenFile here or on the repository";
             }
         }
 
@@ -122,7 +122,7 @@ internal static class PullRequestValidation
 
         return Uri.TryCreate(repository.Url, UriKind.Absolute, out var url) && MayGetToken(url)
             ? null
-            : "app tokens can be sent only over HTTPS. Use an https:// URL for the repository";
+            : "app tokens can only be sent over HTTPS. Use an https:// URL for the repository";
     }
 
     private static bool MayGetToken(Uri api) =>

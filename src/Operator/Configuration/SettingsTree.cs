@@ -81,8 +81,8 @@ internal static class SettingsTree
             if (known.Find(other => Says(other, repository, Name)) is { } namesake)
             {
                 differing.Add(
-                    $"{Repositories}.{Child(repository, Name)}.{Url} (treated as a different repository, so the operator's settings "
-                        + $"are not used. If it is the same repository, add {Child(namesake, Url)} to {FormerUrls})"
+                    $"{Repositories}.{Child(repository, Name)}.{Url} (the URLs differ, so the operator's settings for this repository "
+                        + $"are not used. If both URLs refer to the same repository, add {Child(namesake, Url)} to {FormerUrls})"
                 );
             }
 

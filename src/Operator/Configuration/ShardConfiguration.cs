@@ -27,7 +27,7 @@ public sealed class ShardConfiguration
         if (Of > 1 && configuration.LeaderElection.Enabled == false)
         {
             yield return "leaderElection.enabled: sharding requires leader election. Otherwise, two operators could manage the same "
-                + "cluster while shard.of changes. Remove this option";
+                + "cluster when the number of shards changes. Remove this option";
         }
 
         for (var index = 0; Of > 1 && index < configuration.Repositories.Count; index++)
@@ -35,7 +35,7 @@ public sealed class ShardConfiguration
             if (configuration.Repositories[index].Waves.Count > 0)
             {
                 yield return $"repositories[{index}].waves: cannot use waves with sharding, because a shard cannot wait for clusters "
-                    + "in other shards. Use a separate operator with a different operatorId for this repository";
+                    + "in other shards. Manage this repository with a separate, unsharded operator that has its own operatorId";
             }
         }
     }

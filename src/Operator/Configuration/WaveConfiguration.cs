@@ -45,7 +45,7 @@ public sealed class WaveConfiguration
 
         if (Clusters is not { Count: > 0 })
         {
-            yield return $"{where}.clusters: the list is empty. Omit the option to match clusters only by the label selector";
+            yield return $"{where}.clusters: the list is empty. To match clusters by label selector only, omit the option";
         }
 
         if (Soak < TimeSpan.Zero || Soak > LongestSoak)
@@ -80,7 +80,7 @@ public sealed class LabelSelectorConfiguration
     {
         if (MatchLabels.Count + MatchExpressions.Count == 0)
         {
-            yield return $"{where}: the selector is empty. Omit the selector to match clusters regardless of their labels";
+            yield return $"{where}: the selector is empty. To match clusters regardless of their labels, omit the selector";
         }
 
         foreach (var (condition, index) in MatchExpressions.Select((condition, index) => (condition, index)))

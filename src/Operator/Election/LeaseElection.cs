@@ -211,6 +211,6 @@ internal sealed partial class LeaseElection(
     [LoggerMessage(Level = LogLevel.Information, Message = "lease {Namespace}/{Name}: released by {Identity}")]
     private partial void LogReleased(string @namespace, string name, string identity);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "lease {Namespace}/{Name}: release failed, so the Lease will expire: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "lease {Namespace}/{Name}: cannot release the Lease, so it must expire: {Reason}")]
     private partial void LogNotReleased(string @namespace, string name, string reason);
 }

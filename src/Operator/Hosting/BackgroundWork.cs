@@ -75,7 +75,7 @@ internal sealed class BackgroundWork(
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new IOException(
-                $"Cannot load the live state from the Kubernetes API at {connection.Client.BaseUri} within {timeout.TotalSeconds} s. "
+                $"Timed out after {timeout.TotalSeconds} s loading the live state from the API server at {connection.Client.BaseUri}. "
                     + "See the warnings above. Check --kubeconfig, the network, and your account's list and watch permissions"
             );
         }
@@ -88,7 +88,7 @@ internal sealed class BackgroundWork(
         if (!_lifetime.IsCancellationRequested)
         {
             await ended;
-            throw new InvalidOperationException("A background task of the operator stopped unexpectedly");
+            throw new InvalidOperationException("A background task stopped unexpectedly");
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<Kub
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {
-            throw new IOException($"cannot read the ID of the Kubernetes cluster from the API server: {e.Message}", e);
+            throw new IOException($"cannot read the Kubernetes cluster's ID from the API server: {e.Message}", e);
         }
 
         return _uid;
@@ -43,7 +43,7 @@ internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<Kub
     [LoggerMessage(
         Level = LogLevel.Information,
         Message = "cannot read namespace {Namespace} (HTTP {Code}) to identify this Kubernetes cluster. "
-            + "The status branch is not protected from operators in other Kubernetes clusters"
+            + "As a result, an operator in another Kubernetes cluster could overwrite the status branch"
     )]
     private partial void LogUnknown(string @namespace, int code);
 }

@@ -130,8 +130,8 @@ internal sealed partial class RepositoryRecords(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "missing permission to access ConfigMap {Namespace}/{Name}. After a restart, the operator will not detect "
-            + "rewritten Git history, and rollouts will restart from the first wave"
+        Message = "missing permission to access ConfigMap {Namespace}/{Name}. Without this ConfigMap, a restarted operator "
+            + "cannot detect rewritten Git history and starts rollouts again from the first wave"
     )]
     private partial void LogRefused(string @namespace, string name);
 }

@@ -23,7 +23,7 @@ internal static class CheckCommand
         var account = new Option<string?>("--service-account")
         {
             Description =
-                "Check the permissions of this service account. Use NAMESPACE/NAME, such as gitops-operator-system/gitops-operator. "
+                "Service account whose permissions to check, as NAMESPACE/NAME, such as gitops-operator-system/gitops-operator. "
                 + "Defaults to the current user",
         };
         account.Validators.Add(result =>
@@ -43,7 +43,7 @@ internal static class CheckCommand
             CRDs, connectivity to members, promtool, amtool, repositories, Git providers and the running operator. Each
             check prints one line, with a suggested fix if it fails. Repository checks require a configuration file.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "no errors"),
+            OperatorCommand.Exit(ExitCode.Success, "no errors were found"),
             OperatorCommand.Exit(ExitCode.Blocked, "a prerequisite is missing")
         )
         {

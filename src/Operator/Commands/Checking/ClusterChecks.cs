@@ -23,7 +23,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
         {
             return await ApiServerProbe.AskAsync(client, TimeProvider.System, cancellationToken) is { Length: > 0 } version
                 ? CheckResult.Ok(Server, $"{client.BaseUri} runs Kubernetes {version}")
-                : CheckResult.Warning(Server, $"cannot read the version of {client.BaseUri}", "Check the credentials in the kubeconfig");
+                : CheckResult.Warning(Server, $"cannot read the version from {client.BaseUri}", "Check the kubeconfig credentials");
         }
         catch (IOException unanswered)
         {
@@ -74,7 +74,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            return CheckResult.Ok(check, "not checked, because the current user cannot read the namespace. This permission is optional");
+            return CheckResult.Ok(check, "skipped, because the current user lacks the optional permission to read this namespace");
         }
     }
 
@@ -95,7 +95,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
             return CheckResult.Warning(
                 Check,
                 "the gitops-operator.dev CRDs are not installed, so kubectl get cannot show clusters",
-                "Apply deploy/definitions.yaml"
+                "To install the CRDs, apply deploy/definitions.yaml"
             );
         }
     }

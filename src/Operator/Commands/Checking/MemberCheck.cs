@@ -44,7 +44,7 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
             .ToList();
         if (asked.Count == 0)
         {
-            return CheckResult.Ok(Check, "no members exist yet");
+            return CheckResult.Ok(Check, "there are no cluster members to connect to yet");
         }
 
         using var connections = KubernetesAccess.PodsOf(client, configuration.Kubeconfig, configuration.Context, TimeProvider.System);
@@ -72,10 +72,10 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
             return CheckResult.Ok(Check, $"connected to one member per cluster ({clusters} tested)");
         }
 
-        var message = $"cannot connect to the tested member in {unreached.Count} of {clusters}: {string.Join("; ", unreached)}";
+        var message = $"cannot connect to a member in {unreached.Count} of {clusters}: {string.Join("; ", unreached)}";
         return LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig)
-            ? CheckResult.Error(Check, message, "Check the pods and any network policies between the pods and the operator")
-            : CheckResult.Warning(Check, message, "The operator uses a different network path, so run this check in the operator's pod");
+            ? CheckResult.Error(Check, message, "Check that the pods are running and that network policies let the operator connect")
+            : CheckResult.Warning(Check, message, "The operator may still be able to connect. Rerun this check in the operator's pod");
     }
 
     private static int? PortOf(V1Pod pod) => pod.Spec.Containers[0].Ports?.FirstOrDefault()?.ContainerPort;

@@ -29,7 +29,7 @@ internal static class RepositoryChecks
                 yield return CheckResult.Warning(
                     $"repository {repository.Name}",
                     $"cannot check {repository.Url}, because {file} exists only in the operator's pod",
-                    "After installation, run the check in the pod: kubectl -n gitops-operator-system exec deployment/gitops-operator -- "
+                    "After installation, run the check there: kubectl -n gitops-operator-system exec deployment/gitops-operator -- "
                         + "/app/gitops-operator check --config /etc/gitops-operator/config.yaml"
                 );
                 continue;

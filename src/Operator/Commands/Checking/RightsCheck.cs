@@ -25,7 +25,7 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
 
         if (denied.Count == 0)
         {
-            return [CheckResult.Ok(Check, $"{reviews.Who} has all {asked.Count} permissions in {string.Join(" and ", files)}")];
+            return [CheckResult.Ok(Check, $"{reviews.Who} has all {asked.Count} permissions listed in {string.Join(" and ", files)}")];
         }
 
         return
@@ -62,7 +62,7 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
     /// </summary>
     private string RemedyFor(string file, string? @namespace)
     {
-        var remedy = $"Apply {file}, which explains each permission";
+        var remedy = $"Apply {file}, which grants and documents the required permissions";
         if (@namespace is null || !configuration.Namespaces.Contains(@namespace))
         {
             return remedy;

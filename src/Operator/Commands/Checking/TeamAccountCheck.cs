@@ -104,8 +104,8 @@ internal sealed class TeamAccountCheck(
             missing.Add(
                 CheckResult.Warning(
                     _check,
-                    $"{_team.Who} does not exist, although its role bindings still take effect",
-                    $"Create it: kubectl -n {_home} create serviceaccount {_name}"
+                    $"{_team.Who} does not exist. Role bindings that refer to this account still take effect",
+                    $"Create the account: kubectl -n {_home} create serviceaccount {_name}"
                 )
             );
         }
@@ -134,7 +134,7 @@ internal sealed class TeamAccountCheck(
         CheckResult.Warning(
             _check,
             $"cannot check the permissions of {_team.Who}, because no namespace was found for the team",
-            "Add the team's namespaces to allow.namespaces, or create them and run the check as a user who can list namespaces"
+            "Add the team's namespaces to allow.namespaces, or create the namespaces and rerun as a user who can list them"
         );
 
     private async Task<IReadOnlyList<CheckResult>> CheckRightsAsync(List<string> namespaces, CancellationToken cancellationToken)
@@ -177,7 +177,7 @@ internal sealed class TeamAccountCheck(
             file == RoleFiles.Common ? CheckSeverity.Error : CheckSeverity.Warning,
             _check,
             $"{_team.Who} lacks these permissions in namespace {space}: {string.Join("; ", rights)}",
-            $"Grant the permissions in {file}: kubectl -n {space} create rolebinding {_name}-{role} --clusterrole={role} "
+            $"Grant the permissions listed in {file}: kubectl -n {space} create rolebinding {_name}-{role} --clusterrole={role} "
                 + $"--serviceaccount={_home}:{_name}"
         );
     }

@@ -14,6 +14,7 @@ internal static class ToolCheck
             : CheckResult.Warning(
                 tool.Program,
                 $"cannot find VERSION/{tool.Program} in {tool.Folder}, so configurations are not validated before use",
-                $"The operator's image includes this tool. Elsewhere, set {module.Options?.Section}.{tool.Program} to the tool's folder"
+                $"The operator's image includes this tool. To run outside that image, "
+                    + $"set {module.Options?.Section}.{tool.Program} to the tool's folder"
             );
 }

@@ -12,7 +12,7 @@ internal sealed class ColorOption : Option<string>
     public ColorOption()
         : base("--color")
     {
-        Description = "When to use color: always, never or auto. The auto setting uses color on a terminal, unless NO_COLOR is set";
+        Description = "When to use color: always, never or auto. With auto, terminal output is colored unless NO_COLOR is set";
         DefaultValueFactory = _ => Auto;
         this.AcceptOnlyFromAmong(Always, Never, Auto);
     }

@@ -51,7 +51,7 @@ internal static class CompletionCommand
             - zsh: add `source <(gitops-operator completion zsh)` to ~/.zshrc, after compinit.
             - fish: run `gitops-operator completion fish > ~/.config/fish/completions/gitops-operator.fish`.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "success")
+            OperatorCommand.Exit(ExitCode.Success, "the script was printed")
         )
         {
             shell,

@@ -88,7 +88,7 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
         var unread = string.Concat(
             (status.Repositories ?? [])
                 .Where(repository => repository.Error is not null || repository.Polled is null)
-                .Select(repository => $". The repository {repository.Name} {Unread(repository)}")
+                .Select(repository => $". Repository {repository.Name} {Unread(repository)}")
         );
         throw new CommandException($"Unknown cluster {one}. {others}{MarkdownText.Printable(unread)}");
 

@@ -27,7 +27,7 @@ internal static class EventsCommand
             The operator keeps this history even after the Kubernetes Events have expired. Events from before the
             operator's last start are read from the status branch, so they are unavailable if writeBack is false.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "success")
+            OperatorCommand.Exit(ExitCode.Success, "the events were printed")
         )
         {
             output,

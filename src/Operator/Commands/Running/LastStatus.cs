@@ -61,7 +61,7 @@ internal static class LastStatus
     private static void Print(List<TextCell[]> rows, TerminalColors colors)
     {
         Console.WriteLine(
-            "The operator does not respond. This is the last status that it wrote to Kubernetes, which may be out of date.\n"
+            "The operator is not responding. Showing the last status that it wrote to Kubernetes. This status may be out of date.\n"
                 + "Clusters without a custom resource are not shown.\n"
         );
 

@@ -35,12 +35,12 @@ internal static class LogsCommand
         var command = new OperatorCommand(
             "logs",
             """
-            Print the logs of the operator's pods or of a cluster's members. If there are several pods, each line starts
+            Print logs from the operator's pods or from a cluster's members. If there are several pods, each line starts
             with the pod name.
 
             Like kubectl logs, this command reads from the API server, so it works even if the operator is unresponsive.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "success")
+            OperatorCommand.Exit(ExitCode.Success, "the logs were printed")
         )
         {
             cluster,
@@ -124,7 +124,7 @@ internal static class LogsCommand
             seen.Add(
                 all.Count == 0
                     ? $"{cluster} has no pods"
-                    : $"{cluster} has no pod for member '{member}'. Its pods are {string.Join(", ", all.Select(pod => pod.Metadata.Name))}"
+                    : $"{cluster} has no pod for member '{member}'. Found pods: {string.Join(", ", all.Select(pod => pod.Metadata.Name))}"
             );
         }
 
@@ -134,7 +134,7 @@ internal static class LogsCommand
     private static async Task<IReadOnlyList<V1Pod>> PodsOfAsync(IKubernetes client, ClusterKey cluster, CancellationToken cancellationToken)
     {
         var named = await KubernetesQuestion.AskAsync(
-            $"list the pods of {cluster}",
+            $"list the pods for {cluster}",
             () =>
                 client.CoreV1.ListNamespacedPodAsync(
                     cluster.Namespace,

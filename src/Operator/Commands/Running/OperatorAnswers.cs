@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>Queries the running operator for the <c>plan</c> or <c>diff</c> output of all its clusters.</summary>
 internal static partial class OperatorAnswers
 {
-    private const string OtherWay = "Specify the operator's configuration with --config to query the clusters directly";
+    private const string OtherWay = "To query the clusters directly, specify the operator's configuration with --config";
 
     /// <summary>How long to wait for the operator to observe the clusters after a commit.</summary>
     private static readonly TimeSpan TimeToLook = TimeSpan.FromSeconds(5);
@@ -141,7 +141,7 @@ internal static partial class OperatorAnswers
             return null;
         }
 
-        var read = DriftTime.Read(repository.Polled) is { } polled ? $", read {AgeText.Format(now - polled)} ago" : "";
+        var read = DriftTime.Read(repository.Polled) is { } polled ? $", last polled {AgeText.Format(now - polled)} ago" : "";
         return isFresh && repository.Error is null
             ? $"at {PlanText.ShortCommit(revision)}, the newest commit"
             : $"at {PlanText.ShortCommit(revision)}{read}. Newer commits are not included";
@@ -163,7 +163,8 @@ internal static partial class OperatorAnswers
         }
 
         var stopped = rollout?.Stopped is { } reason ? $". {reason}" : "";
-        return $"commit {rollout?.Revision} has not reached {left} of the clusters yet: {rollout?.Summary}{stopped}";
+        return $"{left} {(left == 1 ? "cluster has" : "clusters have")} not received commit {rollout?.Revision} yet: "
+            + $"{rollout?.Summary}{stopped}";
     }
 
     /// <summary>

@@ -87,7 +87,7 @@ internal sealed class OperatorConnection(
         if (held.GetAnnotation(LeaseCalls.PageAnnotation) is not { } page)
         {
             throw new CommandException(
-                $"Cannot query operator {named} ({holder}), because its HTTP server is disabled. Set http.listen in its configuration"
+                $"Cannot query operator {named} ({holder}), because its HTTP server is disabled. To enable the server, set http.listen"
             );
         }
 

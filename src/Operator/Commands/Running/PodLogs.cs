@@ -38,7 +38,7 @@ internal sealed class PodLogs(IKubernetes client, TextWriter output)
     private async Task WriteAsync(V1Pod pod, bool isOnly, CancellationToken cancellationToken)
     {
         await using var stream = await KubernetesQuestion.AskAsync(
-            $"read the logs of pod {pod.Metadata.NamespaceProperty}/{pod.Metadata.Name}",
+            $"read logs from pod {pod.Metadata.NamespaceProperty}/{pod.Metadata.Name}",
             () =>
                 client.CoreV1.ReadNamespacedPodLogAsync(
                     pod.Metadata.Name,

@@ -27,7 +27,7 @@ internal static class ReconcileCommand
         var options = new OperatorOptions();
         var target = new Argument<string?>(Target)
         {
-            Description = "Name of a repository, or of a cluster such as etcd/orders. Defaults to all repositories",
+            Description = "Repository or cluster to reconcile, such as etcd/orders. Defaults to all repositories",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var command = new OperatorCommand(
@@ -38,7 +38,7 @@ internal static class ReconcileCommand
             If you specify a cluster, the operator polls the cluster's repository and retries without waiting for the
             backoff delay. Safety rules, maintenance windows and limits still apply.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the poll found no errors"),
+            OperatorCommand.Exit(ExitCode.Success, "no errors were found"),
             OperatorCommand.Exit(ExitCode.Progressing, "the request is still pending"),
             OperatorCommand.Exit(ExitCode.Blocked, "a manifest is invalid")
         )

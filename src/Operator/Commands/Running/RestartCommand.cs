@@ -16,14 +16,14 @@ internal static class RestartCommand
         var command = new OperatorCommand(
             "restart",
             $"""
-            Restart the pods of a cluster one at a time. As in a rolling update, the operator respects quorum, the
+            Restart a cluster's pods one at a time. As in a rolling update, the operator respects quorum, the
             disruption budget, maintenance windows and limits. Pods created after the request are not restarted.
             To follow the progress, run gitops-operator wait.
 
             To request a restart through Git, set the manifest's {ClusterDocument.RestartAnnotation} annotation to a timestamp.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "acknowledged by the operator"),
-            OperatorCommand.Exit(ExitCode.Progressing, "requested but not acknowledged yet"),
+            OperatorCommand.Exit(ExitCode.Success, "the operator acknowledged the request"),
+            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not acknowledged the request yet"),
             OperatorCommand.Exit(ExitCode.Blocked, "the cluster is suspended or orphaned")
         );
         cluster.AddTo(command);
@@ -44,7 +44,7 @@ internal static class RestartCommand
         var status = await running.ReadAsync(cancellationToken);
         var known =
             status.Clusters?.Find(one => one.Cluster == $"{cluster}")
-            ?? throw new CommandException($"Operator {running.Name} has no cluster {cluster}. Check the name with gitops-operator status");
+            ?? throw new CommandException($"Operator {running.Name} does not manage {cluster}. Check the name with gitops-operator status");
         if (known.Read()?.Phase is ClusterPhase.Suspended or ClusterPhase.Orphaned)
         {
             await Console.Error.WriteLineAsync(

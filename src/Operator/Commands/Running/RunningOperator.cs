@@ -306,13 +306,14 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         var (lease, holder) = await Lease.ReadLeaseAndHolderAsync(cancellationToken);
         var @namespace = LeaseCalls.GetPodNamespace(lease);
         var pods = await KubernetesQuestion.AskAsync(
-            $"list the pods of operator {named}",
+            $"list the pods for operator {named}",
             () => Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken)
         );
         if (pods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.PodOf(holder)) is not { } active)
         {
             throw new CommandException(
-                $"Cannot find a pod for operator {named} ({holder}) in namespace {@namespace}. Check the logs on the host where it runs"
+                $"Cannot find a pod for operator {named} ({holder}) in namespace {@namespace}. "
+                    + "If the operator runs outside Kubernetes, check the logs on its host"
             );
         }
 

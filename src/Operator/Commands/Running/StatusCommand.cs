@@ -19,14 +19,14 @@ internal static class StatusCommand
     public static Command Create()
     {
         var options = new OperatorOptions();
-        var cluster = new ClusterArgument("Defaults to a table of all clusters");
+        var cluster = new ClusterArgument("If omitted, all clusters are listed in a table");
         var output = new Option<string>("--output", "-o")
         {
             Description = "Output format: text, json, yaml",
             DefaultValueFactory = _ => "text",
         };
         output.AcceptOnlyFromAmong("text", "json", "yaml");
-        var watch = new Option<bool>("--watch", "-w") { Description = "Watch for changes and print a line for each change" };
+        var watch = new Option<bool>("--watch", "-w") { Description = "Keep watching and print a line for each change" };
         var warnings = new Option<bool>("--warnings") { Description = "Print each warning in full instead of a count" };
         var timeout = TimeoutOption.CreateForAnswer();
         var color = new ColorOption();
@@ -34,7 +34,7 @@ internal static class StatusCommand
             "status",
             """
             Show the status of clusters as reported by the running operator. Errors and blockers are listed first.
-            Warnings are only counted, unless you specify --warnings.
+            Warnings are shown as a count unless you specify --warnings.
 
             For a single cluster, the output includes the phase and its duration, the current step or blocker, members,
             backups, drift and recent events. In a narrow terminal, long table cells are truncated and some columns may
@@ -43,8 +43,8 @@ internal static class StatusCommand
             If the operator does not respond, the command exits with code 2. Text output then shows the last status that
             the operator wrote to its custom resources, and the age of that status.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "success"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not read every repository yet")
+            OperatorCommand.Exit(ExitCode.Success, "the status was printed"),
+            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not finished reading all repositories")
         )
         {
             output,

@@ -22,7 +22,7 @@ internal static class StatusProblems
         {
             Add($"repository {repository.Name}", repository.Error);
             Add($"repository {repository.Name}", repository.StatusError);
-            Add($"rollout of {repository.Name} stopped", repository.Rollout?.Stopped);
+            Add($"rollout stopped in repository {repository.Name}", repository.Rollout?.Stopped);
         }
 
         var blocked = status

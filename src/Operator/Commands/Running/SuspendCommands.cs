@@ -22,15 +22,15 @@ internal static class SuspendCommands
     {
         var reason = new Option<string>("--reason")
         {
-            Description = "Reason for the suspension, which is shown in the operator's status",
+            Description = "Reason for the suspension, shown in the operator's status",
             DefaultValueFactory = _ => "",
         };
         return Create(
             "suspend",
             """
             Stop the running operator from making changes until you run the resume command. The operator finishes the
-            current step and continues to observe, plan and report. The request applies to all shards, and you can make
-            it even if the operator is unresponsive.
+            current step and continues to observe, plan and report. The request applies to all shards, and you can run
+            this command even if the operator is unresponsive.
 
             To suspend a single cluster, edit its manifest instead. See docs/git/drift.md#suspend-one-cluster.
             """,
@@ -40,7 +40,7 @@ internal static class SuspendCommands
     }
 
     public static Command Resume() =>
-        Create("resume", "Let the operator make changes again after the suspend command or a manual stop.", null, _ => null);
+        Create("resume", "Let the operator make changes again after it was suspended or stopped manually.", null, _ => null);
 
     /// <param name="value">Returns the value of the annotation, or null to remove the annotation.</param>
     private static OperatorCommand Create(string name, string description, Option? option, Func<ParseResult, string?> value)
@@ -49,8 +49,8 @@ internal static class SuspendCommands
         var command = new OperatorCommand(
             name,
             description,
-            OperatorCommand.Exit(ExitCode.Success, "acknowledged by the operator"),
-            OperatorCommand.Exit(ExitCode.Progressing, "requested but not acknowledged yet")
+            OperatorCommand.Exit(ExitCode.Success, "the operator acknowledged the request"),
+            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not acknowledged the request yet")
         );
         if (option is not null)
         {

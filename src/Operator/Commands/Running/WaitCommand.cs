@@ -36,12 +36,12 @@ internal static class WaitCommand
             Wait until the running operator reports that a cluster matches Git, and show the progress.
 
             If the cluster is blocked, the command keeps waiting, because most blockers are temporary. The command exits
-            immediately if a new commit is required. That is the case if a manifest or rule has an error, an approval is
-            missing, or the cluster is suspended.
+            immediately if a new commit is required. A commit is required if a manifest or rule has an error, an
+            approval is missing, or the cluster is suspended.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "converged"),
-            OperatorCommand.Exit(ExitCode.Progressing, "timed out while progressing"),
-            OperatorCommand.Exit(ExitCode.Blocked, "a new commit is required or the wait timed out while blocked")
+            OperatorCommand.Exit(ExitCode.Success, "the cluster has converged"),
+            OperatorCommand.Exit(ExitCode.Progressing, "the cluster was still progressing at the timeout"),
+            OperatorCommand.Exit(ExitCode.Blocked, "the cluster needs a new commit or was still blocked at the timeout")
         )
         {
             revision,

@@ -295,7 +295,7 @@ internal sealed partial class CustomResourceMirror
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Cluster}: skipping the {Kind} object with this name, because another operator owns it"
+        Message = "{Cluster}: not updating the cluster's {Kind} object, because another operator owns that object"
     )]
     private partial void LogForeign(ClusterKey cluster, string kind);
 }

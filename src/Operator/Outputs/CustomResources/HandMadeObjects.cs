@@ -29,7 +29,7 @@ internal sealed class HandMadeObjects(DocumentKind kind, ImmutableArray<(string 
             .Where(repository => repository.Policy.Allows(kind.Name, @namespace))
             .Select(entry => entry.Place)
             .ToList();
-        return "The operator ignores this object. Clusters are defined by manifests in Git, and objects of this kind only display them. "
+        return "The operator ignores this object. Clusters are defined in Git, and objects of this kind are only a read-only view. "
             + (
                 places.Count > 0
                     ? $"To create this cluster, commit a manifest of kind {kind.Name} with the same name, namespace and spec to "

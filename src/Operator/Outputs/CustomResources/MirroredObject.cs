@@ -136,7 +136,7 @@ internal sealed class MirroredObject(
                     ClusterEventKind.Step,
                     "HandEditReverted",
                     $"{edit.Target} {edit.Path}: reverted from {edit.Live ?? "(unset)"} to {edit.Git ?? "(unset)"} "
-                        + $"(changed by {edit.ChangedBy}). This object only displays the manifest in Git. "
+                        + $"(changed by {edit.ChangedBy}). This object is a read-only view of the manifest in Git. "
                         + "Editing the object does not change the cluster"
                 )
             );

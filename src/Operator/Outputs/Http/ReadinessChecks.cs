@@ -49,7 +49,7 @@ internal sealed class RepositoryCheck(OperatorState state, string repository) : 
     {
         if (!state.Leadership.IsLeader)
         {
-            return HealthCheckResult.Healthy("polled by the active replica");
+            return HealthCheckResult.Healthy("the active replica polls this repository");
         }
 
         return state.Repositories[repository] is { IsPolled: true } polled

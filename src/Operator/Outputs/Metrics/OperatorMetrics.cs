@@ -54,7 +54,7 @@ internal sealed class OperatorMetrics : IDisposable
             "gitops_operator.watch.staleness",
             () => domains.Select(domain => Measure(StalenessOf(domain), ("domain", domain.Domain))),
             "s",
-            "Age of the cached live state when it is too stale for the operator to act on, otherwise 0"
+            "Age of the cached live state if the cache is too stale to act on, otherwise 0"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cache.age",
@@ -78,7 +78,7 @@ internal sealed class OperatorMetrics : IDisposable
             "gitops_operator.repository.revision.info",
             Revisions,
             null,
-            "The revision that is currently applied from the repository. The value is always 1"
+            "The repository's currently applied revision. The value is always 1"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.repository.findings",
@@ -115,7 +115,7 @@ internal sealed class OperatorMetrics : IDisposable
             "Disk space used by the local mirror of the repository"
         );
         _meter.CreateObservableGauge("gitops_operator.cluster.members", Members, null, "Number of cluster members, by health");
-        _meter.CreateObservableGauge("gitops_operator.cluster.drifts", Drifts, null, "Number of live differences from Git");
+        _meter.CreateObservableGauge("gitops_operator.cluster.drifts", Drifts, null, "Number of live fields that differ from Git");
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.certificate.expiry.timestamp",
             () => Certificates(certificate => certificate.Expires),

@@ -59,7 +59,7 @@ internal static class DriftFiles
     /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
     public static string Markdown(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
-        var text = new StringBuilder($"# Drift of {MarkdownText.Escape(cluster.ToString())}\n\n");
+        var text = new StringBuilder($"# Drift in {MarkdownText.Escape(cluster.ToString())}\n\n");
         if (drifts.IsEmpty)
         {
             return text.Append(isConverged ? "Live state matches the desired state.\n" : "No changes were made outside Git.\n").ToString();

@@ -102,7 +102,7 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "http.viewers: cannot read token file {File}, so its tokens cannot be used to access the web UI: {Error}"
+        Message = "http.viewers: cannot read token file {File}, so the web UI does not accept the tokens in that file: {Error}"
     )]
     private partial void LogUnreadable(string file, string error);
 }
