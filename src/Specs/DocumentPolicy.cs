@@ -13,7 +13,7 @@ public sealed record DocumentPolicy
 {
     private const string Option = "repositories.allow";
     private const string ChooseNamespace =
-        "Choose an allowed namespace (only for a new cluster, because an existing cluster would start there without its data)";
+        "Choose an allowed namespace (new clusters only, because an existing cluster's data does not move with it)";
 
     public static readonly DocumentPolicy Everything = new();
 
@@ -203,14 +203,14 @@ public sealed record DocumentPolicy
     {
         var selected = document
             .SelectedNamespaces.Where(named => !Reaches(named.Namespace))
-            .Select(named => (named.Field, named.Namespace, Effect: "No resources are selected from that namespace"));
+            .Select(named => (named.Field, named.Namespace, Effect: "Resources in that namespace are ignored"));
         var scraped = document
             .ScrapedNamespaces.Where(named => !Matches(Namespaces, named.Namespace))
             .Select(named =>
                 (
                     named.Field,
                     named.Namespace,
-                    Effect: "The allow settings do not prevent Prometheus from scraping " + "targets in that namespace"
+                    Effect: "However, Prometheus can still scrape targets in that namespace"
                 )
             );
         return selected
@@ -232,7 +232,7 @@ public sealed record DocumentPolicy
 
         // If the manifest was restored from the operator's state in Kubernetes, Fields is empty.
         var isMissing = document.Fields.ContainsKey("metadata.name") && !document.Fields.ContainsKey("metadata.namespace");
-        return isMissing ? $"namespace {name}, which applies because the field is not set" : $"namespace {name}";
+        return isMissing ? $"namespace {name}, the default when metadata.namespace is not set" : $"namespace {name}";
     }
 
     private static Finding CreateFinding(

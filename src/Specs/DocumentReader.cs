@@ -246,7 +246,7 @@ public sealed class DocumentReader
         if (files.Length > _limits.Files)
         {
             return Error(
-                $"too many YAML files: found {files.Length}, but the limit is {_limits.Files}. " + "Point the operator to a smaller folder",
+                $"too many YAML files: found {files.Length}, but the limit is {_limits.Files}. Point the operator to a smaller folder",
                 DocumentRules.TooManyFiles
             );
         }
@@ -254,7 +254,7 @@ public sealed class DocumentReader
         var bytes = files.Sum(file => (long)file.Content.Length);
         return bytes > _limits.TotalBytes
             ? Error(
-                $"the YAML files total {bytes} bytes, but the limit is {_limits.TotalBytes}. " + "Point the operator to a smaller folder",
+                $"the YAML files add up to {bytes} bytes, but the limit is {_limits.TotalBytes}. Point the operator to a smaller folder",
                 DocumentRules.TooManyBytes
             )
             : null;

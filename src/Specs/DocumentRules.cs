@@ -7,16 +7,16 @@ public static class DocumentRules
 {
     public static readonly Rule TooManyFiles = new(
         "too-many-files",
-        "The followed folder exceeds the limit on YAML files. No file is read."
+        "The watched folder contains too many YAML files, so the operator does not read any of them."
     );
     public static readonly Rule TooManyBytes = new(
         "too-many-bytes",
-        "The total size of the YAML files exceeds the limit. No file is read."
+        "The total size of the YAML files exceeds the limit, so the operator does not read any of them."
     );
-    public static readonly Rule FileName = new("file-name", "A path contains invisible characters, which could be used to forge output.");
+    public static readonly Rule FileName = new("file-name", "A file path contains invisible characters that could spoof output.");
     public static readonly Rule FileSize = new("file-size", "A file exceeds the size limit and is not read.");
     public static readonly Rule TooManyDocuments = new("too-many-documents", "A file or list contains too many manifests and is not read.");
-    public static readonly Rule TooDeep = new("too-deep", "Mappings and lists exceed the nesting limit.");
+    public static readonly Rule TooDeep = new("too-deep", "A manifest has mappings or lists that are nested too deeply.");
     public static readonly Rule TooManyNodes = new("too-many-nodes", "A manifest is too large after its YAML aliases are expanded.");
     public static readonly Rule NotUtf8 = new("not-utf8", "A file is not encoded as UTF-8.");
     public static readonly Rule ControlCharacter = new(
@@ -42,22 +42,22 @@ public static class DocumentRules
     public static readonly Rule YamlTag = new("yaml-tag", "A value has a YAML tag. Tags are not supported.");
     public static readonly Rule YamlKey = new("yaml-key", "A YAML key is empty or is not a scalar.");
     public static readonly Rule DuplicateKey = new("duplicate-key", "A key appears twice in one mapping.");
-    public static readonly Rule NotADocument = new("not-a-document", "A YAML document is not a Kubernetes manifest and is ignored.");
-    public static readonly Rule ApiGroup = new("api-group", "The apiVersion appears to be a mistake for gitops-operator.dev.");
-    public static readonly Rule OtherOperator = new("other-operator", "A manifest belongs to another operator and is ignored.");
+    public static readonly Rule NotADocument = new("not-a-document", "A YAML document is ignored because it is not a Kubernetes manifest.");
+    public static readonly Rule ApiGroup = new("api-group", "The API group in apiVersion is probably meant to be gitops-operator.dev.");
+    public static readonly Rule OtherOperator = new("other-operator", "A manifest is ignored because it is meant for another operator.");
     public static readonly Rule UnknownVersion = new("unknown-version", "The API version is not supported for this kind.");
     public static readonly Rule UnknownKind = new("unknown-kind", "The operator does not recognize the kind in this API group.");
-    public static readonly Rule UnknownField = new("unknown-field", "A field is not defined for this kind.");
+    public static readonly Rule UnknownField = new("unknown-field", "The manifest contains a field that its kind does not support.");
     public static readonly Rule MissingField = new("missing-field", "A required field is missing.");
-    public static readonly Rule WrongType = new("wrong-type", "A value has the wrong type for its field.");
-    public static readonly Rule FieldValue = new("field-value", "A value is not valid for its field.");
+    public static readonly Rule WrongType = new("wrong-type", "A field has a value of the wrong type.");
+    public static readonly Rule FieldValue = new("field-value", "A field has an invalid value.");
     public static readonly Rule AmbiguousValue = new(
         "ambiguous-value",
-        "An unquoted value, such as on or 010, has different meanings in YAML 1.1 and 1.2."
+        "An unquoted value, such as 'on' or '010', has different meanings in YAML 1.1 and 1.2."
     );
     public static readonly Rule Name = new(
         "name",
-        "A name is invalid or causes a collision. Cluster names are DNS labels of up to 40 characters that start with a letter."
+        "A name is invalid or already in use. A cluster name must start with a letter and be a DNS label of at most 40 characters."
     );
     public static readonly Rule Namespace = new("namespace", "The namespace must be a DNS label of at most 63 characters.");
     public static readonly Rule Label = new("label", "Label keys and values must follow the Kubernetes syntax.");
@@ -79,9 +79,9 @@ public static class DocumentRules
     );
     public static readonly Rule QuantityUnit = new(
         "quantity-unit",
-        "A size in bytes is less than 1Ki or has the fractional suffix m, u or n."
+        "The size is probably a typo: it is less than 1Ki, or its suffix (m, u or n) means a fraction of a byte."
     );
-    public static readonly Rule ResourceName = new("resource-name", "A name in resources is not a valid container resource.");
+    public static readonly Rule ResourceName = new("resource-name", "A request or limit refers to an unknown container resource.");
     public static readonly Rule RequestAboveLimit = new(
         "request-above-limit",
         "A resource request exceeds its limit, so Kubernetes would reject the pod."
@@ -92,41 +92,41 @@ public static class DocumentRules
     );
     public static readonly Rule KindNotAllowed = new(
         "kind-not-allowed",
-        "The operator's configuration does not let this repository define the kind."
+        "The operator's configuration does not allow this repository to define resources of this kind."
     );
     public static readonly Rule NamespaceNotAllowed = new(
         "namespace-not-allowed",
-        "The operator's configuration does not let this repository use the namespace."
+        "The operator's configuration does not allow this repository to use this namespace."
     );
     public static readonly Rule DeletionNotAllowed = new(
         "deletion-not-allowed",
-        "The operator's configuration does not let this repository delete volumes."
+        "The operator's configuration does not allow this repository to delete volumes."
     );
     public static readonly Rule ImageNotAllowed = new(
         "image-not-allowed",
-        "The operator's configuration does not let this repository run the image."
+        "The operator's configuration does not allow this repository to use this image."
     );
     public static readonly Rule PrivilegeNotAllowed = new(
         "privilege-not-allowed",
-        "The operator's configuration does not let this repository run pods with privileges on their nodes."
+        "A pod requests a privilege, such as host access, that the operator's configuration does not allow for this repository."
     );
     public static readonly Rule ServiceAccountNotAllowed = new(
         "service-account-not-allowed",
-        "The operator's configuration does not let this repository run pods as the service account."
+        "The operator's configuration does not allow this repository to use this service account."
     );
     public static readonly Rule ImportNotAllowed = new(
         "import-not-allowed",
-        "The operator's configuration does not let this repository import data from the server."
+        "The operator's configuration does not allow this repository to import data from this server."
     );
     public static readonly Rule ServiceNotAllowed = new(
         "service-not-allowed",
-        "The operator's configuration does not let this repository expose clusters with this kind of Service."
+        "The operator's configuration does not allow this repository to expose clusters with this type of Service."
     );
     public static readonly Rule ReaderFailed = new(
         "reader-failed",
         "An internal error occurred while reading a manifest. Other manifests are still read."
     );
-    public static readonly Rule MoreFindings = new("more-findings", "A manifest has more errors and warnings than the operator displays.");
+    public static readonly Rule MoreFindings = new("more-findings", "A manifest has too many errors and warnings to display them all.");
 
     public static readonly ImmutableArray<Rule> All =
     [

@@ -44,7 +44,7 @@ public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan ma
         {
             if (!_failing)
             {
-                logger.LogWarning("The API server does not respond: {Reason}", error.Message);
+                logger.LogWarning("The API server is not responding: {Reason}", error.Message);
             }
 
             _failing = true;

@@ -258,7 +258,7 @@ public sealed partial class Reflector<T>(
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Collection}: waiting for permission to list and watch these objects: {Reason}. "
-            + "Run `gitops-operator check` to find the file that grants the permission"
+            + "Run `gitops-operator check` to find out which RBAC manifest to apply"
     )]
     private partial void LogForbidden(ApiCollection collection, string reason);
 }

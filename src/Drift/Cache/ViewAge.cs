@@ -5,7 +5,7 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed record ViewAge(string Kind, TimeSpan Age, string? Reason)
 {
     public override string ToString() =>
-        $"the {Kind} cache may be {Age.TotalSeconds:0} s out of date: {Reason ?? "the API server does not respond"}";
+        $"the {Kind} cache may be {Age.TotalSeconds:0} s out of date: {Reason ?? "the API server is not responding"}";
 }
 
 /// <summary>Thrown when the API server has been unresponsive for so long that the cache is too old to use for decisions.</summary>

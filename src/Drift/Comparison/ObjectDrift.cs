@@ -15,7 +15,8 @@ namespace GitOpsOperator.Drift.Comparison;
 public static class ObjectDrift
 {
     private const string OlderRenderingAction =
-        "another operator version created this value. It is updated with the next change in Git, or now if the rollout policy is Always";
+        "set by a different operator version. The value is updated with the next change in Git, "
+        + "or immediately if the rollout policy is Always";
 
     /// <summary>The annotation that <c>kubectl rollout restart</c> adds to a pod template.</summary>
     private const string KubectlRestart = "kubectl.kubernetes.io/restartedAt";
@@ -259,13 +260,13 @@ public static class ObjectDrift
             {
                 Reverts = true,
                 RevertsByPatch = true,
-                Action = "only this field is reverted. The rest of the object waits for a pending change",
+                Action = "only this field is reverted. The rest of the object is updated later, with the pending change",
             };
         }
 
         return drift.Fact with
         {
-            Action = "reverted when the operator next applies the whole object",
+            Action = "will be reverted the next time the operator applies the whole object",
         };
     }
 

@@ -180,11 +180,11 @@ public static partial class ConfigurationTool
             process.Refresh();
             if (process.TotalProcessorTime > limits.ProcessorTime)
             {
-                return $"validation needs more than {limits.ProcessorTime.TotalSeconds} s of CPU time. Simplify the expressions";
+                return $"validation needs more than {limits.ProcessorTime.TotalSeconds} s of CPU time. Simplify the configuration";
             }
 
             return process.WorkingSet64 > limits.Memory
-                ? $"validation needs more than {limits.Memory >> 20} MiB of memory. Simplify the expressions"
+                ? $"validation needs more than {limits.Memory >> 20} MiB of memory. Simplify the configuration"
                 : null;
         }
         catch (Exception e) when (e is InvalidOperationException or Win32Exception)

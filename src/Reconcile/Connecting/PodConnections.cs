@@ -135,7 +135,7 @@ public sealed class PodConnections : IDisposable
     public string? NoteOnSilent(IReadOnlyCollection<string> members) =>
         members.Count == 0 || _forwarded.IsEmpty
             ? null
-            : $"{string.Join(", ", members)} {(members.Count == 1 ? "does" : "do")} not respond to requests forwarded through "
+            : $"{string.Join(", ", members)} {(members.Count == 1 ? "is" : "are")} not responding to requests forwarded through "
                 + "the API server";
 
     public void Dispose()

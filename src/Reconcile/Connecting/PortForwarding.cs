@@ -98,7 +98,7 @@ internal sealed class PortForwardException(string reason, string remedy, bool is
                 isOfPod: false,
                 inner
             ),
-            HttpStatusCode.NotFound => new($"pod {pod} does not exist", "Run the command again", isOfPod: true, inner),
+            HttpStatusCode.NotFound => new($"pod {pod} does not exist", "Try again when the pod is running", isOfPod: true, inner),
             >= HttpStatusCode.InternalServerError => new(
                 $"the API server cannot reach the kubelet for pod {pod} (HTTP {(int)code})",
                 "Check that the pod's node is ready (kubectl get nodes) and that kubectl port-forward works",

@@ -61,7 +61,8 @@ public static class ReconcileBlockers
     /// under a previous <c>operatorId</c>.
     /// </summary>
     public const string ForeignObjectsRemediation =
-        "Do not delete running workloads. If you changed operatorId, restore its previous value in the operator's configuration. "
+        "Do not delete the objects, because they may be in use. "
+        + "If you changed operatorId, restore its previous value in the operator's configuration. "
         + "If another operator manages the objects, remove this manifest from Git. Otherwise, choose a different metadata.name";
 
     /// <summary>Another operator still manages StatefulSets with this cluster's name.</summary>
@@ -124,13 +125,13 @@ public static class ReconcileBlockers
         }
 
         var effect = violations.Cluster is null
-            ? "the operator cannot replace lost members or StatefulSets, or create other pods from that manifest"
+            ? "the operator cannot replace lost members, recreate StatefulSets or create any other pods from that manifest"
             : "the operator cannot repair or create any objects for this cluster";
         return held with
         {
             Remediation =
-                $"{held.Remediation}. The repository's allow settings forbid {violation.Field} in the last accepted "
-                + $"manifest, so {effect}",
+                $"{held.Remediation}. In the last accepted manifest, {violation.Field} violates the repository's "
+                + $"allow settings, so {effect}",
         };
     }
 
@@ -141,8 +142,9 @@ public static class ReconcileBlockers
     public static Blocker NotAllowed(string what, Finding violation) =>
         new(
             AcceptedNotAllowed,
-            $"{what} is not allowed for the last accepted manifest: {violation.Field}: {violation.Message}",
+            $"{what} is blocked, because the last accepted manifest violates the repository's allow settings: "
+            + $"{violation.Field}: {violation.Message}",
             "Commit a manifest that the repository's allow settings permit, or change those settings in the operator's configuration. "
-                + "Until then, running workloads are not changed"
+                + "Until then, the operator does not change running workloads"
         );
 }

@@ -40,5 +40,5 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
     }
 
     private static string NotInForce(Blocker newer) =>
-        $"\n\nPending change\n  the latest change in Git is not applied: {newer.Reason}\n  to unblock: {newer.Remediation}";
+        $"\n\nPending change\n  the latest change in Git has not been applied: {newer.Reason}\n  to unblock: {newer.Remediation}";
 }

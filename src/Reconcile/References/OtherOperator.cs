@@ -92,9 +92,10 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
             _ => new(
                 ReconcileBlockers.OtherOperatorActive,
                 $"{Name} still manages {made}, because {Kind} {@namespace}/{name} is not paused",
-                $"To migrate the cluster to this operator, pause that resource instead of deleting it: kubectl -n {@namespace} patch "
+                $"To migrate the cluster to this operator, pause the {Kind} resource (do not delete it): kubectl -n {@namespace} patch "
                     + $"{Kind.ToLowerInvariant()} {name} --type merge -p "
-                    + "'{\"spec\":{\"paused\":true}}'. If a tool such as Helm applies the resource, also set paused: true in that tool"
+                    + "'{\"spec\":{\"paused\":true}}'. "
+                    + "If a tool such as Helm applies the resource, also set paused: true in that tool's configuration"
             ),
         };
 
@@ -111,12 +112,12 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
                 ReconcileBlockers.ReplicaUnreachable,
                 $"cannot query {replica}, because its HTTPS certificate cannot be verified: {certificate} is missing, "
                     + "or the operator does not have permission to read it",
-                "Store the certificate in that location, or grant the operator permission to read it"
+                "Add the certificate if it is missing, or grant the operator permission to read it"
             )
             : new(
                 ReconcileBlockers.ReplicaUnreachable,
                 $"{replica} is ready but does not respond to the operator at {address}",
-                $"Make sure that the operator can reach port {port} of the pods. A NetworkPolicy may be blocking the connection"
+                $"Make sure that the operator can reach the pods on port {port}. A NetworkPolicy may be blocking the connection"
             );
 
     /// <summary>

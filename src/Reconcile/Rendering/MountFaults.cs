@@ -54,7 +54,7 @@ public sealed class MountFaults(FindingList findings, SpecNode spec, string[] co
                     at,
                     at.Location,
                     $"{field}.name",
-                    $"the pod has no volume {Shown.Quoted(name)}. Add the volume to spec.volumes, or use an existing volume",
+                    $"the pod has no volume named {Shown.Quoted(name)}. Add the volume to spec.volumes, or use an existing volume",
                     DocumentRules.FieldValue
                 );
             }

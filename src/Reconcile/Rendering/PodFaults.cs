@@ -22,7 +22,7 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
 
     private static readonly string[] OfUpstream = ["config-reloader", "init-config-reloader", "thanos-sidecar"];
 
-    private const string Label = "Use at most 63 lowercase letters, digits and hyphens, and start and end with a letter or digit";
+    private const string Label = "Use at most 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit";
 
     /// <param name="read">The same spec with the API server's defaults applied.</param>
     public void Check(Fields spec, SpecNode read)
@@ -129,7 +129,7 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
                 spec.Findings.Warn(
                     at.Location,
                     path,
-                    $"has no effect, because the pod has no {name} container. Remove this entry",
+                    $"this entry has no effect, because the pod has no {name} container. Remove the entry",
                     withoutEffect
                 );
             }

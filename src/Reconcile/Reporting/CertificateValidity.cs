@@ -25,7 +25,7 @@ public static class CertificateValidity
                 true,
                 "Renewed",
                 $"Certificates are valid until {expires} UTC ({first.Name}). The operator renews them automatically. "
-                    + "If the operator is not running and the certificates expire, connections between members and from clients fail"
+                    + "If they expire while the operator is down, peer and client connections will fail"
             ),
         ];
     }

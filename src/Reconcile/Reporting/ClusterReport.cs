@@ -102,8 +102,8 @@ public sealed record ClusterReport
             }
 
             return Phase == ClusterPhase.Progressing
-                ? "The operator continues automatically. If the current step reports a missing object or a rejected request, "
-                    + "fix that problem"
+                ? "The operator continues automatically. You only need to intervene if the current step reports "
+                + "a missing object or a rejected request"
                 : null;
         }
     }
@@ -195,7 +195,7 @@ public sealed record ClusterReport
             Phase = ClusterPhase.Orphaned,
             Summary = certificates.IsEmpty
                 ? "orphaned: still running, but no longer managed"
-                : "orphaned: still running, but the operator only renews its certificates",
+                : "orphaned: still running, but no longer managed except for certificate renewal",
             Certificates = certificates,
             Conditions =
             [
@@ -203,8 +203,8 @@ public sealed record ClusterReport
                     "Accepted",
                     false,
                     "Orphaned",
-                    "The manifest was removed from Git. Restore the manifest, "
-                        + "and the operator resumes managing the cluster in its current state"
+                    "The manifest was removed from Git. If you restore the manifest, "
+                    + "the operator resumes managing the cluster from its current state"
                 ),
                 .. CertificateValidity.ConditionsOf(certificates),
             ],
@@ -289,7 +289,7 @@ public sealed record ClusterReport
     /// <param name="paused">The reason why all changes to the cluster are paused, or null if they are not paused.</param>
     public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? paused)
     {
-        var why = paused ?? (mode == DriftMode.Report ? "not corrected, because the drift mode is report" : null);
+        var why = paused ?? (mode == DriftMode.Report ? "not corrected, because the drift mode is set to report" : null);
         return why is null
             ? entries
             :

@@ -99,7 +99,7 @@ public static class CustomResourceRenderer
         {
             ["observedGeneration"] = live.Metadata.Generation ?? 0,
             ["phase"] = "Unmanaged",
-            ["summary"] = "created manually, so the operator does not create a cluster for it",
+            ["summary"] = "ignored, because this resource was created manually and is not defined in Git",
             ["conditions"] = new JsonArray(Shown(new("Ready", false, "NotFromGit", message), live, now)),
         };
 

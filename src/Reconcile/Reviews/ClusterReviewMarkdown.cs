@@ -285,16 +285,18 @@ internal static class ClusterReviewMarkdown
                 "After the merge, the cluster keeps running and keeps its data, but the operator no longer manages it. "
                     + "To keep the cluster managed, restore the manifest.",
             { Error: { } error } => $"Cannot read the live state: {Escape(error, 500)}. The operator retries automatically.",
-            { Plan: null } => "To get a plan, a user who is allowed to view the live state must push the branch to this repository.",
+            { Plan: null } => "A plan is shown only if the branch is pushed to this repository by a user who may view the live state.",
             { NeedsApproval: true, Plan.Stop: { } stop } =>
                 $"Without an approval, this change will not be applied. {Escape(stop.Remediation)}.",
             { Plan: { Verdict: PlanVerdict.Refused, Stop: { } stop } } =>
                 $"Do not merge this change in its current form. {Escape(stop.Remediation)}.",
             { Plan: { Verdict: PlanVerdict.Waits, Stop: { } stop } } =>
                 $"If you merge now, the operator runs only the steps shown and then waits. {Escape(stop.Remediation)}.",
-            { CannotBeUndone: true } => "Review the irreversible steps, because merging approves them. After the merge, "
+            { CannotBeUndone: true } => "Review the irreversible steps carefully, because merging this pull request approves them. "
+            + "After the merge, "
                 + "the operator recomputes the plan from the live state and runs one step at a time.",
-            { Plan.Verdict: PlanVerdict.NothingToDo } => "You can merge. The cluster needs no changes.",
-            _ => "Merge to apply the change. The operator then recomputes the plan from the live state and runs one step at a time.",
+            { Plan.Verdict: PlanVerdict.NothingToDo } => "You can merge this pull request. The cluster needs no changes.",
+            _ => "To apply the change, merge this pull request. "
+            + "The operator then recomputes the plan from the live state and runs one step at a time.",
         };
 }

@@ -52,11 +52,11 @@ public static class PlanReview
             (!reviewed.LosesData && now.LosesData, "data would be permanently deleted"),
             (
                 now.Tolerates < reviewed.Tolerates,
-                $"the number of tolerated member failures would drop to {now.Tolerates} instead of {reviewed.Tolerates}"
+                $"the cluster would tolerate {ReviewMessages.Count(now.Tolerates ?? 0, "member failure")} instead of {reviewed.Tolerates}"
             ),
-            (now.Remove > reviewed.Remove, $"{now.Remove} to remove instead of {reviewed.Remove}"),
-            (now.Replace > reviewed.Replace, $"{now.Replace} to replace instead of {reviewed.Replace}"),
-            (now.Restart > reviewed.Restart, $"{now.Restart} to restart instead of {reviewed.Restart}"),
+            (now.Remove > reviewed.Remove, $"{ReviewMessages.Count(now.Remove, "removal")} instead of {reviewed.Remove}"),
+            (now.Replace > reviewed.Replace, $"{ReviewMessages.Count(now.Replace, "replacement")} instead of {reviewed.Replace}"),
+            (now.Restart > reviewed.Restart, $"{ReviewMessages.Count(now.Restart, "restart")} instead of {reviewed.Restart}"),
             (
                 now.Irreversible > reviewed.Irreversible,
                 $"{ReviewMessages.Count(now.Irreversible, "irreversible step")} instead of {reviewed.Irreversible}"
@@ -70,9 +70,9 @@ public static class PlanReview
     public static Blocker Blocks(ReviewedPlan reviewed, string worse) =>
         new(
             ReconcileBlockers.WorseThanReviewed,
-            $"the change is not applied, because the current plan is riskier than the plan reviewed in {reviewed.ReviewedIn}: {worse}",
-            "The operator resumes automatically when the plan is as safe as the reviewed plan. To proceed sooner, "
-                + "commit another change to the manifest. The new commit is evaluated separately"
+            $"the change is on hold, because the current plan is riskier than the plan reviewed in {reviewed.ReviewedIn}: {worse}",
+            "The operator resumes automatically when these additional risks no longer apply. To proceed sooner, "
+            + "commit another change to the manifest. The earlier review does not apply to the new commit"
         );
 
     private static bool Completes(PlanForecast plan) => plan.Verdict is PlanVerdict.NothingToDo or PlanVerdict.Changes;

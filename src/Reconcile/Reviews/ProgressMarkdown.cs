@@ -76,7 +76,7 @@ public static class ProgressMarkdown
     {
         var blocker = cluster.Blocker!;
         return $"\n**{Escape(cluster.Cluster.ToString())}** "
-            + $"{(cluster.WorseThanReviewed ? "is waiting because the plan is now riskier than the reviewed plan" : "is waiting")} "
+            + $"{(cluster.WorseThanReviewed ? "is waiting because the plan has become riskier since the review" : "is waiting")} "
             + $"[{blocker.Rule}]: {Escape(blocker.Reason, 600)}. Remediation: {Escape(blocker.Remediation, 600)}.\n";
     }
 

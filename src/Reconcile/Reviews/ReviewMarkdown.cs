@@ -81,11 +81,11 @@ public static class ReviewMarkdown
         var withoutDetails = Count(byGravity[details..]);
         text.Append(
             rows < byGravity.Length
-                ? $"\nA comment is limited to {longest} characters, so the table omits {withoutRow} of {all} changed clusters, "
-                    + $"and details are omitted for {withoutDetails}. "
+                ? $"\nA comment is limited to {longest} characters, so the table omits {withoutRow} of {all} changed clusters. "
+                + $"Details are omitted for {withoutDetails} of the {all} clusters. "
                 : $"\nA comment is limited to {longest} characters, so details are omitted for {withoutDetails} of {all} clusters. "
         );
-        text.Append("The riskiest changes are shown. Run `gitops-operator plan --revision` to see all changes.\n");
+        text.Append("Only the riskiest changes are shown. Run `gitops-operator plan --revision` to see all changes.\n");
     }
 
     private static int Count(AlikeClusters[] alike) => alike.Sum(clusters => 1 + clusters.Others.Length);

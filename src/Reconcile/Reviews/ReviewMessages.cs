@@ -48,7 +48,7 @@ public static class ReviewMessages
     private static string Blocker(ReviewBlocker blocker) =>
         blocker.By.Kind == ProposalBlockers.MergeConflict
             ? $"Conflict: cannot merge, because both branches changed {Files(blocker.Places)}"
-            : "Unreadable: cannot read the result of the merge";
+            : "Unreadable: cannot load the merged files";
 
     /// <summary>Summarizes the files in one line, because a commit status cannot display a list.</summary>
     private static string Files(ImmutableArray<string> places) =>

@@ -26,7 +26,7 @@ internal static class RiskMessages
         var deleted = plan.Steps.Where(step => step.Risk == RiskClass.Data).Select(step => step.Subject).Distinct().ToArray();
         string[] words =
         [
-            .. deleted.Length > 0 ? [$"**deletes** the data of {Named(deleted)}"] : Array.Empty<string>(),
+            .. deleted.Length > 0 ? [$"**deletes** the data for {Named(deleted)}"] : Array.Empty<string>(),
             .. plan.Steps.Any(step => !step.Reversible && step.Risk != RiskClass.Data) ? ["**cannot be undone**"] : Array.Empty<string>(),
             .. plan
                 .Steps.Where(step => step.Risk == RiskClass.Outage)

@@ -72,7 +72,7 @@ public sealed class AddedArguments(ProgramFlags flags, IReadOnlyDictionary<strin
             }
             else if (flag != name)
             {
-                findings.Warn(at.Location, field, $"{Shown.Quoted(name)} includes a value. Move the value to the value field", rule);
+                findings.Warn(at.Location, field, $"{Shown.Quoted(name)} includes a value. Use separate name and value fields", rule);
             }
         }
 
@@ -99,7 +99,7 @@ public sealed class AddedArguments(ProgramFlags flags, IReadOnlyDictionary<strin
         var name = flags.NameOf(argument);
         if (flags.TypeOf(name) == "end")
         {
-            return $"--{argument} makes {flags.Program} print output and exit. Remove the flag";
+            return $"--{argument} makes {flags.Program} exit instead of starting the server. Remove the flag";
         }
 
         if (FaultOfMode(name) is { } fault)

@@ -13,7 +13,7 @@ public static class ImageParts
     {
         var end = path.LastIndexOf('.') + 1;
         return Names.Contains(path[end..])
-            ? "is ignored, so the pods may run a different image than you intended. "
+            ? "this field is ignored, so the pods may run a different image than you intended. "
                 + $"Set the full image reference in {path[..end]}image, such as "
                 + "registry.example.com/name:v1.2.3"
             : null;

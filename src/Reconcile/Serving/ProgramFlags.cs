@@ -90,7 +90,7 @@ public sealed partial class ProgramFlags
             return RefusedValue(argument, flag, hasValue);
         }
 
-        return $"unknown flag --{argument}. {Program} {Newest.Major}.{Newest.Minor} and all earlier releases fail to start with this flag. "
+        return $"unknown flag --{argument}. {Program} {Newest.Major}.{Newest.Minor} and earlier would fail to start with this flag. "
             + Hint(argument, flag => flag.Last == Newest);
     }
 
@@ -101,7 +101,7 @@ public sealed partial class ProgramFlags
         {
             "boolean" when hasValue =>
                 $"--{argument} does not accept a value, so {Program} would fail to start. Remove the value{negation}",
-            "text" or "list" when !hasValue => $"--{argument} requires a value, so {Program} would fail to start. Set the value field",
+            "text" or "list" when !hasValue => $"--{argument} has no value, so {Program} would fail to start. Set the value field",
             _ => null,
         };
     }

@@ -89,7 +89,7 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
         var hasKey = IsGiven("keySecret") || IsGiven("keyFile");
         if (!hasCertificate && IsGiven("keySecret"))
         {
-            Error("keySecret", "the private key has no certificate. Set cert: {secret: {name: …, key: …}}");
+            Error("keySecret", "a private key is set without a certificate. Set cert: {secret: {name: …, key: …}}");
         }
         else if (!hasCertificate)
         {
@@ -97,7 +97,7 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
         }
         else if (!hasKey && IsGiven("cert"))
         {
-            Error("cert", "the certificate has no private key. Set keySecret: {name: …, key: …}");
+            Error("cert", "a certificate is set without a private key. Set keySecret: {name: …, key: …}");
         }
         else if (!hasKey)
         {
@@ -121,7 +121,7 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
             Error(
                 "clientAuthType",
                 $"{type} rejects the kubelet's probes, which have no client certificate, so the pods would never become ready. "
-                    + "Use VerifyClientCertIfGiven, and block clients that have no certificate with a sidecar proxy or a NetworkPolicy"
+                    + "Use VerifyClientCertIfGiven. To block clients without a certificate, add a sidecar proxy or a NetworkPolicy"
             );
         }
         else if (type.Length > 0 && !Optional.Contains(type) && !Required.Contains(type))
@@ -133,7 +133,7 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
         {
             Error(
                 "clientAuthType",
-                $"must enable client authentication if a client CA is set, or {program.Name} fails to start. Use "
+                $"a client CA is set but client authentication is disabled, so {program.Name} would fail to start. Use "
                     + (program.IsProbed ? "VerifyClientCertIfGiven" : "RequireAndVerifyClientCert")
             );
         }

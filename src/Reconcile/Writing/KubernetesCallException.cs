@@ -38,7 +38,6 @@ public sealed class KubernetesCallException(string what, HttpOperationException 
 /// </summary>
 public sealed class ForeignObjectException(string kind, ObjectKey key)
     : Exception(
-        $"{kind}/{key} exists and is not managed by this operator, so the operator does "
-            + "not modify it. "
+        $"{kind}/{key} already exists but is not managed by this operator, so it will not be modified. "
             + ReconcileBlockers.ForeignObjectsRemediation
     );

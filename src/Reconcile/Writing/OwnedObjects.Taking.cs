@@ -43,7 +43,7 @@ public sealed partial class OwnedObjects
         async Task LabelAsync()
         {
             var pods = await CallAsync(
-                $"list the pods of {kind.Kind}/{set}",
+                $"list the pods for {kind.Kind}/{set}",
                 () => client.CoreV1.ListNamespacedPodAsync(set.Namespace, labelSelector: selector, cancellationToken: cancellationToken)
             );
             foreach (var pod in pods.Items.Where(pod => labels.Any(label => pod.GetLabel(label.Key) != label.Value)))

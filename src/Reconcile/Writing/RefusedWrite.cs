@@ -10,20 +10,20 @@ namespace GitOpsOperator.Reconcile.Writing;
 public static class RefusedWrite
 {
     private const string GiveTheRight =
-        "Grant the missing permission to the user in the error message, or change the quota or policy that the message names. "
-        + "The operator retries automatically. To list missing permissions and how to grant them, "
-        + "run gitops-operator check --config FILE --service-account NAMESPACE/NAME with the operator's configuration and service "
-        + "account. A missing namespace causes the same error, so make sure that the namespace exists";
+        "Make sure that the namespace exists. Then grant the permission, or adjust the quota or policy, named in the error. "
+        + "The operator retries automatically. To see which permissions are missing and how to grant them, "
+        + "run `gitops-operator check --config FILE --service-account NAMESPACE/NAME` with the operator's configuration file "
+        + "and service account";
 
     private const string DoAsThePolicySays =
-        "Follow the instructions in the message from the admission policy or webhook, or commit a compliant manifest. "
+        "Follow the instructions from the admission policy or webhook, or commit a manifest that passes its checks. "
         + "The operator retries automatically";
 
     /// <summary>The text with which <see cref="OwnedObjects.GrowClaimAsync"/> starts to describe its request in error messages.</summary>
     internal const string EnlargeClaim = "expand PersistentVolumeClaim/";
 
     private const string GiveAnotherVolume =
-        "Restore the previous volume size, or set allowVolumeExpansion: true on the StorageClass if its volumes can be expanded. "
+        "Revert to the previous volume size, or set allowVolumeExpansion: true on the StorageClass if it supports expansion. "
         + "The operator retries automatically";
 
     private const string CorrectTheField = "Correct the rejected field in the manifest. The operator retries automatically";

@@ -84,13 +84,13 @@ public static class PodPrivileges
         new("hostNamespaces", "access to the node's network, process or IPC namespace"),
         new("hostPath", "access to a directory on the node"),
         new("hostPorts", "a port on the node"),
-        new("hostProbes", "a probe or hook that the kubelet sends to an arbitrary host"),
+        new("hostProbes", "a probe or lifecycle hook that makes the kubelet connect to an arbitrary host"),
         new("privileged", "full root access to the node"),
         new("procMount", "an unmasked /proc file system"),
         new("seLinux", "a custom SELinux type, user or role"),
         new("seccomp", "an exemption from the container runtime's seccomp profile"),
         new("sysctls", "changes to the node's kernel settings"),
-        new("systemPriority", "a system priority that can preempt any other pod"),
+        new("systemPriority", "a system priority class, which lets the pod preempt other pods"),
     ]);
 
     /// <summary>Returns the privileges that a partial PodSpec requests.</summary>

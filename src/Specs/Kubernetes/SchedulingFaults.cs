@@ -107,7 +107,7 @@ internal static class SchedulingFaults
             field,
             value,
             $"invalid label value {Shown.Quoted(value.TextOf()!)}. Use at most 63 letters, digits, '-', '_' and '.', "
-                + "and start and end with a letter or digit",
+                + "starting and ending with a letter or digit",
             DocumentRules.FieldValue
         );
 
@@ -141,7 +141,7 @@ internal static class SchedulingFaults
             .Select(item => new StructureFault(
                 "except",
                 item,
-                $"{Shown.Quoted(item.TextOf()!)} must be a smaller range within {cidr}",
+                $"{Shown.Quoted(item.TextOf()!)} must be a strict subset of {cidr}",
                 DocumentRules.FieldValue
             ));
     }

@@ -19,7 +19,7 @@ internal static partial class SecurityContextFaults
                 "runAsUserName",
                 WindowsUser().IsMatch,
                 "Windows user",
-                @"use USER or DOMAIN\USER, with at most 104 characters and no special characters in USER"
+                @"use USER or DOMAIN\USER, where USER has at most 104 characters and no special characters"
             ),
         ];
 

@@ -17,7 +17,7 @@ internal static class StructureFaults
             "Container" when path.Contains("podTemplate.spec.initContainers", StringComparison.Ordinal) => OfInitContainer(structure),
             _ when structure["dnsPolicy"].TextOf() == "None" && !((structure["dnsConfig"] as YamlMapping)?["nameservers"]).HasItems() =>
             [
-                StructureFault.Value(structure, "dnsPolicy", "the policy None requires at least one DNS server in dnsConfig.nameservers"),
+                StructureFault.Value(structure, "dnsPolicy", "dnsPolicy: None requires at least one DNS server in dnsConfig.nameservers"),
             ],
             _ => SchedulingFaults.Find(type, structure, path) ?? VolumeFaults.Find(type, structure, path),
         };
@@ -75,7 +75,7 @@ internal static class StructureFaults
             .Kubernetes.GetFields(type)
             .Where(field => field.IsRequired && (source[field.Name].TextOf() is "" || source[field.Name] is YamlSequence { Items: [] }))
             .Select(field =>
-                StructureFault.Missing(source, field.Name, "Kubernetes treats an empty value as missing, so set a non-empty value")
+                StructureFault.Missing(source, field.Name, "set a non-empty value, because Kubernetes treats an empty value as missing")
             );
 
     private static IEnumerable<StructureFault> OfResources(YamlMapping resources)
@@ -120,7 +120,7 @@ internal static class StructureFaults
             yield return StructureFault.Missing(
                 container,
                 "image",
-                "specify an image, because the operator has no container with this name to patch"
+                "specify an image, because this entry adds a new container instead of patching an existing one"
             );
         }
 
@@ -131,7 +131,7 @@ internal static class StructureFaults
                 yield return StructureFault.Value(
                     container,
                     probe,
-                    "is allowed only for an init container that keeps running. Set restartPolicy: Always"
+                    "an init container can use this field only if it runs as a sidecar. Set restartPolicy: Always"
                 );
             }
         }

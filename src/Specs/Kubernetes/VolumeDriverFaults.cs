@@ -8,7 +8,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static partial class VolumeDriverFaults
 {
     private const string IscsiNameFix =
-        "use iqn.YYYY-MM.DOMAIN:NAME, eui. followed by 16 letters or digits, or naa. followed by 32 letters or digits";
+        "use iqn.YYYY-MM.DOMAIN:NAME, eui.ID (16 letters or digits) or naa.ID (32 letters or digits)";
 
     public static IEnumerable<StructureFault> Find(string type, YamlMapping source) =>
         type switch
@@ -64,7 +64,7 @@ internal static partial class VolumeDriverFaults
         var byTarget = volume["targetWWNs"].HasItems();
         if (byTarget == volume["wwids"].HasItems())
         {
-            return [StructureFault.Value(volume, "targetWWNs", "set either targetWWNs and lun, or wwids, but not both")];
+            return [StructureFault.Value(volume, "targetWWNs", "set either targetWWNs (with lun) or wwids, but not both")];
         }
 
         if (!byTarget)
@@ -84,7 +84,7 @@ internal static partial class VolumeDriverFaults
             .Select(option => new StructureFault(
                 "options",
                 option.Key,
-                $"invalid option {Shown.Quoted(option.Key.Text)}: Kubernetes reserves kubernetes.io and k8s.io. Remove the option",
+                $"invalid option {Shown.Quoted(option.Key.Text)}: the prefixes kubernetes.io and k8s.io are reserved. Remove the option",
                 DocumentRules.FieldValue
             ));
 
@@ -106,7 +106,7 @@ internal static partial class VolumeDriverFaults
         if (usesChap && iscsi["secretRef"] is not YamlMapping)
         {
             faults.Add(
-                StructureFault.Missing(iscsi, "secretRef", "CHAP authentication needs credentials, so name the Secret that contains them")
+                StructureFault.Missing(iscsi, "secretRef", "specify the Secret that contains the credentials for CHAP authentication")
             );
         }
 

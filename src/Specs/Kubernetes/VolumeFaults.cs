@@ -7,7 +7,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <summary>Validates volumes and PVC templates as the API server does.</summary>
 internal static class VolumeFaults
 {
-    public const string DnsLabelFix = "use at most 63 lowercase letters, digits and hyphens, and start and end with a letter or digit";
+    public const string DnsLabelFix = "use at most 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit";
 
     private const int LongestIscsiInterface = 64;
 
@@ -65,8 +65,8 @@ internal static class VolumeFaults
             yield return StructureFault.Value(
                 volume,
                 "name",
-                $"too long: if iscsi.initiatorName is set, NAME:TARGETPORTAL can have at most {LongestIscsiInterface} characters. "
-                    + "Shorten the volume name"
+                "the volume name is too long. If iscsi.initiatorName is set, the name and the target portal (NAME:TARGETPORTAL) "
+                + $"must not exceed {LongestIscsiInterface} characters in total"
             );
         }
     }
@@ -115,7 +115,7 @@ internal static class VolumeFaults
             yield return StructureFault.Value(
                 metadata,
                 field,
-                "cannot be set, because Kubernetes derives it from the pod. Remove the field"
+                "cannot be set, because Kubernetes derives the value from the pod. Remove the field"
             );
         }
 
@@ -126,7 +126,7 @@ internal static class VolumeFaults
                 yield return new(
                     "labels",
                     key,
-                    $"invalid label {Shown.Quoted(key.Text)}. Use at most 63 letters, digits, '-', '_' and '.' in its name and its value",
+                    $"invalid label {Shown.Quoted(key.Text)}. Limit the name and value to 63 letters, digits, '-', '_' and '.' each",
                     DocumentRules.FieldValue
                 );
             }
@@ -185,7 +185,7 @@ internal static class VolumeFaults
                 "kind",
                 kind => kind == "PersistentVolumeClaim",
                 "kind",
-                "use PersistentVolumeClaim, or set the kind's apiGroup"
+                "use PersistentVolumeClaim, or set apiGroup if you need a different kind"
             )
             : [];
 }

@@ -89,7 +89,8 @@ internal static partial class VolumeFileFaults
                 "fieldPath",
                 PodField().IsMatch,
                 "field path",
-                "use metadata.name, metadata.namespace, metadata.uid, metadata.labels or metadata.annotations. The last two accept ['KEY']"
+                "use metadata.name, metadata.namespace, metadata.uid, metadata.labels or metadata.annotations. "
+                + "To select one label or annotation, append ['KEY']"
             ),
         ];
 
@@ -102,12 +103,12 @@ internal static partial class VolumeFileFaults
                 "resource",
                 ResourceField().IsMatch,
                 "resource",
-                "use limits. or requests. followed by cpu, memory, ephemeral-storage or hugepages-SIZE"
+                "use limits.NAME or requests.NAME, where NAME is cpu, memory, ephemeral-storage or hugepages-SIZE"
             ),
         ];
         if (reference["containerName"].TextOf() is null or "")
         {
-            faults.Add(StructureFault.Missing(reference, "containerName", "a volume belongs to the whole pod, so name the container"));
+            faults.Add(StructureFault.Missing(reference, "containerName", "specify the container whose resource value to expose"));
         }
 
         var isCpu = reference["resource"].TextOf() is "limits.cpu" or "requests.cpu";

@@ -148,7 +148,7 @@ public sealed class DocumentInterpreter(
             findings.Warn(
                 document.Location,
                 "",
-                "this YAML document is ignored, because it has no apiVersion and is therefore not a Kubernetes manifest",
+                "this YAML document is ignored, because it is not a Kubernetes manifest (apiVersion is missing)",
                 DocumentRules.NotADocument
             );
             return null;

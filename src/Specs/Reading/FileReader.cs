@@ -170,7 +170,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         first with
         {
             Severity = FindingSeverity.Warning,
-            Message = $"{first.Message}. The manifest is ignored, because this operator does not manage its kind",
+            Message = $"{first.Message}. This is only a warning, because the operator ignores manifests of this kind",
         };
 
     private static FileContent Refused(SourceLocation location, string message, Rule rule) =>

@@ -13,7 +13,7 @@ public static partial class MetadataReader
     private const int MaxNamespaceLength = 63;
     private const int AnnotationBytes = 256 * 1024;
     private const string ReservedPrefix = "gitops-operator.dev/";
-    private const string NamespaceAllowed = "Use 1 to 63 lowercase letters, digits and hyphens, and start and end with a letter or digit";
+    private const string NamespaceAllowed = "Use 1 to 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit";
 
     /// <summary>
     /// Returns the cluster that the manifest refers to, or null if the cluster is uncertain. After a null result, callers must not assume
@@ -82,7 +82,7 @@ public static partial class MetadataReader
         {
             metadata.Error(
                 "annotations",
-                $"the annotations total {size} bytes, but the limit is {AnnotationBytes}",
+                $"the annotations add up to {size} bytes, but the limit is {AnnotationBytes}",
                 DocumentRules.Annotation
             );
         }
@@ -133,7 +133,7 @@ public static partial class MetadataReader
             labels.Error(
                 key.Text,
                 $"invalid label value {Shown.Quoted(value)}. Use at most 63 letters, digits, '-', '_' and '.', "
-                    + "and start and end with a letter or digit",
+                    + "starting and ending with a letter or digit",
                 DocumentRules.Label
             );
         }
@@ -205,7 +205,7 @@ public static partial class MetadataReader
             pairs.Findings.Error(
                 key.Location,
                 pairs.PathOf(key.Text),
-                "invalid key. Use at most 63 letters, digits, '-', '_' and '.', and start and end with a letter or digit. "
+                "invalid key. Use at most 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit. "
                     + "The key can also have a domain prefix, such as example.com/",
                 rule
             );

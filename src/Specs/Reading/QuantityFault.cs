@@ -42,7 +42,7 @@ internal static class QuantityFault
         if (ofBytes && quantity.IsPositive && quantity < Kibibyte)
         {
             var meant = char.IsAsciiDigit(text[^1]) ? $". Did you mean {text}Gi?" : $". {Shown.AsSentence(Allowed)}";
-            return ($"{text} is less than 1024 bytes{meant}", DocumentRules.QuantityUnit);
+            return ($"{text} is probably a typo, because it is less than 1024 bytes{meant}", DocumentRules.QuantityUnit);
         }
 
         return null;

@@ -34,7 +34,7 @@ public sealed class YamlEvents(string text)
             throw new YamlException(
                 _last,
                 _last,
-                "unclosed bracket, brace or quote, or invalid escape sequence, after this position",
+                "the text after this position has an invalid escape sequence or an unclosed bracket, brace or quote",
                 slip
             );
         }
