@@ -210,7 +210,7 @@ public sealed record DocumentPolicy
                 (
                     named.Field,
                     named.Namespace,
-                    Effect: "However, Prometheus can still scrape targets in that namespace"
+                    Effect: "However, targets in that namespace can still be scraped"
                 )
             );
         return selected

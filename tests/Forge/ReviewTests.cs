@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.GitHub;
 using Microsoft.Extensions.Time.Testing;

@@ -60,7 +60,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
                 view,
                 new NodeStates(services.Kubernetes, mayAsk: !services.Cache.IsNamespaced),
                 new PodRefusals(services.Kubernetes, services.Time),
-                new SecretReader(services.Kubernetes),
+                new SecretReader(services.Kubernetes, role: "gitops-operator-etcd-tls"),
                 endpoints,
                 new()
                 {

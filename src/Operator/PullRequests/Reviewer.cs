@@ -6,7 +6,6 @@ using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs;

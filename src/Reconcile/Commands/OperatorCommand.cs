@@ -15,8 +15,8 @@ public sealed class OperatorCommand : Command
         : base(name)
     {
         Text = description;
-        Exits = ImmutableSortedDictionary.CreateRange(exits).Add(ExitCode.Error, "error");
-        Description = $"{description}\n\nExit code: {string.Join(", ", Exits.Select(exit => $"{(int)exit.Key} {exit.Value}"))}.";
+        Exits = ImmutableSortedDictionary.CreateRange(exits).Add(ExitCode.Error, "an error occurred");
+        Description = $"{description}\n\nExit codes:\n{string.Join('\n', Exits.Select(exit => $"  {(int)exit.Key}: {exit.Value}"))}";
     }
 
     /// <summary>The description without the exit codes.</summary>

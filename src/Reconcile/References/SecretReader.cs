@@ -6,7 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>Reads the user-managed Secrets that manifests reference by name. Never lists or watches Secrets.</summary>
-public sealed class SecretReader(IKubernetes client)
+/// <param name="role">The ClusterRole that grants access to the Secrets. Error messages suggest it.</param>
+public sealed class SecretReader(IKubernetes client, string role)
 {
     /// <param name="last">The previously read Secret, which is returned if the API server is unavailable.</param>
     /// <returns>The Secret, or the reason why it could not be read, as a sentence without a period.</returns>
@@ -27,7 +28,7 @@ public sealed class SecretReader(IKubernetes client)
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            return (null, DeniedRead.Describe(new(IsSecret: true, @namespace, name), "gitops-operator-etcd-tls"));
+            return (null, DeniedRead.Describe(new(IsSecret: true, @namespace, name), role));
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {

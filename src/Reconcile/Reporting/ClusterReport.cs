@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Reporting;

@@ -12,13 +12,12 @@ public static class Shown
     public static string Quoted(string text) => $"\"{Shorten(text)}\"";
 
     /// <summary>
-    /// Capitalizes a suggested fix so that it can follow a period. A leading identifier, such as <c>spec.size</c> or <c>etcd</c>, keeps its
-    /// case.
+    /// Capitalizes a suggested fix so that it can follow a period. A leading identifier, such as <c>spec.size</c>, keeps its case.
     /// </summary>
     public static string AsSentence(string advice)
     {
         var firstWord = advice.Split(' ', 2)[0];
-        var isPlainWord = firstWord is not ("" or "etcd") && firstWord.All(char.IsAsciiLetterLower);
+        var isPlainWord = firstWord.Length > 0 && firstWord.All(char.IsAsciiLetterLower);
         return isPlainWord ? $"{char.ToUpperInvariant(advice[0])}{advice[1..]}" : advice;
     }
 

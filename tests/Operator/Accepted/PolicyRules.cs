@@ -22,11 +22,11 @@ internal sealed class PolicyRules(RealKubernetes kubernetes, CancellationToken c
         (Container("""{"appArmorProfile": {"type": "GAP"}}"""), "Unconfined", "RuntimeDefault", "AppArmor"),
         (Container("""{"seLinuxOptions": {"type": "GAP"}}"""), "spc_t", "container_t", "SELinux"),
         (Container("""{"capabilities": {"add": ["GAP"]}}"""), "SYS_MODULE", "CHOWN", "capabilities"),
-        ("""{"securityContext": {"sysctls": [{"name": "GAP", "value": "1"}]}}""", "kernel.msgmax", "net.ipv4.tcp_syncookies", "kernel"),
+        ("""{"securityContext": {"sysctls": [{"name": "GAP", "value": "1"}]}}""", "kernel.msgmax", "net.ipv4.tcp_syncookies", "sysctls"),
         ("""{"containers": [{"name": "a", "image": "a", "ports": [{"containerPort": 80, "hostPort": GAP}]}]}""", "80", "0", "hostPort"),
         ("""{"priorityClassName": "GAP"}""", "system-node-critical", "high", "priority"),
         ("""{"volumes": [{"name": "a", GAP}]}""", """ "hostPath": {"path": "/"}""", """ "emptyDir": {}""", "hostPath"),
-        ("""{"volumes": [{"name": "a", GAP}]}""", """ "csi": {"driver": "a"}""", """ "configMap": {"name": "a"}""", "no volume but"),
+        ("""{"volumes": [{"name": "a", GAP}]}""", """ "csi": {"driver": "a"}""", """ "configMap": {"name": "a"}""", "allowed volume types"),
         ("""{"serviceAccountName": "GAP"}""", "admin", "default", "service account admin"),
         ("""{"volumes": [{"name": "a", "secret": {"secretName": "GAP"}}]}""", "passwords", "orders-tls-0", "Secret passwords"),
         (
@@ -80,7 +80,7 @@ internal sealed class PolicyRules(RealKubernetes kubernetes, CancellationToken c
 
         var running = Pod("{}");
         running.Metadata.Name = "running";
-        Refused(await ChangeAsync(running, """{"spec": {"containers": [{"name": "a", "image": "other"}]}}"""), "no image");
+        Refused(await ChangeAsync(running, """{"spec": {"containers": [{"name": "a", "image": "other"}]}}"""), "change the image");
         Assert.Null(await kubernetes.ChangeAsync(running, Namespace, """{"metadata": {"labels": {"a": "b"}}}""", cancellationToken));
 
         Refused(await ApplyAsync(Service(["192.0.2.1"])), "externalIPs");

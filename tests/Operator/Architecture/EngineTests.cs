@@ -13,10 +13,9 @@ public sealed partial class EngineTests
     private static readonly string[] Generic = ["Specs", "Drift", "Sync", "Reconcile"];
 
     /// <summary>
-    /// These may: the list of modules, and the status branch, where the files of one domain are named as before there was a second, since
-    /// people and scripts point at them.
+    /// The files that may name a domain: the list of modules, the help texts, and the status branch, whose file names are a stored format.
     /// </summary>
-    private static readonly string[] MayName = ["Modules.cs", "StatusFiles.cs"];
+    private static readonly string[] MayName = ["Modules.cs", "CommandCatalog.cs", "RootCommandFactory.cs", "StatusFiles.cs"];
 
     public static TheoryData<string, string> Projects =>
         new()
@@ -94,7 +93,7 @@ public sealed partial class EngineTests
                 Assert.False(step.GetMethod(part, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)?.IsAbstract ?? true)
         );
         string[] project = step.Assembly.GetName().Name!.Split('.')[1..];
-        var file = Checkout.File(["src", .. project, "Steps", $"{step.Name}.cs"]);
+        var file = Assert.Single(Directory.GetFiles(Checkout.File(["src", .. project, "Steps"]), $"{step.Name}.cs", SearchOption.AllDirectories));
         Assert.Contains($"sealed record {step.Name}", File.ReadAllText(file), StringComparison.Ordinal);
     }
 

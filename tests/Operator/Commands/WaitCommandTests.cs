@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Operator.Tests.Outputs.Page;
-using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Plans;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Tests.Commands;

@@ -1,5 +1,6 @@
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Tests.Repositories;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 

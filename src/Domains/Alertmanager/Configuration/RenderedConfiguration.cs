@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 

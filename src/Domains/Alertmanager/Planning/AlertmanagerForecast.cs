@@ -6,7 +6,6 @@ using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;

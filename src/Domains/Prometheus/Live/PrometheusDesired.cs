@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 

@@ -51,7 +51,7 @@ internal sealed class OneMemberWorld : IAsyncDisposable
             View,
             new NodeStates(Client),
             new PodRefusals(Client, TimeProvider.System),
-            new SecretReader(Client),
+            new SecretReader(Client, role: "tls"),
             Endpoints,
             new EtcdObserverOptions { Settle = EtcdObserverOptions.ShortestSettle },
             TimeProvider.System

@@ -144,7 +144,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     private async Task<ImportLive?> AskAsync(EtcdRecord? record, AskedImport? asked, MembershipLive? own = null)
     {
         var questions = new MemberQueries(_endpoints, new(Scene.Orders));
-        var foreign = new ForeignMemberQueries(_endpoints, questions, new SecretReader(null!), _addresses, "default");
+        var foreign = new ForeignMemberQueries(_endpoints, questions, new SecretReader(null!, role: "tls"), _addresses, "default");
         return (await foreign.AskAsync(record, asked, isNew: true, own, Token)).Import;
     }
 

@@ -52,7 +52,7 @@ internal sealed class SimulatedOperator : IDisposable
             view,
             new NodeStates(client),
             new PodRefusals(client, time),
-            new SecretReader(client),
+            new SecretReader(client, role: "tls"),
             seen,
             new()
             {

@@ -63,7 +63,7 @@ internal sealed class SimulatedProcess : IDisposable
                 view,
                 new NodeStates(client),
                 new PodRefusals(client, time),
-                new SecretReader(client),
+                new SecretReader(client, role: "tls"),
                 _endpoints,
                 new()
                 {

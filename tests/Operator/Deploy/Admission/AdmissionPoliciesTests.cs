@@ -145,7 +145,7 @@ public sealed class AdmissionPoliciesTests
     [InlineData("""{"containers": [{"name": "a", "securityContext": {"capabilities": {"add": ["SYS_MODULE"]}}}]}""", "capabilities")]
     [InlineData("""{"securityContext": {"seccompProfile": {"type": "Unconfined"}}}""", "seccomp")]
     [InlineData("""{"containers": [{"name": "a", "securityContext": {"procMount": "Unmasked"}}]}""", "procMount")]
-    [InlineData("""{"securityContext": {"sysctls": [{"name": "kernel.msgmax", "value": "1"}]}}""", "kernel")]
+    [InlineData("""{"securityContext": {"sysctls": [{"name": "kernel.msgmax", "value": "1"}]}}""", "sysctls")]
     [InlineData("""{"containers": [{"name": "a", "ports": [{"containerPort": 80, "hostPort": 80}]}]}""", "hostPort")]
     [InlineData("""{"priorityClassName": "system-node-critical"}""", "priority")]
     [InlineData("""{"serviceAccountName": "admin"}""", "service account admin")]

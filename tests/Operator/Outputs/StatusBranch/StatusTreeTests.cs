@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Reconcile.Reporting;
+namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>A monitor, rule or AlertmanagerConfig whose current manifest the operator does not apply because of an error.</summary>
 /// <param name="Message">The complete message for users.</param>
