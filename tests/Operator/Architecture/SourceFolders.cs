@@ -3,7 +3,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Architecture;
 
-/// <summary>Who uses whom among the folders of a project, read from its sources. A folder is a namespace.</summary>
+/// <summary>Finds the dependencies between the namespaces of a project. A subfolder may share the namespace of its parent.</summary>
 internal static partial class SourceFolders
 {
     /// <summary>
@@ -17,7 +17,8 @@ internal static partial class SourceFolders
             .EnumerateFiles(root, "*", SearchOption.AllDirectories)
             .Where(file => Path.GetExtension(file) is ".cs" or ".razor")
             .Where(file => Path.GetRelativePath(root, file).Split(Path.DirectorySeparatorChar)[0] is not ("obj" or "bin"))
-            .Select(file => (Folder: FolderOf(root, file, rootNamespace), Text: File.ReadAllText(file)))
+            .Select(file => (Path: file, Text: File.ReadAllText(file)))
+            .Select(file => (Folder: FindDeclaredNamespace(file.Text) ?? FolderOf(root, file.Path, rootNamespace), file.Text))
             .ToList();
         Assert.True(files.Count > 10, $"only {files.Count} sources in {root}");
         var folders = files.Select(file => file.Folder).ToHashSet();
@@ -59,6 +60,10 @@ internal static partial class SourceFolders
     }
 
     public static bool IsWithin(string name, string folder) => name == folder || name.StartsWith(folder + ".", StringComparison.Ordinal);
+
+    /// <summary>Returns null for a file that declares no namespace, such as a Razor component.</summary>
+    private static string? FindDeclaredNamespace(string text) =>
+        text.Split('\n').FirstOrDefault(line => line.StartsWith("namespace ", StringComparison.Ordinal))?["namespace ".Length..^1];
 
     private static string FolderOf(string root, string file, string rootNamespace) =>
         Path.GetRelativePath(root, Path.GetDirectoryName(file)!) is var folder and not "."
