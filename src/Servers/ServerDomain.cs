@@ -62,7 +62,7 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
         );
 
     /// <inheritdoc/>
-    protected sealed override IEnumerable<string> Silent(TLive live) =>
+    protected sealed override IEnumerable<string> ListUnresponsive(TLive live) =>
         from shard in live.Shards
         from replica in shard.Replicas
         where replica is { Running: true, Terminating: false, Server: null, Address: not null }

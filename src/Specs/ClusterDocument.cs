@@ -38,7 +38,7 @@ public abstract record ClusterDocument(
     private const string OwnAnnotations = "metadata.annotations.gitops-operator.dev/";
 
     /// <summary>Annotations that authorize an action on the live cluster. They are not part of the desired state.</summary>
-    private static readonly string[] Answers = [ApprovalAnnotation, TombstoneAnnotation];
+    private static readonly string[] AuthorizingAnnotations = [ApprovalAnnotation, TombstoneAnnotation];
 
     private static readonly char[] Separators = [',', ' ', '\n', '\t'];
 
@@ -92,7 +92,7 @@ public abstract record ClusterDocument(
         !path.StartsWith("metadata", StringComparison.Ordinal)
         || (
             path.StartsWith(OwnAnnotations, StringComparison.Ordinal)
-            && !Answers.Any(answer => path.EndsWith(answer, StringComparison.Ordinal))
+            && !AuthorizingAnnotations.Any(answer => path.EndsWith(answer, StringComparison.Ordinal))
         );
 
     /// <summary>The fields that suspend or resume a cluster.</summary>
@@ -119,7 +119,7 @@ public abstract record ClusterDocument(
     /// Returns a copy of this manifest with some annotations taken from a newer version. Only annotations that are not part of the desired
     /// state are taken, such as approvals and the tombstone.
     /// </summary>
-    public ClusterDocument WithAnswersOf(ClusterDocument newer) =>
+    public ClusterDocument WithAuthorizationsFrom(ClusterDocument newer) =>
         this with
         {
             Annotations = newer

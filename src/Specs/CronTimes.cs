@@ -26,7 +26,7 @@ public sealed class CronTimes
     /// <exception cref="CronFormatException">The expression is invalid.</exception>
     public CronTimes(string cron)
     {
-        var fields = Words(cron);
+        var fields = SplitFields(cron);
         _alternatives =
             fields.Length > DayOfWeek && IsRestricted(fields[DayOfMonth]) && IsRestricted(fields[DayOfWeek])
                 ? [Without(DayOfWeek), Without(DayOfMonth)]
@@ -36,9 +36,9 @@ public sealed class CronTimes
     }
 
     /// <summary>Separates the fields with single spaces.</summary>
-    public static string Normalize(string cron) => string.Join(' ', Words(cron));
+    public static string Normalize(string cron) => string.Join(' ', SplitFields(cron));
 
-    public static string[] Words(string text) => text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+    public static string[] SplitFields(string text) => text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
 
     public static bool IsValid(string cron) => CronExpression.TryParse(Normalize(cron), out _);
 

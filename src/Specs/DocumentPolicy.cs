@@ -129,7 +129,7 @@ public sealed record DocumentPolicy
                     FindingSeverity.Warning,
                     document.Location,
                     privilege.Field,
-                    $"{Shown.Quoted(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
+                    $"{DisplayText.Quoted(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
                         + $"The manifest is applied only if the operator's configuration allows this privilege ({Option}.privileges: "
                         + $"{privilege.Name})",
                     DocumentRules.PrivilegeNotAllowed.Id,
@@ -138,7 +138,7 @@ public sealed record DocumentPolicy
                 : CreateFinding(
                     document,
                     privilege.Field,
-                    $"{Shown.Quoted(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
+                    $"{DisplayText.Quoted(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
                         + "This repository is not allowed to use this privilege",
                     DocumentRules.PrivilegeNotAllowed,
                     "Remove the field",
@@ -151,7 +151,7 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 named,
-                $"this repository is not allowed to run pods as service account {Shown.Quoted(account)} (allowed: "
+                $"this repository is not allowed to run pods as service account {DisplayText.Quoted(account)} (allowed: "
                     + $"{Allowed(ServiceAccounts)})",
                 DocumentRules.ServiceAccountNotAllowed
             );
@@ -162,7 +162,7 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 importing,
-                $"this repository is not allowed to import data from {Shown.Quoted(url)} "
+                $"this repository is not allowed to import data from {DisplayText.Quoted(url)} "
                     + (ImportFrom is { IsEmpty: false } servers ? $"(allowed: {Allowed(servers)})" : "or any other server"),
                 DocumentRules.ImportNotAllowed,
                 "Remove the field",
@@ -187,7 +187,7 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 field,
-                $"this repository is not allowed to run image {Shown.Quoted(image)} (allowed registries: {Allowed(Images)})",
+                $"this repository is not allowed to run image {DisplayText.Quoted(image)} (allowed registries: {Allowed(Images)})",
                 DocumentRules.ImageNotAllowed
             );
         }
@@ -220,7 +220,7 @@ public sealed record DocumentPolicy
                 FindingSeverity.Warning,
                 document.Location,
                 named.Field,
-                $"this repository is not allowed to use namespace {Shown.Quoted(named.Namespace)}. {named.Effect}",
+                $"this repository is not allowed to use namespace {DisplayText.Quoted(named.Namespace)}. {named.Effect}",
                 DocumentRules.NamespaceNotAllowed.Id,
                 document.Key
             ));
@@ -228,7 +228,7 @@ public sealed record DocumentPolicy
 
     private static string DescribeNamespace(ClusterDocument document)
     {
-        var name = Shown.Quoted(document.Key.Namespace);
+        var name = DisplayText.Quoted(document.Key.Namespace);
 
         // If the manifest was restored from the operator's state in Kubernetes, Fields is empty.
         var isMissing = document.Fields.ContainsKey("metadata.name") && !document.Fields.ContainsKey("metadata.namespace");

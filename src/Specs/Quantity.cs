@@ -34,7 +34,7 @@ public readonly partial record struct Quantity : IComparable<Quantity>
     public double Approximate => (double)_nanos / 1e9;
 
     /// <summary>Creates a quantity from a number of mebibytes (2^20 bytes).</summary>
-    public static Quantity OfMebibytes(long count) =>
+    public static Quantity FromMebibytes(long count) =>
         new(string.Create(CultureInfo.InvariantCulture, $"{count}Mi"), count * (BigInteger)(1 << 20) * NanosPerUnit);
 
     public static bool TryParse([NotNullWhen(true)] string? text, out Quantity quantity)

@@ -63,13 +63,13 @@ internal sealed class SceneClusters : ILiveClusters
     /// <summary>Clusters that another repository has, each with what is said of that.</summary>
     public Dictionary<ClusterKey, string> Others { get; } = [];
 
-    public IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters) =>
+    public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
         Others.Where(other => clusters.Contains(other.Key)).ToDictionary();
 
     /// <summary>Clusters that another shard changes.</summary>
     public HashSet<ClusterKey> OfOtherShards { get; } = [];
 
-    public bool IsOfAnotherShard(ClusterKey cluster) => OfOtherShards.Contains(cluster);
+    public bool BelongsToAnotherShard(ClusterKey cluster) => OfOtherShards.Contains(cluster);
 
     /// <summary>The parts with a fault that a cluster would go on without if it followed the document.</summary>
     public Func<ClusterDocument, ImmutableArray<SkippedResource>> LeftOut { get; set; } = _ => [];

@@ -75,7 +75,7 @@ public sealed class ClusterLoopTests
         );
 
         loop.Keep(Unusable);
-        await loop.LookAgainAsync().WaitAsync(Token);
+        await loop.ReconcileNowAsync().WaitAsync(Token);
 
         Assert.Equal(-3, await decidedOn.Task);
         Assert.Equal(PlanVerdict.NothingToDo, (await loop.PlanAsync("3")).Forecast.Verdict);
@@ -130,7 +130,7 @@ public sealed class ClusterLoopTests
         loop.Desire("7");
         await ExpectAsync("failed: look 1");
 
-        await loop.LookAgainAsync().WaitAsync(Token);
+        await loop.ReconcileNowAsync().WaitAsync(Token);
         await ExpectAsync("failed: look 1", "7 ok");
     }
 
@@ -590,7 +590,7 @@ public sealed class ClusterLoopTests
         );
         loop.Desire("x");
         await entered.Task.WaitAsync(Token);
-        var next = loop.LookAgainAsync();
+        var next = loop.ReconcileNowAsync();
         await loop.DisposeAsync();
         await next.WaitAsync(Token);
     }
@@ -716,7 +716,7 @@ public sealed class ClusterLoopTests
 
         public int Rests => _rests;
 
-        public Denied? Ask(StepRequest step)
+        public Denied? Admit(StepRequest step)
         {
             _asked.Enqueue(step);
             return step.Disruptive || !HoldsDisruptiveAlone ? Held : null;
@@ -766,7 +766,7 @@ public sealed class ClusterLoopTests
         public bool Keep(Blocker why, RecordedClusterStatus? known = null) =>
             _control.KeepAccepted(new("", "c0ffee") { Held = why, Known = known });
 
-        public Task LookAgainAsync() => _control.LookAgainAsync();
+        public Task ReconcileNowAsync() => _control.ReconcileNowAsync();
 
         public PlanView? Plan() => _domain.Plan(World);
 

@@ -46,7 +46,7 @@ public sealed class HostileTextTests
         ["a comment"] = text => MarkdownText.Escape(text),
         ["a line for a terminal"] = text => Assert.DoesNotContain(MarkdownText.Printable(text), char.IsControl),
         ["two reasons"] = text => VolatileText.EqualIgnoringVolatileParts(text, $"{text}a"),
-        ["a path in a container"] = text => MountedEntry.OfCertificate($"/etc/prometheus/{text}"),
+        ["a path in a container"] = text => MountedEntry.FindCertificateEntry($"/etc/prometheus/{text}"),
         ["metrics"] = text =>
             ScrapedValues
                 .ReadAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), ["a", "err="], long.MaxValue, CancellationToken.None)

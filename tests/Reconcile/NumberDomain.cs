@@ -80,7 +80,7 @@ internal sealed class NumberDomain(DomainServices services)
     protected internal override (Decision<NumberStep> Decision, string Rule) Decide(NumberDesired desired, NumberLive live) =>
         (Next(desired.Wanted, live.Number), "next");
 
-    protected internal override (Decision<NumberStep> Decision, string Rule)? DecideMeanwhile(
+    protected internal override (Decision<NumberStep> Decision, string Rule)? DecideWhilePostponed(
         NumberDesired desired,
         NumberLive live,
         Func<NumberStep, bool> mayRun

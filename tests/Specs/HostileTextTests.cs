@@ -70,7 +70,7 @@ public sealed class HostileTextTests
         ["a host"] = text => HostName.Normalize(text),
         ["a name"] = text => MetadataStyle.Object.IsName(text),
         ["a label"] = text => KubernetesText.IsLabelValue(text),
-        ["a message"] = text => Assert.InRange(Shown.Shorten(text).Length, 0, 100),
+        ["a message"] = text => Assert.InRange(DisplayText.Shorten(text).Length, 0, 100),
     };
 
     private static readonly string[] ValuePieces = ["1", "0", ".", "-", "m", "s", "Gi", "a", "A", ":", "##vso[", " ", "\n", "\u202e", "é"];

@@ -168,7 +168,7 @@ public sealed class DamagedCopyTests : IDisposable
     [InlineData("no error")]
     public void A_full_disk_is_no_damage(string said)
     {
-        Assert.IsType<IOException>(DamagedCopyException.FromError("/state/mirror", new(said)));
+        Assert.IsType<IOException>(CorruptMirrorException.FromError("/state/mirror", new(said)));
         Assert.Equal(SyncErrorKind.Local, GitNetworkErrors.From(said, isSsh: false, new()).Error);
         Assert.False(GitNetworkErrors.MayBeDamage(said));
     }
@@ -176,7 +176,7 @@ public sealed class DamagedCopyTests : IDisposable
     [Fact]
     public void What_comes_damaged_again_is_fetched_less_and_less_often()
     {
-        var pause = new RebuildPause(_time);
+        var pause = new RebuildBackoff(_time);
         var waits = new List<double>();
         for (var rebuild = 0; rebuild < 9; rebuild++)
         {

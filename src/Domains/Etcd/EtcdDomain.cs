@@ -105,7 +105,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         && !record.IsCarriedOut((EtcdClusterDocument)document);
 
     /// <inheritdoc/>
-    protected override string Explain(EtcdDesired desired, EtcdLive live) => EtcdExplanation.Write(desired, live, NoteOnSilent(live));
+    protected override string Explain(EtcdDesired desired, EtcdLive live) => EtcdExplanation.Write(desired, live, DescribeUnresponsive(live));
 
     /// <inheritdoc/>
     protected override EtcdLive Steady(EtcdLive live) => live with { Settled = true };
@@ -136,7 +136,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             var decision = Decide(desired, live).Decision;
             if (
                 decision is not Decision<EtcdStep>.Act { Step: EtcdStep.IssueCertificate renew }
-                || Services.Admission.Ask(new(cluster, Disruptive: false, Urgent: false)) is not null
+                || Services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null
                 || await ExecuteAsync(desired, live, begun, renew, cancellationToken) is StepOutcome.NotYet
             )
             {
@@ -151,7 +151,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         EtcdPlanner.Decide(desired, live, EtcdHashes.Rendered.Remembering());
 
     /// <inheritdoc/>
-    protected override (Decision<EtcdStep> Decision, string Rule)? DecideMeanwhile(
+    protected override (Decision<EtcdStep> Decision, string Rule)? DecideWhilePostponed(
         EtcdDesired desired,
         EtcdLive live,
         Func<EtcdStep, bool> mayRun
@@ -160,7 +160,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         // If the tombstone (deletion request) comes from the cluster record, deletion has already started. No step may then recreate the
         // members.
         var isDeleted = desired is { IsFromGit: false, Tombstone: not null };
-        return EtcdPlanner.DecideMeanwhile(desired, live, EtcdHashes.Rendered.Remembering(), step => !isDeleted && mayRun(step));
+        return EtcdPlanner.DecideWhilePostponed(desired, live, EtcdHashes.Rendered.Remembering(), step => !isDeleted && mayRun(step));
     }
 
     /// <inheritdoc/>
@@ -195,12 +195,12 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
     }
 
     /// <inheritdoc/>
-    protected override bool HasBegun(EtcdLive live, EtcdStep step) => BegunChange.IsContinuedBy(live, step);
+    protected override bool HasBegun(EtcdLive live, EtcdStep step) => StartedChange.IsContinuedBy(live, step);
 
     /// <inheritdoc/>
-    protected override IEnumerable<string> Silent(EtcdLive live) =>
+    protected override IEnumerable<string> ListUnresponsive(EtcdLive live) =>
         live
-            .Members.Where(member => MemberHealth.IsSilent(member) && member.Pod is { Phase: PodPhase.Running })
+            .Members.Where(member => MemberHealth.IsUnresponsive(member) && member.Pod is { Phase: PodPhase.Running })
             .Select(member => new EtcdNames(live.Cluster).Member(member.Index));
 
     /// <inheritdoc/>

@@ -18,7 +18,7 @@ public static class ClaimRequest
     /// Returns the reason why the volume cannot be expanded to the requested size, or null if Kubernetes reports no error. See
     /// https://kubernetes.io/docs/concepts/storage/persistent-volumes/#recovering-from-failure-when-expanding-volumes.
     /// </summary>
-    public static string? GrowthFaultOf(V1PersistentVolumeClaim claim)
+    public static string? FindExpansionError(V1PersistentVolumeClaim claim)
     {
         if (
             claim.Status?.Conditions?.FirstOrDefault(condition =>

@@ -110,7 +110,7 @@ public sealed class KubernetesView
         {
             if (key.Namespace == @namespace && ClusterOf(item) == cluster && item.GetLabel(ObjectLabels.Application) == application)
             {
-                throw new UnreadableObjectException(kind.Name["V1".Length..], key, ObjectReading.FaultOf(item)!);
+                throw new UnreadableObjectException(kind.Name["V1".Length..], key, ObjectReading.FindError(item)!);
             }
         }
     }
@@ -170,7 +170,7 @@ public sealed class KubernetesView
     private void NoteUnreadable(IKubernetesObject<V1ObjectMeta> item)
     {
         var id = (item.GetType(), ObjectKey.From(item));
-        if (ObjectReading.FaultOf(item) is not null && IsThere(item))
+        if (ObjectReading.FindError(item) is not null && IsThere(item))
         {
             _unreadable[id] = item;
         }

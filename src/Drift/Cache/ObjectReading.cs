@@ -14,10 +14,10 @@ public static class ObjectReading
     /// <summary>
     /// The annotation that holds the deserialization error. It exists only in memory and is never sent by the API server.
     /// </summary>
-    private const string FaultAnnotation = "gitops-operator.dev/unreadable";
+    private const string ErrorAnnotation = "gitops-operator.dev/unreadable";
 
     /// <summary>Returns the error that prevented deserializing an object, or null if the object was read completely.</summary>
-    public static string? FaultOf(IKubernetesObject<V1ObjectMeta> item) => item.GetAnnotation(FaultAnnotation);
+    public static string? FindError(IKubernetesObject<V1ObjectMeta> item) => item.GetAnnotation(ErrorAnnotation);
 
     /// <exception cref="JsonException">The JSON is not an object with metadata.</exception>
     internal static T Read<T>(JsonElement item)
@@ -33,7 +33,7 @@ public static class ObjectReading
             var known = WithMetadata(KubernetesJson.Deserialize<T>($$"""{"metadata":{{metadata.GetRawText()}}}"""));
             known.Metadata.Annotations = new Dictionary<string, string>(known.Metadata.Annotations ?? new Dictionary<string, string>())
             {
-                [FaultAnnotation] = error.Message,
+                [ErrorAnnotation] = error.Message,
             };
             return known;
         }

@@ -37,7 +37,7 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
             return before.Text;
         }
 
-        var text = await AskAsync(@namespace, statefulSetUid, cancellationToken);
+        var text = await QueryAsync(@namespace, statefulSetUid, cancellationToken);
         if (_said.Count >= MaxKept)
         {
             _said.Clear();
@@ -47,7 +47,7 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
         return text;
     }
 
-    private async Task<string?> AskAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
+    private async Task<string?> QueryAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
     {
         try
         {

@@ -28,7 +28,7 @@ public static class Pruning
     }
 
     /// <summary>Keeps the full object if it belongs to the given owner. Otherwise, keeps only its name and owner.</summary>
-    public static T OfOwner<T>(T item, OwnerId owner)
+    public static T PruneUnlessOwned<T>(T item, OwnerId owner)
         where T : class, IKubernetesObject<V1ObjectMeta>, new() => Ownership.IsOurs(item.Metadata, owner) ? Whole(item) : Name(item);
 
     /// <summary>Keeps only an object's name and owner, which are enough to detect a name conflict.</summary>

@@ -30,7 +30,7 @@ public sealed class ObjectComparison
     /// Returns true if an empty value has a different meaning than an absent field. An empty <c>emptyDir</c> defines a volume, and an empty
     /// selector matches all objects. <c>nodeSelector</c> is an exception, because it is a plain map.
     /// </summary>
-    private static bool SaysMoreThanNothing(string field) =>
+    private static bool IsEmptyValueSignificant(string field) =>
         field == "emptyDir" || (field.EndsWith("selector", StringComparison.OrdinalIgnoreCase) && field != "nodeSelector");
 
     /// <param name="isOthersAsWhole">
@@ -63,7 +63,7 @@ public sealed class ObjectComparison
         {
             case null:
                 break;
-            case JsonObject { Count: 0 } or JsonArray { Count: 0 } when live is null && !SaysMoreThanNothing(path.Field):
+            case JsonObject { Count: 0 } or JsonArray { Count: 0 } when live is null && !IsEmptyValueSignificant(path.Field):
                 break;
             case JsonObject fields when live is null or JsonObject:
                 WalkFields(path, fields, live as JsonObject);

@@ -47,7 +47,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
 
         _attempts.Observe(facts);
         var open = facts.Select(Judge).ToImmutableArray();
-        _entries = new([.. open, .. Cured(seen, now)]);
+        _entries = new([.. open, .. ListResolved(seen, now)]);
         return [.. open.Select(entry => entry.Fact)];
     }
 
@@ -83,7 +83,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     /// Returns the entries for recently resolved drift. Differences that a change in Git caused are not included, so they leave the report
     /// as soon as the change is applied.
     /// </summary>
-    private IEnumerable<DriftEntry> Cured(HashSet<(string Target, string Path)> seen, DateTimeOffset now) =>
+    private IEnumerable<DriftEntry> ListResolved(HashSet<(string Target, string Path)> seen, DateTimeOffset now) =>
         Entries
             .Where(entry => !seen.Contains(entry.Fact.Where) && entry.Fact.Differs && entry.Fact.Class != DriftClass.Intent)
             .Select(entry =>

@@ -27,7 +27,7 @@ internal sealed record MaintenanceWindow(Func<DateTimeOffset, DateTimeOffset?> N
             throw new FormatException($"unknown time zone '{timeZone}'. Specify an IANA time zone name, such as Europe/Berlin");
         }
 
-        if (CronTimes.Words(cron).Length > CronTimes.Fields)
+        if (CronTimes.SplitFields(cron).Length > CronTimes.Fields)
         {
             var quartz = new CronExpression(cron, zone);
             return new(after => quartz.GetNextValidTimeAfter(after), duration, zone);

@@ -20,7 +20,7 @@ internal sealed class OperatorAdmission(
 {
     public ChangeSignal Changes => changes;
 
-    public Denied? Ask(StepRequest step)
+    public Denied? Admit(StepRequest step)
     {
         if (stopped() is { } everything)
         {

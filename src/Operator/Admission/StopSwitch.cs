@@ -28,9 +28,9 @@ internal sealed class StopSwitch
     public StopSwitch(KubernetesCache cache, string @namespace, IEnumerable<string> names, OperatorState state, ChangeSignal changes)
     {
         var telling = new Lock();
-        _maps = [.. names.Distinct().Select(name => cache.Watch(@namespace, name, Tell))];
+        _maps = [.. names.Distinct().Select(name => cache.Watch(@namespace, name, PublishState))];
 
-        void Tell()
+        void PublishState()
         {
             lock (telling)
             {

@@ -47,7 +47,7 @@ internal sealed class ClusterOwners(
 
     /// <summary>Returns the clusters that the repository may not define, each with the reason and the fix.</summary>
     /// <param name="repository">The name of the repository.</param>
-    public IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters, string repository) =>
+    public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters, string repository) =>
         clusters
             .Select(cluster => (Cluster: cluster, WhyNot: FindOwnershipConflict(cluster, repository)))
             .Where(asked => asked.WhyNot is not null)

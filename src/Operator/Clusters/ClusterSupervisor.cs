@@ -118,7 +118,7 @@ internal sealed class ClusterSupervisor(
             .Where(running => scopes.Find(running.Value, running.Key)?.Name == repository);
 
     /// <summary>Returns true if the cluster is assigned to another shard with the same operator ID.</summary>
-    public bool IsOfAnotherShard(ClusterKey cluster) => !_shard.Has(cluster);
+    public bool BelongsToAnotherShard(ClusterKey cluster) => !_shard.Has(cluster);
 
     /// <summary>Returns whether accepting the manifest would change the desired state of an existing cluster.</summary>
     public bool IsChange(ClusterDocument document)
@@ -278,12 +278,12 @@ internal sealed class ClusterSupervisor(
     /// Triggers an immediate reconcile pass, even if the cluster's loop is backing off after failures, and waits for that pass. Returns
     /// immediately if the cluster is unmanaged or has no desired state yet.
     /// </summary>
-    public Task LookAgainAsync(ClusterKey cluster)
+    public Task ReconcileNowAsync(ClusterKey cluster)
     {
         lock (_lock)
         {
             return _clusters.GetValueOrDefault(cluster) is { IsAsked: true } managed
-                ? managed.Control.LookAgainAsync()
+                ? managed.Control.ReconcileNowAsync()
                 : Task.CompletedTask;
         }
     }

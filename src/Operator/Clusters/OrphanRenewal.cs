@@ -26,7 +26,7 @@ internal sealed partial class OrphanRenewal(
     /// How often to check for newly orphaned clusters. The interval is short so that certificate checks start soon after a manifest is
     /// removed.
     /// </summary>
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -48,7 +48,7 @@ internal sealed partial class OrphanRenewal(
                 }
             }
 
-            await Task.Delay(Look, time, cancellationToken);
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
     }
 

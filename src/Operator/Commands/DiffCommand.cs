@@ -45,14 +45,14 @@ internal static class DiffCommand
                 using var running = options.Find(parsed);
                 var known = options.HasFile(parsed)
                     ? await LiveDiff.CompareAsync(await options.ReadAsync(parsed, running, cancellationToken), cancellationToken)
-                    : await OperatorAnswers.AskAsync(running, AnswerRoutes.Drift, cancellationToken);
+                    : await OperatorQueries.QueryAsync(running, CommandRoutes.Drift, cancellationToken);
                 await known.PrintAsync();
                 var colors = color.Read(parsed);
-                var text = AnswerOutput.Write(
+                var text = ResultOutput.Write(
                     known,
                     parsed.GetRequiredValue(output),
                     "\n",
-                    answer => ColoredText.OfDrift(answer.Text, answer.Verdict == PlanVerdict.Changes, colors)
+                    answer => ColoredText.ColorDrift(answer.Text, answer.Verdict == PlanVerdict.Changes, colors)
                 );
                 Console.WriteLine(text.TrimEnd('\n'));
                 return known.Code;

@@ -81,7 +81,7 @@ internal static class ExplainCommand
                 var operators = await options.FindAsync(parsed, [key], cancellationToken);
                 using var running = operators[0].Operator;
                 var text =
-                    await AskAsync(
+                    await QueryAsync(
                         running,
                         key,
                         options.HasFile(parsed),
@@ -149,7 +149,7 @@ internal static class ExplainCommand
     /// true, returns null so that the command observes the cluster directly.
     /// </summary>
     /// <param name="canLook">True if a configuration file specifies where to find the manifests.</param>
-    private static async Task<string?> AskAsync(
+    private static async Task<string?> QueryAsync(
         OperatorShards running,
         ClusterKey cluster,
         bool canLook,

@@ -94,7 +94,7 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     private static async Task<string?> FindDeniedSecretsAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {
         using var client = new Kubernetes(KubernetesAccess.Configuration(configuration.Kubeconfig, configuration.Context));
-        await ApiServerProbe.AskAsync(client, TimeProvider.System, cancellationToken);
+        await ApiServerProbe.QueryAsync(client, TimeProvider.System, cancellationToken);
         await ApiServerProbe.PrintApiAddressAsync(client);
         string?[] everywhere = [null];
         foreach (var @namespace in configuration.Namespaces.Count == 0 ? everywhere : [.. configuration.Namespaces])

@@ -12,12 +12,12 @@ namespace GitOpsOperator.Operator.Commands;
 /// </summary>
 internal static class LiveDiff
 {
-    public static async Task<ClusterAnswers> CompareAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
+    public static async Task<ClusterResults> CompareAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {
         using var loggers = OperatorLogging.ForReading();
         await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
         var (documents, findings) = await look.ReadRepositoriesAsync(cancellationToken);
-        var answers = new List<CommandAnswer>();
+        var answers = new List<CommandResponse>();
         var unknown = new List<string>();
         var waiting = new List<string>();
         var leftOut = new List<string>();
@@ -31,7 +31,7 @@ internal static class LiveDiff
                 var plan = (await domain.PlanAsync(document, source, cancellationToken)).Forecast;
                 var drifts = await domain.DriftsAsync(document, source, cancellationToken);
                 var isFollowed = IsFollowed(plan, domain.IsChange(document), hasDrift: drifts.Any(DriftFiles.IsOpen));
-                answers.Add(AnswerRoutes.DriftOf(document.Key, drifts, isFollowed));
+                answers.Add(CommandRoutes.DriftOf(document.Key, drifts, isFollowed));
                 leftOut.AddRange(plan.LeftOut.Select(resource => resource.Message));
                 if (isFollowed || document.IsSwitchedOff)
                 {
@@ -44,7 +44,7 @@ internal static class LiveDiff
                     continue;
                 }
 
-                var left = DescribeWaysOut(plan.Stop) ?? plan.Stop?.Reason ?? "run gitops-operator plan to see the remaining steps";
+                var left = DescribeApprovableBlocker(plan.Stop) ?? plan.Stop?.Reason ?? "run gitops-operator plan to see the remaining steps";
                 waiting.Add($"{document.Key}: not yet in sync with Git: {left}");
             }
             catch (SecretsDeniedException denied)
@@ -86,5 +86,5 @@ internal static class LiveDiff
     }
 
     /// <summary>Returns the reason for a blocker and its fix if an approval can unblock the cluster. Otherwise, returns null.</summary>
-    public static string? DescribeWaysOut(Blocker? stop) => stop?.OffersApproval() == true ? $"{stop.Reason}. {stop.Remediation}" : null;
+    public static string? DescribeApprovableBlocker(Blocker? stop) => stop?.OffersApproval() == true ? $"{stop.Reason}. {stop.Remediation}" : null;
 }

@@ -20,7 +20,7 @@ namespace GitOpsOperator.Operator.Commands;
 internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
 {
     /// <summary>Plans the current manifests of the configured repositories.</summary>
-    public static async Task<ClusterAnswers> PlanRepositoriesAsync(
+    public static async Task<ClusterResults> PlanRepositoriesAsync(
         OperatorConfiguration configuration,
         OperatorShards running,
         Loss? loss,
@@ -41,13 +41,13 @@ internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
 
     /// <param name="stopped">The running operator's reports for clusters that cannot make progress.</param>
     /// <returns>The plans, and a reason for each cluster that could not be planned.</returns>
-    public async Task<(ImmutableArray<CommandAnswer> Answers, ImmutableArray<string> Unknown)> PlanAsync(
+    public async Task<(ImmutableArray<CommandResponse> Answers, ImmutableArray<string> Unknown)> PlanAsync(
         ImmutableArray<SourcedDocument> documents,
         IReadOnlyDictionary<ClusterKey, ClusterReport> stopped,
         CancellationToken cancellationToken
     )
     {
-        var answers = ImmutableArray.CreateBuilder<CommandAnswer>();
+        var answers = ImmutableArray.CreateBuilder<CommandResponse>();
         var unknown = ImmutableArray.CreateBuilder<string>();
         var defined = documents.Select(entry => entry.Cluster).ToHashSet();
         foreach (var (document, known) in documents.OrderBy(entry => entry.Document.Key))
@@ -55,7 +55,7 @@ internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
             try
             {
                 var views = await PlanAsync(document, WithRenaming(document, known, defined), stopped, cancellationToken);
-                answers.AddRange(views.Select(CommandAnswer.FromPlan));
+                answers.AddRange(views.Select(CommandResponse.FromPlan));
             }
             catch (SecretsDeniedException denied)
             {

@@ -133,7 +133,7 @@ internal static class PlanCommand
                         cancellationToken
                     )
                     : await PlanNewestAsync(options, parsed, loss, cancellationToken);
-                await AnswerOutput.PrintWarningsAsync(answers, format);
+                await ResultOutput.PrintWarningsAsync(answers, format);
                 await answers.PrintAsync();
                 Write(answers, format, colors, parsed.GetValue(verbose));
                 return answers.Code;
@@ -145,7 +145,7 @@ internal static class PlanCommand
     /// <summary>
     /// Plans the newest commit. Uses the running operator's plans, unless a configuration file or <c>--what-if</c> requires local planning.
     /// </summary>
-    private static async Task<ClusterAnswers> PlanNewestAsync(
+    private static async Task<ClusterResults> PlanNewestAsync(
         PlanningOptions options,
         ParseResult parsed,
         Loss? loss,
@@ -160,12 +160,12 @@ internal static class PlanCommand
                 loss,
                 cancellationToken
             )
-            : await OperatorAnswers.AskAsync(running, AnswerRoutes.Plan, cancellationToken);
+            : await OperatorQueries.QueryAsync(running, CommandRoutes.Plan, cancellationToken);
     }
 
-    private static void Write(ClusterAnswers answers, string output, TerminalColors colors, bool isVerbose)
+    private static void Write(ClusterResults answers, string output, TerminalColors colors, bool isVerbose)
     {
-        var text = AnswerOutput.Write(
+        var text = ResultOutput.Write(
             answers,
             output,
             "\n\n",

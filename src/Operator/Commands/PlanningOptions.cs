@@ -21,7 +21,7 @@ internal sealed class PlanningOptions(ModuleFactory modules)
     public void AddTo(Command command)
     {
         _configuration.AddTo(command);
-        _operator.AddPlaceTo(command);
+        _operator.AddIdentityFlagsTo(command);
     }
 
     /// <summary>Returns whether a configuration file is specified or exists at the operator's default path.</summary>
@@ -46,7 +46,7 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         return new(
             _operator.IsNamed(parsed)
                 ? _operator.Find(parsed, id, configuration.Kubeconfig)
-                : RunningOperator.FromConfiguration(configuration)
+                : OperatorClient.FromConfiguration(configuration)
         );
     }
 
@@ -66,7 +66,7 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         }
 
         using var usual = _operator.Find(parsed);
-        await ApiServerProbe.AskAsync(usual.Client, TimeProvider.System, cancellationToken);
+        await ApiServerProbe.QueryAsync(usual.Client, TimeProvider.System, cancellationToken);
         var owners = await ObjectOwners.FindAsync(usual.Client, OperatorOptions.Namespace, clusters, cancellationToken);
         var groups = clusters.GroupBy(cluster => owners.GetValueOrDefault(cluster)).ToList();
         if (groups.Count(group => group.Key is not null) == 1)

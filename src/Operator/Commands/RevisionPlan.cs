@@ -22,7 +22,7 @@ namespace GitOpsOperator.Operator.Commands;
 /// </summary>
 internal static class RevisionPlan
 {
-    public static async Task<RevisionAnswer> RunAsync(
+    public static async Task<RevisionPlanResult> RunAsync(
         OperatorConfiguration configuration,
         string revision,
         string? repository,
@@ -50,7 +50,7 @@ internal static class RevisionPlan
         var live = new LiveClusters(look.Domains.Values, supervisor, look.Services.GetRequiredService<OperatorState>(), chosen.Name);
         return await ReviewAsync(live, withoutLiveState: null);
 
-        async Task<RevisionAnswer> ReviewAsync(ILiveClusters clusters, string? withoutLiveState)
+        async Task<RevisionPlanResult> ReviewAsync(ILiveClusters clusters, string? withoutLiveState)
         {
             var proposal = new Proposals(mirror, configuration.KindsOf(chosen), configuration.PolicyOf(chosen)).Compare(
                 mirror.Revision!,
@@ -125,7 +125,7 @@ internal static class RevisionPlan
 
         public string? Followed => null;
 
-        public IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters) =>
+        public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
             throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
         public Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
@@ -135,6 +135,6 @@ internal static class RevisionPlan
 
         public ClusterReport? Report(ClusterKey cluster) => null;
 
-        public bool IsOfAnotherShard(ClusterKey cluster) => false;
+        public bool BelongsToAnotherShard(ClusterKey cluster) => false;
     }
 }

@@ -28,7 +28,7 @@ internal static class RunCommand
 
     private static async Task<ExitCode> RunAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {
-        SharedTexts.Share();
+        StringDeduplicator.Share();
         configuration.PodNamespace = LeaderElectionConfiguration.FindPodNamespace(configuration.Kubeconfig);
         using var host = Build(configuration);
         await host.RunAsync(cancellationToken);

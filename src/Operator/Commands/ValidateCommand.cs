@@ -124,7 +124,7 @@ internal static class ValidateCommand
         var kinds = Modules.KindsOf([
             .. modules.Where(module => module.IsEnabled || !SettingsTree.Has(written, $"{module.Options?.Section}", "enabled")),
         ]);
-        var place = config is null ? null : FolderPlace.Find(path, configuration.Repositories, [], []);
+        var place = config is null ? null : FolderLocation.Find(path, configuration.Repositories, [], []);
         var (read, outside) = FolderDocuments.Divide(folder.Read(configuration, place), place, [.. kinds]);
         if (repository is not null && read.Files.IsEmpty && !outside.IsEmpty)
         {
@@ -135,7 +135,7 @@ internal static class ValidateCommand
 
         // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
         outside = repository is null ? outside : [];
-        var judged = JudgedFolder.Create(read, [.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
+        var judged = ValidatedFolder.Create(read, [.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
         var state = judged.State;
         var checks = await checkAsync(state);
         var findings = state.Findings.AddRange(checks.SelectMany(check => check.Findings));

@@ -46,14 +46,14 @@ public sealed class AllowConfiguration
     /// even to plan a pull request. If omitted, merged manifests may use any address, and the operator does not connect to an import source
     /// for a pull request.
     /// </summary>
-    [ThereWhenEmpty]
+    [PresentWhenEmpty]
     public Collection<string>? ImportFrom { get; set; }
 
     /// <summary>
     /// Service types that may expose clusters outside Kubernetes. Valid values are <c>NodePort</c> and <c>LoadBalancer</c>. If omitted,
     /// both types are allowed.
     /// </summary>
-    [ThereWhenEmpty]
+    [PresentWhenEmpty]
     public Collection<string>? OpenServices { get; set; }
 
     internal DocumentPolicy Policy =>

@@ -175,8 +175,8 @@ public static class ConfigurationReader
             .WithNamingConvention(CamelCaseNamingConvention.Instance)
             .WithDuplicateKeyChecking()
             .WithTypeConverter(new DurationConverter())
-            .WithNodeDeserializer(inner => new ExplainedValues(inner), where => where.InsteadOf<ScalarNodeDeserializer>())
-            .WithNodeDeserializer(new ExplainedValues.Forms(), where => where.OnTop())
+            .WithNodeDeserializer(inner => new ExplainingValueDeserializer(inner), where => where.InsteadOf<ScalarNodeDeserializer>())
+            .WithNodeDeserializer(new ExplainingValueDeserializer.Forms(), where => where.OnTop())
             .WithObjectFactory(new ConfigurationFactory(modules));
         return isStrict
             ? builder.WithTypeInspector(inner => new OptionSuggestingInspector(Sections(inner))).Build()

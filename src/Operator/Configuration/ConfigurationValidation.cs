@@ -179,12 +179,12 @@ internal static partial class ConfigurationValidation
             .. Name("leaderElection.name", election.Name),
             .. AtLeast("leaderElection.renewDeadline", election.RenewDeadline, TimeSpan.FromSeconds(2)),
             .. AtLeast("leaderElection.retryPeriod", election.RetryPeriod, TimeSpan.FromMilliseconds(100)),
-            .. election.LeaseDuration - election.RenewDeadline >= LeaseTerms.LeastMargin
+            .. election.LeaseDuration - election.RenewDeadline >= LeaseOptions.LeastMargin
                 ? (string[])[]
                 :
                 [
                     $"leaderElection.leaseDuration: {election.LeaseDuration.TotalSeconds} s is too short. The duration must be at least "
-                        + $"{LeaseTerms.LeastMargin.TotalSeconds} s longer than renewDeadline ({election.RenewDeadline.TotalSeconds} s), "
+                        + $"{LeaseOptions.LeastMargin.TotalSeconds} s longer than renewDeadline ({election.RenewDeadline.TotalSeconds} s), "
                         + "so that in-flight requests can finish before the Lease expires",
                 ],
             .. election.RetryPeriod <= election.LongestRetryPeriod

@@ -104,7 +104,7 @@ internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
             {
                 inner.Write(target, value);
             }
-            else if (inner.GetCustomAttribute<ThereWhenEmptyAttribute>() is not null)
+            else if (inner.GetCustomAttribute<PresentWhenEmptyAttribute>() is not null)
             {
                 inner.Write(target, Activator.CreateInstance(inner.Type));
             }
@@ -117,4 +117,4 @@ internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
 /// section still counts as present. Validation then reports the missing required options.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
-internal sealed class ThereWhenEmptyAttribute : Attribute;
+internal sealed class PresentWhenEmptyAttribute : Attribute;

@@ -57,7 +57,7 @@ public sealed class LeaderElectionConfiguration
         );
 
     /// <returns>The Lease settings, or null if leader election is disabled.</returns>
-    internal LeaseTerms? Terms(string operatorId, string kubeconfig, Shard? shard = null)
+    internal LeaseOptions? Terms(string operatorId, string kubeconfig, Shard? shard = null)
     {
         if (!(Enabled ?? IsInPod(kubeconfig)))
         {

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Operator.Configuration;
 internal sealed class OptionSuggestingInspector(ITypeInspector inner) : TypeInspectorSkeleton, ITypeInspector
 {
     /// <summary>Maps the option names that other tools use to this operator's equivalents.</summary>
-    private static readonly FrozenDictionary<string, string> OfOthers = new Dictionary<string, string>
+    private static readonly FrozenDictionary<string, string> ForeignOptionNames = new Dictionary<string, string>
     {
         ["branch"] = "ref",
         ["revision"] = "ref",
@@ -38,7 +38,7 @@ internal sealed class OptionSuggestingInspector(ITypeInspector inner) : TypeInsp
         var known = GetProperties(type, container).ToList();
         return known.Find(option => option.Name == name)
             ?? throw new SerializationException(
-                OfOthers.TryGetValue(name, out var here) && known.Exists(option => option.Name == here)
+                ForeignOptionNames.TryGetValue(name, out var here) && known.Exists(option => option.Name == here)
                     ? $"unknown option '{name}'. Use '{here}' instead"
                     : $"unknown option '{name}': {NearestName.Hint(name, [.. known.Select(one => one.Name)])}"
             );

@@ -12,9 +12,9 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 internal static class PlanSettings
 {
-    private static readonly HashSet<string> OfOperator = ["operatorId", "namespaces", "repositories", "timing", "limits"];
+    private static readonly HashSet<string> ExportedOperatorOptions = ["operatorId", "namespaces", "repositories", "timing", "limits"];
 
-    private static readonly HashSet<string> OfRepository =
+    private static readonly HashSet<string> ExportedRepositoryOptions =
     [
         "name",
         "url",
@@ -54,7 +54,7 @@ internal static class PlanSettings
         return new SerializerBuilder()
             .WithNamingConvention(CamelCaseNamingConvention.Instance)
             .WithTypeConverter(new DurationConverter())
-            .WithTypeInspector(inner => new Selection(new DomainSections(inner, () => configuration.Modules), [.. OfOperator, .. sections]))
+            .WithTypeInspector(inner => new Selection(new DomainSections(inner, () => configuration.Modules), [.. ExportedOperatorOptions, .. sections]))
             .ConfigureDefaultValuesHandling(DefaultValuesHandling.OmitNull)
             .DisableAliases()
             .Build()
@@ -89,7 +89,7 @@ internal static class PlanSettings
                 return all.Where(option => ofOperator.Contains(option.Name));
             }
 
-            return type == typeof(RepositoryConfiguration) ? all.Where(option => OfRepository.Contains(option.Name)) : all;
+            return type == typeof(RepositoryConfiguration) ? all.Where(option => ExportedRepositoryOptions.Contains(option.Name)) : all;
         }
     }
 }

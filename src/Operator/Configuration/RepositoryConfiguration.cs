@@ -188,7 +188,7 @@ public sealed class RepositoryConfiguration
     /// Trusted keys for commit signatures. The operator applies a commit only if one of these keys signed it. If omitted, commits do not
     /// need a signature.
     /// </summary>
-    [ThereWhenEmpty]
+    [PresentWhenEmpty]
     public VerifyConfiguration? Verify { get; set; }
 
     /// <summary>A webhook through which the Git provider triggers an immediate poll. If omitted, the webhook is disabled.</summary>

@@ -78,7 +78,7 @@ internal static class SettingsTree
     {
         if (FindSame(repository, known) is not { } same)
         {
-            if (known.Find(other => Says(other, repository, Name)) is { } namesake)
+            if (known.Find(other => HasSameValue(other, repository, Name)) is { } namesake)
             {
                 differing.Add(
                     $"{Repositories}.{Child(repository, Name)}.{Url} (the URLs differ, so the operator's settings for this repository "
@@ -111,7 +111,7 @@ internal static class SettingsTree
     {
         if (Child(repository, Url) is null)
         {
-            return known.Find(other => Says(other, repository, Name));
+            return known.Find(other => HasSameValue(other, repository, Name));
         }
 
         var sameUrl = known.Where(other => IdentityOf(other) == IdentityOf(repository)).ToList();
@@ -120,9 +120,9 @@ internal static class SettingsTree
             sameUrl = [.. known.Where(other => IdentitiesOf(other).Intersect(IdentitiesOf(repository)).Any())];
         }
 
-        return sameUrl.Find(other => Says(other, repository, Name))
+        return sameUrl.Find(other => HasSameValue(other, repository, Name))
             ?? (sameUrl.Count == 1 ? sameUrl[0] : null)
-            ?? known.Find(other => Says(other, repository, Name) && IsMirror(IdentityOf(other), IdentityOf(repository)));
+            ?? known.Find(other => HasSameValue(other, repository, Name) && IsMirror(IdentityOf(other), IdentityOf(repository)));
     }
 
     /// <summary>Returns whether two URLs have the same path on different hosts. One of the paths may have an additional prefix.</summary>
@@ -140,7 +140,7 @@ internal static class SettingsTree
         }
     }
 
-    private static bool Says(YamlMappingNode one, YamlMappingNode other, string key) =>
+    private static bool HasSameValue(YamlMappingNode one, YamlMappingNode other, string key) =>
         Child(one, key) is { } value && value.Equals(Child(other, key));
 
     private static string IdentityOf(YamlMappingNode repository) =>

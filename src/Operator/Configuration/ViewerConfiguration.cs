@@ -16,7 +16,7 @@ public sealed class ViewerConfiguration
     /// Names of the repositories whose clusters, pull requests and errors the viewer can see. If omitted, the viewer can see all
     /// repositories. An empty list hides all repositories.
     /// </summary>
-    [ThereWhenEmpty]
+    [PresentWhenEmpty]
     public Collection<string>? Repositories { get; set; }
 
     internal Viewer Viewer => new(TokenFile, Repositories is null ? null : [.. Repositories]);

@@ -18,7 +18,7 @@ public sealed class WaveConfiguration
     /// <summary>
     /// A Kubernetes label selector that is matched against the labels of each cluster's manifest. If omitted, labels are ignored.
     /// </summary>
-    [ThereWhenEmpty]
+    [PresentWhenEmpty]
     public LabelSelectorConfiguration? Selector { get; set; }
 
     /// <summary>

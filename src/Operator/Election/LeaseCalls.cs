@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Election;
 /// Reads, creates and replaces one Lease, with a timeout on each request. A replacement fails if another client has modified the Lease
 /// since it was read.
 /// </summary>
-internal sealed class LeaseCalls(IKubernetes client, LeaseTerms terms, TimeProvider time)
+internal sealed class LeaseCalls(IKubernetes client, LeaseOptions terms, TimeProvider time)
 {
     /// <summary>The annotation that contains the URL of the holder's web UI.</summary>
     public const string PageAnnotation = "gitops-operator.dev/page";

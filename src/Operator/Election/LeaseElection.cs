@@ -12,7 +12,7 @@ namespace GitOpsOperator.Operator.Election;
 /// <param name="leadership">Receives updates about the state of the Lease.</param>
 internal sealed partial class LeaseElection(
     IKubernetes client,
-    LeaseTerms terms,
+    LeaseOptions terms,
     LeadershipState leadership,
     TimeProvider time,
     ILogger<LeaseElection> logger

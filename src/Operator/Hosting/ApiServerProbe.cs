@@ -20,15 +20,15 @@ internal static class ApiServerProbe
     /// </summary>
     public static Task PrintApiAddressAsync(IKubernetes client) => Console.Error.WriteLineAsync($"Kubernetes API: {client.BaseUri}");
 
-    /// <inheritdoc cref="AskAsync(Kubernetes, TimeSpan, TimeProvider, CancellationToken)"/>
-    public static Task<string> AskAsync(Kubernetes client, TimeProvider time, CancellationToken cancellationToken) =>
-        AskAsync(client, Deadline, time, cancellationToken);
+    /// <inheritdoc cref="QueryAsync(Kubernetes, TimeSpan, TimeProvider, CancellationToken)"/>
+    public static Task<string> QueryAsync(Kubernetes client, TimeProvider time, CancellationToken cancellationToken) =>
+        QueryAsync(client, Deadline, time, cancellationToken);
 
     /// <returns>
     /// The Kubernetes version. It is empty if the server returns an HTTP error, which still proves that the server is reachable.
     /// </returns>
     /// <exception cref="IOException">The API server does not respond. The message includes the cause and the fix.</exception>
-    public static async Task<string> AskAsync(Kubernetes client, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<string> QueryAsync(Kubernetes client, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);

@@ -67,7 +67,7 @@ internal sealed class BackgroundWork(
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(timeout);
-        await ApiServerProbe.AskAsync(connection.Client, TimeProvider.System, cancellationToken);
+        await ApiServerProbe.QueryAsync(connection.Client, TimeProvider.System, cancellationToken);
         try
         {
             await StartAsync(writeOutputs: false, deadline.Token);

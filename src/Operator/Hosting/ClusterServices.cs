@@ -21,7 +21,7 @@ internal static class ClusterServices
     public static IServiceCollection AddState(this IServiceCollection services, OperatorConfiguration configuration)
     {
         services.AddSingleton(provider =>
-            provider.GetService<LeaseTerms>() is { } terms
+            provider.GetService<LeaseOptions>() is { } terms
                 ? new LeadershipState(terms.Identity, terms.RenewDeadline, provider.GetRequiredService<TimeProvider>())
                 {
                     Beside = provider.GetKeyedService<LeadershipState>(KubernetesServices.Shards),

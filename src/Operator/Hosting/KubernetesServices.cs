@@ -93,7 +93,7 @@ internal static class KubernetesServices
     /// Registers the leader election for the Lease that all shards share. The holder identity contains the shard count. After the count
     /// changes, the new shards therefore remain inactive until the old shards have stopped.
     /// </summary>
-    private static IServiceCollection AddShards(this IServiceCollection services, OperatorConfiguration configuration, LeaseTerms own)
+    private static IServiceCollection AddShards(this IServiceCollection services, OperatorConfiguration configuration, LeaseOptions own)
     {
         if (configuration.Shard.Shard.IsWhole)
         {

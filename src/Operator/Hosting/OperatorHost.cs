@@ -15,7 +15,7 @@ internal static class OperatorHost
     public static IHost Build(OperatorConfiguration configuration, Action<ILoggingBuilder> logging, TimeProvider? clock = null)
     {
         clock ??= TimeProvider.System;
-        var time = new SteadyTime(clock);
+        var time = new MonotonicTimeProvider(clock);
         var builder = Host.CreateApplicationBuilder();
         logging(builder.Logging);
         builder

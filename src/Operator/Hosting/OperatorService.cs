@@ -35,7 +35,7 @@ internal sealed partial class OperatorService(
     /// <summary>Starts connecting to the API server before the HTTP endpoints are created.</summary>
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        report.AskAhead(_stop.Token);
+        report.StartProbe(_stop.Token);
         return Task.CompletedTask;
     }
 

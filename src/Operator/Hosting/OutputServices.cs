@@ -200,15 +200,15 @@ internal static class OutputServices
                     provider.GetRequiredService<TimeProvider>()
                 )
             )
-            .AddSingleton<FreshPolls>(provider =>
+            .AddSingleton<OnDemandPolls>(provider =>
                 new(
                     provider.GetRequiredService<PollHints>(),
                     provider.GetRequiredService<OperatorState>().Repositories,
                     provider.GetRequiredService<TimeProvider>()
                 )
             )
-            .AddSingleton<IFurtherRoutes>(provider => new PollRoutes(
-                provider.GetRequiredService<FreshPolls>(),
+            .AddSingleton<IAdditionalRoutes>(provider => new PollRoutes(
+                provider.GetRequiredService<OnDemandPolls>(),
                 provider.GetRequiredService<OperatorState>(),
                 new(provider.GetRequiredService<HttpOptions>().Viewers, provider.GetRequiredService<ILogger<ViewerFilter>>()),
                 provider.GetRequiredService<TimeProvider>()
@@ -216,14 +216,14 @@ internal static class OutputServices
             .AddSingleton<ReconcileRequests>(provider =>
                 new(
                     provider.GetRequiredService<StopSwitch>().Map,
-                    provider.GetRequiredService<FreshPolls>(),
+                    provider.GetRequiredService<OnDemandPolls>(),
                     provider.GetRequiredService<ClusterSupervisor>(),
                     provider.GetRequiredService<OperatorState>(),
                     provider.GetRequiredService<TimeProvider>(),
                     provider.GetRequiredService<ILogger<ReconcileRequests>>()
                 )
             )
-            .AddSingleton<IFurtherRoutes>(provider => new WebhookRoutes(
+            .AddSingleton<IAdditionalRoutes>(provider => new WebhookRoutes(
                 configuration
                     .Repositories.Where(repository => repository.Webhook is not null)
                     .Select(repository => new Webhook(

@@ -26,7 +26,7 @@ internal static class RepositoryServices
     {
         var (@namespace, name) = configuration.SharedObject;
         services.AddSingleton<AcceptedRevisions>();
-        services.AddSingleton<LeftAloneClusters>();
+        services.AddSingleton<SuspendedOrOrphanedClusters>();
         services.AddSingleton<RepositoryRecords>(provider =>
             new(
                 provider.GetRequiredService<ApiConnection>().Client,
@@ -149,7 +149,7 @@ internal static class RepositoryServices
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<RepositoryFollower>>(),
             provider.GetRequiredService<AcceptedRevisions>(),
-            provider.GetRequiredService<LeftAloneClusters>(),
+            provider.GetRequiredService<SuspendedOrOrphanedClusters>(),
             memory
         );
     }

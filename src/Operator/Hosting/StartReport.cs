@@ -23,7 +23,7 @@ internal sealed partial class StartReport(
     /// Starts the first request to the API server in the background. The first connection is slow, so the HTTP endpoints are created in the
     /// meantime.
     /// </summary>
-    public void AskAhead(CancellationToken cancellationToken) => _asked = Task.Run(() => AskAsync(cancellationToken), cancellationToken);
+    public void StartProbe(CancellationToken cancellationToken) => _asked = Task.Run(() => QueryAsync(cancellationToken), cancellationToken);
 
     /// <summary>
     /// Logs the startup information and waits until the API server responds. The watches start only afterward, so an API server outage is
@@ -44,7 +44,7 @@ internal sealed partial class StartReport(
         {
             try
             {
-                LogApiServer(connection.Client.BaseUri, await (_asked ?? AskAsync(cancellationToken)));
+                LogApiServer(connection.Client.BaseUri, await (_asked ?? QueryAsync(cancellationToken)));
                 return;
             }
             catch (IOException unanswered)
@@ -61,8 +61,8 @@ internal sealed partial class StartReport(
         }
     }
 
-    private Task<string> AskAsync(CancellationToken cancellationToken) =>
-        ApiServerProbe.AskAsync(connection.Client, time, cancellationToken);
+    private Task<string> QueryAsync(CancellationToken cancellationToken) =>
+        ApiServerProbe.QueryAsync(connection.Client, time, cancellationToken);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "gitops-operator {Version}, ID {Id}, configuration {File}")]
     private partial void LogProgram(string version, string id, string file);

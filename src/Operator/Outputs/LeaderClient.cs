@@ -45,10 +45,10 @@ internal sealed class LeaderClient : IDisposable
     }
 
     /// <summary>Returns whether another replica forwarded the request. A forwarded request must not be forwarded again.</summary>
-    public static bool IsOfReplica(HttpRequest request) => request.Headers.ContainsKey(Marker);
+    public static bool IsForwardedByReplica(HttpRequest request) => request.Headers.ContainsKey(Marker);
 
     /// <returns>The response, or null if the leader did not respond.</returns>
-    public async Task<(HttpStatusCode Code, byte[] Body, string? ContentType)?> AskAsync(
+    public async Task<(HttpStatusCode Code, byte[] Body, string? ContentType)?> QueryAsync(
         HttpRequestMessage question,
         CancellationToken cancellationToken
     )

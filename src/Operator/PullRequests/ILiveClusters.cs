@@ -25,7 +25,7 @@ internal interface ILiveClusters
     /// Returns the subset of the given clusters that belong to another repository. Each cluster has a message that explains how to resolve
     /// the conflict.
     /// </summary>
-    IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters);
+    IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters);
 
     /// <summary>The repository's applied revision, or null if no revision has been applied yet.</summary>
     string? Followed { get; }
@@ -38,7 +38,7 @@ internal interface ILiveClusters
     Task<string?> FindHeldAtAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns whether another shard manages the cluster. This shard has no status for the clusters of other shards.</summary>
-    bool IsOfAnotherShard(ClusterKey cluster);
+    bool BelongsToAnotherShard(ClusterKey cluster);
 
     /// <summary>Returns the cluster's report for its current manifest, or null if that manifest has not been reconciled yet.</summary>
     ClusterReport? Report(ClusterKey cluster);

@@ -26,10 +26,10 @@ internal sealed class LiveClusters(
     RepositoryRecords? records = null
 ) : ILiveClusters
 {
-    public IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters) =>
-        supervisor.Owners.OfOthers(clusters, repository);
+    public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
+        supervisor.Owners.FindOwnedByOthers(clusters, repository);
 
-    public bool IsOfAnotherShard(ClusterKey cluster) => supervisor.IsOfAnotherShard(cluster);
+    public bool BelongsToAnotherShard(ClusterKey cluster) => supervisor.BelongsToAnotherShard(cluster);
 
     public string? Followed => state.Repositories[repository].Applied?.Revision;
 

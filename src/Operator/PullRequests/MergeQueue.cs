@@ -19,7 +19,7 @@ internal sealed partial class MergeQueue(
 )
 {
     private readonly PullRequestTracker _known = new(settings.Repository, time, logger);
-    private PullPause? _pause;
+    private PullRequestBackoff? _pause;
 
     public async Task ReviewQueuedMergesAsync(string target, CancellationToken cancellationToken)
     {
@@ -42,7 +42,7 @@ internal sealed partial class MergeQueue(
                 LogUnreadable(settings.Repository, error.Message);
             }
 
-            _pause = PullPause.After(_pause, null, time.GetUtcNow());
+            _pause = PullRequestBackoff.After(_pause, null, time.GetUtcNow());
             return;
         }
 

@@ -54,7 +54,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             return new(change.Cluster, ProgressStage.Superseded);
         }
 
-        if (clusters.IsOfAnotherShard(change.Cluster))
+        if (clusters.BelongsToAnotherShard(change.Cluster))
         {
             return new(change.Cluster, ProgressStage.OfAnotherShard);
         }

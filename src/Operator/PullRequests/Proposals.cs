@@ -129,7 +129,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         var before = Target(target);
         var after = _reader.ReadBeside(read.Files, read.Refused, read.Skipped, meter);
         var findings = read.Findings.AddRange(after.Findings);
-        var places = FindPlaces(before);
+        var places = FindDefiningFiles(before);
         var truncations = new ProposedTruncations(mirror, _reader, target, tree);
         truncations.AddKeptClusters(places);
         findings = findings.AddRange(Lost(places, after, findings, new(read), truncations.AfterMerge, before));
@@ -181,7 +181,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             ],
             Findings = target.Findings.RemoveAll(finding => finding.Subject is not { } subject || changed.Contains(subject)),
         };
-        return proposal with { Changes = ProposedChanges.Between(before, after, FindPlaces(before)) };
+        return proposal with { Changes = ProposedChanges.Between(before, after, FindDefiningFiles(before)) };
     }
 
     /// <summary>Returns the errors that remain at the given revision in the manifests that a merged pull request made invalid.</summary>
@@ -238,7 +238,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         TruncatedFiles truncated,
         DesiredState? before = null
     ) =>
-        LostDefinitions.Find(
+        LostManifests.Find(
             places,
             new("", mirror.Options.Url, mirror.Options.Path, []),
             files,
@@ -251,7 +251,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         );
 
     /// <summary>Returns the file that defines each cluster, including clusters whose manifests are invalid.</summary>
-    private Dictionary<ClusterKey, string> FindPlaces(DesiredState state)
+    private Dictionary<ClusterKey, string> FindDefiningFiles(DesiredState state)
     {
         var places = state.Documents.ToDictionary(document => document.Key, document => document.Location.Path);
         foreach (var broken in state.Findings.Where(finding => IsError(finding) && finding.Subject is { } key && IsCluster(key)))

@@ -57,7 +57,7 @@ internal sealed class PullRequestMemory
     public string? Error { get; set; }
 
     /// <summary>The backoff after a failure, or null if the last attempt succeeded.</summary>
-    public PullPause? Pause { get; set; }
+    public PullRequestBackoff? Pause { get; set; }
 
     /// <summary>
     /// The pull request as the Git provider reported it after the merge, or null if the pull request has not been merged.

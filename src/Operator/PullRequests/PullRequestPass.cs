@@ -45,19 +45,19 @@ internal sealed partial class PullRequestPass(
     {
         try
         {
-            await LookAsync(cancellationToken);
-            Tell(null);
+            await PollPullRequestsAsync(cancellationToken);
+            ReportErrorChange(null);
         }
         catch (Exception error) when (error is ForgeException or IOException)
         {
             // A later poll publishes the remaining updates. No request is sent until the Git provider's retry delay has elapsed.
-            Tell(error.Message);
+            ReportErrorChange(error.Message);
         }
 
         proposals.CountKept(_known.Bytes);
     }
 
-    private async Task LookAsync(CancellationToken cancellationToken)
+    private async Task PollPullRequestsAsync(CancellationToken cancellationToken)
     {
         // After a restart, the operator knows the last accepted revision, but the local Git mirror may not contain that commit yet.
         if (mirror.Revision is not { } target || !mirror.Has(target))
@@ -219,7 +219,7 @@ internal sealed partial class PullRequestPass(
             ? proposals.Since(inForce, proposal)
             : proposal;
 
-    private void Tell(string? error)
+    private void ReportErrorChange(string? error)
     {
         if (error != _error)
         {

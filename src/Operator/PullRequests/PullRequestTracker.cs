@@ -43,12 +43,12 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
         {
             // Rethrow to pause all requests to the Git provider. After a server error, also back off this pull request, so that the other
             // pull requests are processed first on the next attempt.
-            known.Pause = error.Kind == ForgeErrorKind.Server ? PullPause.After(known.Pause, head, time.GetUtcNow()) : known.Pause;
+            known.Pause = error.Kind == ForgeErrorKind.Server ? PullRequestBackoff.After(known.Pause, head, time.GetUtcNow()) : known.Pause;
             throw;
         }
         catch (Exception error) when (error is IOException or ForgeException)
         {
-            known.Pause = PullPause.After(known.Pause, head, time.GetUtcNow());
+            known.Pause = PullRequestBackoff.After(known.Pause, head, time.GetUtcNow());
 
             // Log each distinct error only once.
             if (error.Message != known.Error)

@@ -28,7 +28,7 @@ internal sealed partial class Reviewer(
     public async Task<Review> ReviewAsync(Proposal proposal, string? withoutLiveState, CancellationToken cancellationToken)
     {
         var ofOthers = withoutLiveState is null
-            ? clusters.OfOthers(proposal.Changes.Where(change => change.Document is not null).Select(change => change.Cluster))
+            ? clusters.FindOwnedByOthers(proposal.Changes.Where(change => change.Document is not null).Select(change => change.Cluster))
             : ImmutableDictionary<ClusterKey, string>.Empty;
         var reviews = ImmutableArray.CreateBuilder<ClusterReview>();
         foreach (var change in proposal.Changes.Where(change => !ofOthers.ContainsKey(change.Cluster)))
@@ -47,7 +47,7 @@ internal sealed partial class Reviewer(
                 .. proposal.Findings,
                 .. proposal
                     .Changes.Where(change => ofOthers.ContainsKey(change.Cluster))
-                    .Select(change => RepositoryRules.OfAnother(change.Document!, ofOthers[change.Cluster])),
+                    .Select(change => RepositoryRules.CreateOwnershipConflict(change.Document!, ofOthers[change.Cluster])),
                 .. Renamed(proposal),
                 .. held is null
                     ? Array.Empty<Finding>()
@@ -67,7 +67,7 @@ internal sealed partial class Reviewer(
     {
         const int MaxNames = 3;
         var others = proposal
-            .Changes.Where(change => change.Document is not null && clusters.IsOfAnotherShard(change.Cluster))
+            .Changes.Where(change => change.Document is not null && clusters.BelongsToAnotherShard(change.Cluster))
             .Select(change => change.Cluster)
             .ToList();
         if (others.Count == 0)

@@ -13,7 +13,7 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
     private const int ThreadClock = 3;
 
     private readonly BudgetClaim _claim = account.Reserve();
-    private readonly TimeSpan _began = ProcessorTimeOfThread();
+    private readonly TimeSpan _began = GetThreadCpuTime();
     private long _spent;
 
     /// <summary>
@@ -43,7 +43,7 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
     /// <exception cref="OverBudgetException">The read has exceeded its budget.</exception>
     public void Spend(long bytes)
     {
-        if (ProcessorTimeOfThread() - _began > MaxTime)
+        if (GetThreadCpuTime() - _began > MaxTime)
         {
             throw new OverBudgetException(
                 $"{what} takes more than {MaxTime.Value.TotalSeconds:0.##} s of CPU time to read, so no changes are applied. "
@@ -77,7 +77,7 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
                 + "Reduce the number or size of the manifests and open pull requests, or increase the operator's memory."
         );
 
-    private static TimeSpan ProcessorTimeOfThread() =>
+    private static TimeSpan GetThreadCpuTime() =>
         ReadClock(ThreadClock, out var time) == 0
             ? TimeSpan.FromSeconds(time.Seconds) + TimeSpan.FromTicks(time.Nanoseconds / TimeSpan.NanosecondsPerTick)
             : throw new IOException($"Cannot read the CPU time of the current thread (errno {Marshal.GetLastPInvokeError()}).");

@@ -27,7 +27,7 @@ internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documen
             Findings.AddRange(
                 Documents
                     .Where(document => others.ContainsKey(document.Cluster))
-                    .Select(document => RepositoryRules.OfAnother(document.Document, others[document.Cluster]))
+                    .Select(document => RepositoryRules.CreateOwnershipConflict(document.Document, others[document.Cluster]))
             )
         );
 }

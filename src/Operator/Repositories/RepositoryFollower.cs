@@ -25,7 +25,7 @@ internal sealed partial class RepositoryFollower(
     TimeProvider time,
     ILogger<RepositoryFollower> logger,
     AcceptedRevisions? accepted = null,
-    LeftAloneClusters? leftAlone = null,
+    SuspendedOrOrphanedClusters? leftAlone = null,
     RepositoryMemory? memory = null
 )
 {
@@ -208,7 +208,7 @@ internal sealed partial class RepositoryFollower(
     }
 
     private RevisionDocuments WithoutOthers(RevisionDocuments all) =>
-        all.Without(clusters.Owners.OfOthers(all.Documents.Select(document => document.Cluster), name));
+        all.Without(clusters.Owners.FindOwnedByOthers(all.Documents.Select(document => document.Cluster), name));
 
     /// <returns>
     /// The updated snapshot, and an error if the whole revision is unusable. The error is null if the revision was applied.

@@ -92,7 +92,7 @@ internal sealed class RepositoryMemory(
     /// <exception cref="OverBudgetException">The new revision exceeds the budget. The previous revision remains in effect.</exception>
     private void Admit(string revision, DesiredState state)
     {
-        var defined = state.Documents.Select(document => document.Key).Where(key => !clusters.IsOfAnotherShard(key)).ToHashSet();
+        var defined = state.Documents.Select(document => document.Key).Where(key => !clusters.BelongsToAnotherShard(key)).ToHashSet();
         var managed = clusters
             .ListByRepository(repository)
             .Keys.Union(clusters.RunningFrom(repository).Select(running => running.Key))

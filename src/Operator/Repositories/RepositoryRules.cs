@@ -53,6 +53,6 @@ internal static class RepositoryRules
     ];
 
     /// <param name="why">The description of the conflict, including how to resolve it.</param>
-    public static Finding OfAnother(ClusterDocument document, string why) =>
+    public static Finding CreateOwnershipConflict(ClusterDocument document, string why) =>
         new(FindingSeverity.Error, document.Location, "metadata.name", why, OtherRepository.Id, document.Key);
 }

@@ -139,7 +139,7 @@ internal sealed class RevisionHandover(
             {
                 named.Remove(newest.Cluster);
                 notTaken[newest.Cluster] = $"{newest.Cluster} is now managed by another repository";
-                findings = findings.Add(RepositoryRules.OfAnother(newest.Document, notTaken[newest.Cluster]));
+                findings = findings.Add(RepositoryRules.CreateOwnershipConflict(newest.Document, notTaken[newest.Cluster]));
             }
         }
 
@@ -164,7 +164,7 @@ internal sealed class RevisionHandover(
         }
 
         _notTaken = notTaken;
-        return findings.RemoveAll(finding => finding.Subject is { } subject && clusters.IsOfAnotherShard(subject));
+        return findings.RemoveAll(finding => finding.Subject is { } subject && clusters.BelongsToAnotherShard(subject));
     }
 
     /// <summary>
@@ -214,7 +214,7 @@ internal sealed class RevisionHandover(
         ImmutableArray<ClusterDocument> defined = [.. said.Documents.Select(document => document.Document)];
         ImmutableArray<Finding> lost =
         [
-            .. LostDefinitions.Find(
+            .. LostManifests.Find(
                 places,
                 _scope,
                 new(read),
@@ -230,7 +230,7 @@ internal sealed class RevisionHandover(
         // Check only the clusters whose manifests this process has never read. The other clusters already remain managed while any file is
         // unreadable.
         var unseen = places.Keys.Where(cluster => managed.GetValueOrDefault(cluster) is null && !IsLetGo(cluster));
-        return lost.Concat(LostDefinitions.FindMoved(unseen, defined, findings.AddRange(lost)));
+        return lost.Concat(LostManifests.FindMoved(unseen, defined, findings.AddRange(lost)));
 
         bool IsLetGo(ClusterKey cluster) => !managed.ContainsKey(cluster) && !documents.WasManaged(cluster);
     }
@@ -314,7 +314,7 @@ internal sealed class RevisionHandover(
 
         return new(
             // Take approvals and similar instructions from the newest manifest, because they must not wait for the rollout wave.
-            document.WithAnswersOf(newest.Document),
+            document.WithAuthorizationsFrom(newest.Document),
             newest.Source with
             {
                 Commit = source.Commit,

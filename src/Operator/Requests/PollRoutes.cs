@@ -12,7 +12,7 @@ namespace GitOpsOperator.Operator.Requests;
 /// Serves <c>POST /api/poll</c>, which immediately polls the repositories that the caller may see. Commands call this endpoint before they
 /// query the operator, so that their output includes recently pushed commits.
 /// </summary>
-internal sealed class PollRoutes(FreshPolls polls, OperatorState state, ViewerFilter viewers, TimeProvider time) : IFurtherRoutes
+internal sealed class PollRoutes(OnDemandPolls polls, OperatorState state, ViewerFilter viewers, TimeProvider time) : IAdditionalRoutes
 {
     public const string Poll = "/api/poll";
 
@@ -29,9 +29,9 @@ internal sealed class PollRoutes(FreshPolls polls, OperatorState state, ViewerFi
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
 
-    public void Map(IEndpointRouteBuilder routes) => routes.MapPost(Poll, (Delegate)AnswerAsync).AddEndpointFilter(viewers);
+    public void Map(IEndpointRouteBuilder routes) => routes.MapPost(Poll, (Delegate)HandleRequestAsync).AddEndpointFilter(viewers);
 
-    private async Task<IResult> AnswerAsync(HttpContext context)
+    private async Task<IResult> HandleRequestAsync(HttpContext context)
     {
         if (!state.Leadership.IsLeader)
         {

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.Requests;
 /// <param name="map">The ConfigMap that holds the request annotation.</param>
 internal sealed partial class ReconcileRequests(
     WatchedConfigMap map,
-    FreshPolls polls,
+    OnDemandPolls polls,
     ClusterSupervisor clusters,
     OperatorState state,
     TimeProvider time,
@@ -65,7 +65,7 @@ internal sealed partial class ReconcileRequests(
             await polls.PollAsync(repositories, waited: TimeSpan.Zero, either.Token);
             if (cluster is { } looked)
             {
-                await clusters.LookAgainAsync(looked).WaitAsync(either.Token);
+                await clusters.ReconcileNowAsync(looked).WaitAsync(either.Token);
             }
 
             return new(request.Value, repositories, null);

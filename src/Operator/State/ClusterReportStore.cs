@@ -61,7 +61,7 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>Returns the repository's managed clusters that do not have a report yet.</summary>
-    public HashSet<ClusterKey> NotLookedAt(string repository)
+    public HashSet<ClusterKey> ListUnobserved(string repository)
     {
         lock (_lock)
         {

@@ -24,7 +24,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
                     .Clusters.ListByRepository(repository.Name)
                     .Select(report => new ReportedCluster(repository.Name, repository.Links, report))
             );
-            var notLookedAt = state.Clusters.NotLookedAt(repository.Name);
+            var notLookedAt = state.Clusters.ListUnobserved(repository.Name);
             all.AddRange(
                 notLookedAt.Select(cluster => new ReportedCluster(
                     repository.Name,
@@ -38,7 +38,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
             all.AddRange(
                 findings
                     .Where(found => state.Clusters.Find(found.Key) is null && state.Clusters.RepositoryOf(found.Key) is null)
-                    .Where(found => found.Any(finding => finding.Severity == FindingSeverity.Error) && !IsPart(found.Key))
+                    .Where(found => found.Any(finding => finding.Severity == FindingSeverity.Error) && !IsSelectedResource(found.Key))
                     .Select(found => new ReportedCluster(repository.Name, repository.Links, NeverAccepted(found.Key, [.. found])))
             );
         }
@@ -59,7 +59,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
     /// Returns true if the key identifies a resource that clusters select, such as a monitor or rule. Errors in such a resource are
     /// reported on the clusters that select it.
     /// </summary>
-    private static bool IsPart(ClusterKey key) => Modules.AllKinds.Any(kind => !kind.DefinesCluster && kind.Domain == key.Domain);
+    private static bool IsSelectedResource(ClusterKey key) => Modules.AllKinds.Any(kind => !kind.DefinesCluster && kind.Domain == key.Domain);
 
     /// <summary>Builds the report of a cluster that was never created or observed because its manifest is invalid.</summary>
     private static ClusterReport NeverAccepted(ClusterKey cluster, ImmutableArray<Finding> findings)

@@ -21,7 +21,7 @@ internal sealed partial class WebhookRoutes(
     LeadershipState leadership,
     TimeProvider time,
     ILogger<WebhookRoutes> logger
-) : IFurtherRoutes, IDisposable
+) : IAdditionalRoutes, IDisposable
 {
     /// <summary>The maximum body size, which matches GitHub's payload limit.</summary>
     public const int MaxBodyBytes = 25 * 1024 * 1024;
@@ -37,13 +37,13 @@ internal sealed partial class WebhookRoutes(
 
     private readonly Dictionary<string, Webhook> _webhooks = webhooks.ToDictionary(webhook => webhook.Repository);
     private readonly ConcurrentDictionary<string, string?> _errors = [];
-    private readonly StandbyCalls _standby = new(leadership, time);
+    private readonly WebhookForwarder _standby = new(leadership, time);
 
     private readonly PartitionedRateLimiter<string> _calls = CreateLimiter<string>();
     private readonly PartitionedRateLimiter<(string Repository, IPAddress? Address)> _refused = CreateLimiter<(string, IPAddress?)>();
 
     public void Map(IEndpointRouteBuilder routes) =>
-        routes.MapPost("/webhooks/{repository}", (string repository, HttpContext context) => AnswerAsync(repository, context));
+        routes.MapPost("/webhooks/{repository}", (string repository, HttpContext context) => HandleRequestAsync(repository, context));
 
     public void Dispose()
     {
@@ -52,7 +52,7 @@ internal sealed partial class WebhookRoutes(
         _standby.Dispose();
     }
 
-    private async Task<IResult> AnswerAsync(string repository, HttpContext context)
+    private async Task<IResult> HandleRequestAsync(string repository, HttpContext context)
     {
         // Raise the body size limit even if the handler does not read the body. The server drains an unread body to keep the connection
         // open.
@@ -71,7 +71,7 @@ internal sealed partial class WebhookRoutes(
         deadline.CancelAfter(Deadline);
         try
         {
-            return await AnswerAsync(webhook, context, deadline.Token);
+            return await HandleRequestAsync(webhook, context, deadline.Token);
         }
         catch (BadHttpRequestException refused)
         {
@@ -83,7 +83,7 @@ internal sealed partial class WebhookRoutes(
         }
     }
 
-    private async Task<IResult> AnswerAsync(Webhook webhook, HttpContext context, CancellationToken cancellationToken)
+    private async Task<IResult> HandleRequestAsync(Webhook webhook, HttpContext context, CancellationToken cancellationToken)
     {
         var (secrets, error) = await webhook.ReadSecretsAsync(cancellationToken);
         if (_errors.GetValueOrDefault(webhook.Repository) != error)
@@ -97,7 +97,7 @@ internal sealed partial class WebhookRoutes(
             return Text(StatusCodes.Status404NotFound, "not found");
         }
 
-        var isOfStandby = LeaderClient.IsOfReplica(context.Request);
+        var isOfStandby = LeaderClient.IsForwardedByReplica(context.Request);
         var fits = isOfStandby
             ? await _standby.FitsAsync(context.Request, webhook.Repository, secrets, cancellationToken)
             : await webhook.Signature.FitsAsync(context.Request, secrets, time.GetUtcNow(), cancellationToken);

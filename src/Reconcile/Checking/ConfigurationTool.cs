@@ -26,7 +26,7 @@ public static partial class ConfigurationTool
     /// </summary>
     public const int MaxTextBytes = 64 << 20;
 
-    private const int MaxAnswerLength = 1000;
+    private const int MaxOutputLength = 1000;
 
     /// <summary>
     /// The maximum number of concurrent runs across all clusters. All runs share the disk space and memory of the operator's container.
@@ -47,7 +47,7 @@ public static partial class ConfigurationTool
     /// </summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Lists the installed versions of a program, oldest first. Each version is stored as <c>VERSION/program</c>.</summary>
     /// <param name="folder">The folder to search. If it does not exist, the result is empty.</param>
@@ -142,7 +142,7 @@ public static partial class ConfigurationTool
                 var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
                 var errors = process.StandardError.ReadToEndAsync(deadline.Token);
                 var ended = process.WaitForExitAsync(deadline.Token);
-                while (await Task.WhenAny(ended, Task.Delay(LookEvery, deadline.Token)) != ended)
+                while (await Task.WhenAny(ended, Task.Delay(PollInterval, deadline.Token)) != ended)
                 {
                     deadline.Token.ThrowIfCancellationRequested();
                     if (Excess(process, limits) is { } excess)
@@ -204,7 +204,7 @@ public static partial class ConfigurationTool
             .Replace("Checking the file", "", StringComparison.Ordinal)
             .Replace("Checking 'the file'", "", StringComparison.Ordinal)
             .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        return SecretMask.Shorten(string.Join(' ', words), MaxAnswerLength);
+        return SecretMask.Shorten(string.Join(' ', words), MaxOutputLength);
     }
 
     [GeneratedRegex("^[0-9]{4}/[0-9]{2}/[0-9]{2} .*(?:\\n\\t.*)*", RegexOptions.Multiline | RegexOptions.CultureInvariant)]

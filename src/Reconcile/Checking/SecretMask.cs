@@ -25,7 +25,7 @@ public static partial class SecretMask
     {
         // Redact every value in a type mismatch error. The value may be a secret in the wrong field, and the list of known secrets would
         // not contain it.
-        words = OfWrongType().Replace(words, Mark);
+        words = TypeMismatchValue().Replace(words, Mark);
         var all = secrets.Where(secret => secret.Length >= Shortest).ToList();
         var forms = all.SelectMany(Forms).Where(form => form.Length >= Shortest).Distinct().OrderByDescending(form => form.Length).ToList();
         foreach (var form in forms)
@@ -148,7 +148,7 @@ public static partial class SecretMask
 
     /// <summary>Matches the value that Go's YAML libraries quote in a type mismatch error.</summary>
     [GeneratedRegex("(?<=cannot unmarshal !!\\w+ `)[^`]+", RegexOptions.CultureInvariant)]
-    private static partial Regex OfWrongType();
+    private static partial Regex TypeMismatchValue();
 
     [GeneratedRegex("""\\.""", RegexOptions.CultureInvariant)]
     private static partial Regex Escape();

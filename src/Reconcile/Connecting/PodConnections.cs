@@ -101,7 +101,7 @@ public sealed class PodConnections : IDisposable
     /// repeatedly call this method instead of <see cref="EnsureReached"/>.
     /// </summary>
     /// <exception cref="CommandException">No member has been reached, and the cause is not specific to one pod.</exception>
-    public void EnsureWay()
+    public void EnsurePortForwardingWorks()
     {
         if (!_forwarded.IsEmpty && _forwarded.Values.All(failure => failure is { IsOfPod: false }))
         {
@@ -132,7 +132,7 @@ public sealed class PodConnections : IDisposable
     /// Returns a message that names the members that did not respond through port forwarding. Returns null if <c>members</c> is empty or
     /// the connections were direct.
     /// </summary>
-    public string? NoteOnSilent(IReadOnlyCollection<string> members) =>
+    public string? DescribeUnresponsive(IReadOnlyCollection<string> members) =>
         members.Count == 0 || _forwarded.IsEmpty
             ? null
             : $"{string.Join(", ", members)} {(members.Count == 1 ? "is" : "are")} not responding to requests forwarded through "

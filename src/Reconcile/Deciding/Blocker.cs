@@ -22,7 +22,7 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     /// Recordings of reconcile passes omit this property. No decision depends on it, and <see cref="Remediation"/> contains the same text.
     /// </remarks>
     [JsonIgnore]
-    public ImmutableArray<Cure> Cures { get; init; } = [];
+    public ImmutableArray<BlockerFix> Cures { get; init; } = [];
 
     /// <summary>
     /// The digest that the user must add to the manifest to approve the change. Null if an approval would not unblock the change.

@@ -6,7 +6,7 @@ using System.Text;
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>
-/// Builds a remediation from an interpolated string. Each embedded <see cref="Cure"/> is also kept as structured data, so that tests can
+/// Builds a remediation from an interpolated string. Each embedded <see cref="BlockerFix"/> is also kept as structured data, so that tests can
 /// carry out the remediation.
 /// </summary>
 [InterpolatedStringHandler]
@@ -16,13 +16,13 @@ public sealed class Remedy
     public static readonly Remedy None = $"";
 
     private readonly StringBuilder _text;
-    private readonly ImmutableArray<Cure>.Builder _cures = ImmutableArray.CreateBuilder<Cure>();
+    private readonly ImmutableArray<BlockerFix>.Builder _cures = ImmutableArray.CreateBuilder<BlockerFix>();
 
     /// <summary>Called by the compiler for each interpolated string that becomes a remedy.</summary>
     public Remedy(int literalLength, int formattedCount) => _text = new(literalLength + (formattedCount * 16));
 
     /// <summary>The annotations and commands that the remediation contains, in the order in which they appear in the text.</summary>
-    public ImmutableArray<Cure> Cures => _cures.ToImmutable();
+    public ImmutableArray<BlockerFix> Cures => _cures.ToImmutable();
 
     public static Remedy operator +(Remedy first, Remedy second) => $"{first}{second}";
 
@@ -40,7 +40,7 @@ public sealed class Remedy
     {
         switch (value)
         {
-            case Cure cure:
+            case BlockerFix cure:
                 _cures.Add(cure);
                 _text.Append(cure.Text);
                 break;

@@ -14,7 +14,7 @@ public interface IAdmission
     ChangeSignal Changes { get; }
 
     /// <returns>The reason why the step must wait, or null if it may run.</returns>
-    Denied? Ask(StepRequest step);
+    Denied? Admit(StepRequest step);
 
     /// <summary>
     /// Extends the cluster's disruption slot after a completed step. The slots limit how many clusters undergo a disruptive change at the
@@ -50,7 +50,7 @@ public sealed class OpenAdmission : IAdmission
 
     public ChangeSignal Changes { get; } = new();
 
-    public Denied? Ask(StepRequest step) => null;
+    public Denied? Admit(StepRequest step) => null;
 
     public void Renew(ClusterKey cluster) { }
 

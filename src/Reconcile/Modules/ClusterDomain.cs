@@ -36,7 +36,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <item>
 /// <term><see cref="Decision{TStep}.Act"/>, and <see cref="IAdmission"/> postpones the step</term>
 /// <description>
-/// If <see cref="DecideMeanwhile"/> returns another step, the loop executes that step instead. Otherwise, the cluster waits or is blocked
+/// If <see cref="DecideWhilePostponed"/> returns another step, the loop executes that step instead. Otherwise, the cluster waits or is blocked
 /// as described below. A change in admission also triggers the next pass, which makes a new decision.
 /// </description>
 /// </item>
@@ -151,7 +151,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// either an independent step that may run now, or an additional blocker. Returns null if there is no such step or blocker.
     /// </summary>
     /// <param name="mayRun">Returns true if <c>IAdmission</c> allows a step to run now.</param>
-    protected internal virtual (Decision<TStep> Decision, string Rule)? DecideMeanwhile(
+    protected internal virtual (Decision<TStep> Decision, string Rule)? DecideWhilePostponed(
         TDesired desired,
         TLive live,
         Func<TStep, bool> mayRun
@@ -193,7 +193,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected abstract PlanForecast Plan(TDesired desired, TLive live);
 
     /// <summary>Returns the names of members that are running but unresponsive.</summary>
-    protected virtual IEnumerable<string> Silent(TLive live) => [];
+    protected virtual IEnumerable<string> ListUnresponsive(TLive live) => [];
 
     /// <summary>
     /// Returns the inputs of a decision, which are written to the recording of the reconcile pass. The result must not contain secrets.
@@ -292,7 +292,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     {
         var desired = DesiredAfterCurrent(document, source);
         var ledger = new DriftLedger(new(), Services.Time);
-        ledger.Take(DriftsOf(await ObserveForPeopleAsync(desired, cancellationToken)));
+        ledger.Take(DriftsOf(await ObserveForCommandAsync(desired, cancellationToken)));
         return ExplainDrift(desired, ledger.Entries);
     }
 
@@ -300,7 +300,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     public async Task<string> ExplainAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
     {
         var desired = DesiredAfterCurrent(document, source);
-        return Explain(desired, Steady(await ObserveForPeopleAsync(desired, cancellationToken)));
+        return Explain(desired, Steady(await ObserveForCommandAsync(desired, cancellationToken)));
     }
 
     /// <inheritdoc/>
@@ -323,7 +323,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// reporting that member as unresponsive.
     /// </summary>
     /// <exception cref="Commands.CommandException">Some members cannot be reached.</exception>
-    protected async Task<TLive> ObserveForPeopleAsync(TDesired desired, CancellationToken cancellationToken)
+    protected async Task<TLive> ObserveForCommandAsync(TDesired desired, CancellationToken cancellationToken)
     {
         var live = await ObserveAsync(desired, cancellationToken);
         Services.Connections?.EnsureReached();
@@ -333,13 +333,13 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <summary>
     /// Returns a message that names the members that did not respond through port forwarding. Returns null if there are no such members.
     /// </summary>
-    protected string? NoteOnSilent(TLive live) => Services.Connections?.NoteOnSilent([.. Silent(live)]);
+    protected string? DescribeUnresponsive(TLive live) => Services.Connections?.DescribeUnresponsive([.. ListUnresponsive(live)]);
 
-    /// <summary>Returns the plan, with <see cref="NoteOnSilent"/> added as a warning.</summary>
+    /// <summary>Returns the plan, with <see cref="DescribeUnresponsive"/> added as a warning.</summary>
     protected internal PlanForecast PlanWithNote(TDesired desired, TLive live)
     {
         var plan = Times.Estimate(Plan(desired, live));
-        return NoteOnSilent(live) is { } note ? plan with { Warnings = plan.Warnings.Add(note) } : plan;
+        return DescribeUnresponsive(live) is { } note ? plan with { Warnings = plan.Warnings.Add(note) } : plan;
     }
 
     /// <summary>Releases this instance's resources. Called once, after the last reconcile loop has ended.</summary>

@@ -139,7 +139,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     }
 
     /// <inheritdoc/>
-    public Task LookAgainAsync()
+    public Task ReconcileNowAsync()
     {
         var requested = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         requested = Interlocked.CompareExchange(ref _requestedPass, requested, null) ?? requested;
@@ -217,7 +217,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
                 pass = await ObserveAndDecideAsync(_target ?? target, cancellationToken);
             }
 
-            pass = _admission.Ask(pass);
+            pass = _admission.Admit(pass);
             pass = await _runner.ExecuteAsync(pass, cancellationToken);
             _admission.UpdateSlot(pass);
         }
@@ -232,7 +232,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         var observedAt = _services.Time.GetTimestamp();
         _domain.EnsureReadable(_cluster);
         var observed = await _domain.ObserveAsync(desired, cancellationToken);
-        _services.Connections?.EnsureWay();
+        _services.Connections?.EnsurePortForwardingWorks();
         var live = target.Policy is { } policy ? _domain.MarkRefused(policy, desired, observed) : observed;
 
         // Add drift to the live state, so that the planner handles it like any other observed fact.

@@ -50,7 +50,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
         for (var failures = 0; ; )
         {
             var seen = services.Admission.Changes.Count;
-            if (services.Admission.Ask(new(cluster, Disruptive: false, Urgent: false)) is not null)
+            if (services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null)
             {
                 await services.Admission.Changes.WaitAsync(seen, cancellationToken);
                 continue;

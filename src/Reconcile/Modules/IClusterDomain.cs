@@ -104,7 +104,7 @@ public interface IClusterControl
     /// Requests an immediate reconcile pass, even during the backoff after a failure. The task completes when that pass has finished or the
     /// reconcile loop has ended. No pass runs until the cluster has a desired state.
     /// </summary>
-    Task LookAgainAsync();
+    Task ReconcileNowAsync();
 
     /// <summary>
     /// Sets the desired state. A step that is already running is not interrupted. If this method is called several times, the last call

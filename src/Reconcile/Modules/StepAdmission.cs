@@ -24,7 +24,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     /// Returns the reconcile pass with its original step if that step may run. Otherwise, the returned pass contains an alternative step or
     /// the reason for waiting.
     /// </summary>
-    public Pass<TDesired, TLive, TStep> Ask(Pass<TDesired, TLive, TStep> pass) => AskAdmission(AskPolicy(pass));
+    public Pass<TDesired, TLive, TStep> Admit(Pass<TDesired, TLive, TStep> pass) => CheckAdmission(CheckPolicy(pass));
 
     /// <summary>
     /// Renews the cluster's disruption slot after a completed step. The slots limit how many clusters undergo a disruptive change at the
@@ -46,7 +46,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     /// Blocks a step that the repository's policy forbids. Independent steps, such as renewing a certificate, run before the cluster is
     /// reported as blocked.
     /// </summary>
-    private Pass<TDesired, TLive, TStep> AskPolicy(Pass<TDesired, TLive, TStep> pass)
+    private Pass<TDesired, TLive, TStep> CheckPolicy(Pass<TDesired, TLive, TStep> pass)
     {
         if (FindViolation(pass, pass.Decision) is not { } violation)
         {
@@ -56,7 +56,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         var step = ((Decision<TStep>.Act)pass.Decision).Step;
         RevertNotes.Note(drifts, step, violation.Message);
         if (
-            domain.DecideMeanwhile(pass.Target.Desired, pass.Live, IsAllowed) is (Decision<TStep>.Act upkeep, var rule)
+            domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, IsAllowed) is (Decision<TStep>.Act upkeep, var rule)
             && IsAllowed(upkeep.Step)
         )
         {
@@ -80,9 +80,9 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     /// Checks whether <c>IAdmission</c> allows the step now. If the step is postponed, the reconcile pass runs an alternative step, waits
     /// or is blocked.
     /// </summary>
-    private Pass<TDesired, TLive, TStep> AskAdmission(Pass<TDesired, TLive, TStep> pass)
+    private Pass<TDesired, TLive, TStep> CheckAdmission(Pass<TDesired, TLive, TStep> pass)
     {
-        if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Ask(Request(pass.Live, step)) is { } denied)
+        if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Admit(Request(pass.Live, step)) is { } denied)
         {
             pass = Postpone(pass, step, denied);
         }
@@ -95,7 +95,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     private Pass<TDesired, TLive, TStep> Postpone(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denied)
     {
         var meanwhile = step.Describe(pass.Live).IsDisruptive
-            ? domain.DecideMeanwhile(pass.Target.Desired, pass.Live, other => _services.Admission.Ask(Request(pass.Live, other)) is null)
+            ? domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, other => _services.Admission.Admit(Request(pass.Live, other)) is null)
             : null;
         if (meanwhile is not ({ } decision, var rule) || FindViolation(pass, decision) is not null)
         {

@@ -41,7 +41,7 @@ public static partial class MarkdownText
 
     /// <summary>Removes control characters, so that text cannot control a terminal.</summary>
     public static string Printable(string text) =>
-        LogLine.Sanitize(string.Concat(text.EnumerateRunes().Select(rune => Shown.IsVisible(rune) ? rune.ToString() : "·")));
+        LogLine.Sanitize(string.Concat(text.EnumerateRunes().Select(rune => DisplayText.IsVisible(rune) ? rune.ToString() : "·")));
 
     /// <param name="special">Returns the replacement for a character, or null to keep the character.</param>
     private static StringBuilder Write(string others, Func<Rune, string?> special)
@@ -58,7 +58,7 @@ public static partial class MarkdownText
                 // A zero-width space after the @ prevents a mention from notifying the user.
                 '@' => escaped.Append("@\u200b"),
                 _ when special(rune) is { } other => escaped.Append(other),
-                _ when !Shown.IsVisible(rune) => escaped.Append(CultureInfo.InvariantCulture, $"U+{rune.Value:X4}"),
+                _ when !DisplayText.IsVisible(rune) => escaped.Append(CultureInfo.InvariantCulture, $"U+{rune.Value:X4}"),
                 _ => escaped.Append(rune),
             };
         }

@@ -74,7 +74,7 @@ public sealed record PlanForecast(
 public readonly record struct PlanSummary(int Add, int Remove, int Replace, int Restart)
 {
     /// <param name="noun">The noun for the counted items, such as <c>member</c>.</param>
-    public string InWords(string noun) =>
+    public string Describe(string noun) =>
         $"{Add} {(Add == 1 ? noun : $"{noun}s")} to add, {Remove} to remove, {Replace} to "
         + $"replace{(Restart > 0 ? $", {Restart} to restart" : "")}";
 }

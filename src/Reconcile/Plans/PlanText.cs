@@ -64,7 +64,7 @@ public static class PlanText
             { Steps.Length: 0 } => "Plan: waiting. No changes will be made yet.",
             { Summary: { Add: 0, Remove: 0, Replace: 0, Restart: 0 } } =>
                 $"Plan: {Count(plan.Steps.Length, "step")}, no {plan.Noun}s to add, remove or replace{Then(plan)}.",
-            _ => $"Plan: {plan.Summary.InWords(plan.Noun)}{Then(plan)}.",
+            _ => $"Plan: {plan.Summary.Describe(plan.Noun)}{Then(plan)}.",
         };
 
     /// <summary>Sanitizes untrusted text, such as names and server responses, while preserving its line breaks.</summary>

@@ -15,7 +15,7 @@ public static class StatefulSetName
     /// chance, because Kubernetes sometimes generates a shorter hash for the pod label.
     /// </summary>
     /// <param name="document">The manifest's name.</param>
-    public static string? Fault(string name, string document) =>
+    public static string? FindError(string name, string document) =>
         name.Length <= MaxLength
             ? null
             : $"the StatefulSet name {name} is longer than {MaxLength} characters, "

@@ -55,7 +55,7 @@ public sealed record ClusterReport
     public ImmutableArray<MemberReport> Members { get; init; } = [];
 
     /// <summary>The resources that the cluster selects, such as monitors and rules, and whether each resource is active.</summary>
-    public ImmutableArray<PartReport> Parts { get; init; } = [];
+    public ImmutableArray<SelectedResourceReport> Parts { get; init; } = [];
 
     /// <summary>
     /// The selected resources in <see cref="Parts"/> that the operator skips because they are invalid. Each entry contains the location,

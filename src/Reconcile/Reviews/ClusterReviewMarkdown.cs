@@ -15,10 +15,10 @@ internal static class ClusterReviewMarkdown
     private const int MaxNamed = 3;
     private const int MaxListed = 200;
 
-    public static string Row(AlikeClusters clusters, ReviewLinks links) =>
+    public static string Row(IdenticalChangeGroup clusters, ReviewLinks links) =>
         $"| {Names(clusters, links)} | {Change(clusters.First)} | {RiskMessages.Describe(clusters.First)} |\n";
 
-    public static string Details(AlikeClusters clusters)
+    public static string Details(IdenticalChangeGroup clusters)
     {
         var review = clusters.First;
         var others = clusters.Others.Length == 0 ? "" : $" and {ReviewMessages.Count(clusters.Others.Length, "other")}";
@@ -52,7 +52,7 @@ internal static class ClusterReviewMarkdown
         return text.Append($"\n**Next steps**\n\n{Next(review)}\n\n</details>\n").ToString();
     }
 
-    private static string Names(AlikeClusters clusters, ReviewLinks links)
+    private static string Names(IdenticalChangeGroup clusters, ReviewLinks links)
     {
         if (clusters.Others.IsEmpty)
         {

@@ -63,7 +63,7 @@ public static class ReviewMarkdown
 
     private static void WriteClusters(StringBuilder text, Review review, int longest, ReviewLinks links)
     {
-        var byGravity = AlikeClusters.Group(review.Clusters.OrderByDescending(Gravity).ThenBy(cluster => cluster.Cluster)).ToArray();
+        var byGravity = IdenticalChangeGroup.Group(review.Clusters.OrderByDescending(GetSeverityRank).ThenBy(cluster => cluster.Cluster)).ToArray();
         if (byGravity.Length > 0)
         {
             text.Append("\n| cluster | change | risk |\n|---|---|---|\n");
@@ -88,7 +88,7 @@ public static class ReviewMarkdown
         text.Append("Only the riskiest changes are shown. Run `gitops-operator plan --revision` to see all changes.\n");
     }
 
-    private static int Count(AlikeClusters[] alike) => alike.Sum(clusters => 1 + clusters.Others.Length);
+    private static int Count(IdenticalChangeGroup[] alike) => alike.Sum(clusters => 1 + clusters.Others.Length);
 
     private static void WriteBlocker(StringBuilder text, ReviewBlocker blocker)
     {
@@ -135,7 +135,7 @@ public static class ReviewMarkdown
         return $"- {severity} {links.To(finding.Location)} {field}{Escape(finding.Message, 500)} [{finding.Rule}]\n";
     }
 
-    private static int Gravity(ClusterReview cluster) =>
+    private static int GetSeverityRank(ClusterReview cluster) =>
         cluster switch
         {
             { Plan.Verdict: PlanVerdict.Refused } => 5,

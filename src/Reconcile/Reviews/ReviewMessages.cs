@@ -20,7 +20,7 @@ public static class ReviewMessages
             ReviewVerdict.Invalid =>
                 $"Invalid: {Count(review.Findings.Count(IsError), "error")} in the manifests. Invalid manifests will not be applied",
             ReviewVerdict.NothingToDo when changed == 0 => "No clusters are affected",
-            ReviewVerdict.NothingToDo => $"No changes needed for {OfAll(review)}",
+            ReviewVerdict.NothingToDo => $"No changes needed for {FormatClusterCount(review)}",
             ReviewVerdict.Refused when review.Clusters.Any(IsRefused) =>
                 $"Refused: the change is not allowed for {review.Clusters.Count(IsRefused)} of {Count(changed, "changed cluster")}",
             ReviewVerdict.Refused => $"Refused: {Count(review.LeftOut.Length, "manifest")} would be skipped because of errors",
@@ -37,8 +37,8 @@ public static class ReviewMessages
                 ),
             ReviewVerdict.Irreversible => $"Cannot be undone: {Named(review.Steps.Where(step => !step.Reversible))}",
             ReviewVerdict.Outage => $"Outage: {Named(review.Steps.Where(step => step.Risk == RiskClass.Outage))}",
-            ReviewVerdict.Unplanned => $"Valid: {OfAll(review)} changed, but not checked against the live state",
-            ReviewVerdict.Safe => $"Safe: {Count(Steps(review), "step")} for {OfAll(review)}",
+            ReviewVerdict.Unplanned => $"Valid: {FormatClusterCount(review)} changed, but not checked against the live state",
+            ReviewVerdict.Safe => $"Safe: {Count(Steps(review), "step")} for {FormatClusterCount(review)}",
             _ => throw new ArgumentOutOfRangeException(nameof(review), review.Verdict, "Unknown review verdict"),
         };
     }
@@ -56,7 +56,7 @@ public static class ReviewMessages
             ? $"{first}{(others.Length > 0 ? $" and {Count(others.Length, "more file")}" : "")}"
             : "a file";
 
-    private static string OfAll(Review review) => $"{review.Clusters.Length} of {Count(review.ClustersInAll, "cluster")}";
+    private static string FormatClusterCount(Review review) => $"{review.Clusters.Length} of {Count(review.ClustersInAll, "cluster")}";
 
     private static string Named(IEnumerable<PlannedStep> steps) =>
         steps.ToArray() is [var first, .. var others]

@@ -28,7 +28,7 @@ public sealed partial record MountedEntry(bool IsSecret, string Name, string Key
     /// Returns the Secret or ConfigMap entry that provides the server certificate at the given path. Returns null if the path does not
     /// identify an entry.
     /// </summary>
-    public static MountedEntry? OfCertificate(string path) =>
+    public static MountedEntry? FindCertificateEntry(string path) =>
         Mounted().Match(path) is { Success: true, Groups: var groups }
             ? new(groups["kind"].Value == "secret", groups["name"].Value, groups["key"].Value)
             : null;

@@ -57,7 +57,7 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
     /// </summary>
     /// <param name="namespace">The pod's namespace.</param>
     /// <param name="find">Returns the content of a Secret or ConfigMap entry, or null if the content is unknown.</param>
-    public string? FaultOf(string @namespace, Func<MountedEntry, string?> find)
+    public string? FindError(string @namespace, Func<MountedEntry, string?> find)
     {
         foreach (var certificate in Entries.Where(named => named.Role == MountedEntry.Certificate))
         {

@@ -51,7 +51,7 @@ public static partial class PodMessages
 
         if (container?.State?.Waiting is { Reason: { Length: > 0 } } waiting)
         {
-            return Words(waiting, ImageOf(pod, container.Name));
+            return DescribeWaiting(waiting, ImageOf(pod, container.Name));
         }
 
         if (
@@ -62,7 +62,7 @@ public static partial class PodMessages
         )
         {
             return $"init container {initial.Name}: "
-                + (EndOf(initial) is { } failed ? DescribeTermination(failed) : Words(initial.State.Waiting, ImageOf(pod, initial.Name)));
+                + (EndOf(initial) is { } failed ? DescribeTermination(failed) : DescribeWaiting(initial.State.Waiting, ImageOf(pod, initial.Name)));
         }
 
         return
@@ -83,7 +83,7 @@ public static partial class PodMessages
     /// </summary>
     public static string? ConfigurationError(V1ContainerStatus? container) =>
         EndOf(container) is { ExitCode: < Signal, Message: { } words }
-        && words.Split('\n').Any(line => SaysError().IsMatch(line) && NamesConfiguration().IsMatch(line))
+        && words.Split('\n').Any(line => ErrorLinePattern().IsMatch(line) && NamesConfiguration().IsMatch(line))
             ? ErrorIn(words)
             : null;
 
@@ -93,7 +93,7 @@ public static partial class PodMessages
     public static string ErrorIn(string words)
     {
         var lines = words.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        if (lines.FirstOrDefault(SaysError().IsMatch) is { } error)
+        if (lines.FirstOrDefault(ErrorLinePattern().IsMatch) is { } error)
         {
             return Cut(Plain(error));
         }
@@ -114,7 +114,7 @@ public static partial class PodMessages
         return end.Message is { Length: > 0 } words ? $"{how}: {ErrorIn(words)}" : how;
     }
 
-    private static string Words(V1ContainerStateWaiting waiting, string? image)
+    private static string DescribeWaiting(V1ContainerStateWaiting waiting, string? image)
     {
         if (waiting.Reason is "ErrImagePull" or "ImagePullBackOff")
         {
@@ -144,7 +144,7 @@ public static partial class PodMessages
     private static string Cut(string words) => SecretMask.Shorten(words, MaxLength);
 
     [GeneratedRegex("level\"?[=:]\"?error|\\berror\\b|panic:", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex SaysError();
+    private static partial Regex ErrorLinePattern();
 
     /// <summary>
     /// Matches the errors that main.go in Prometheus and Alertmanager logs when it fails to load or apply a configuration.

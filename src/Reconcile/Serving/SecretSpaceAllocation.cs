@@ -2,11 +2,11 @@ namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>The space that one selected resource, such as a monitor, uses in a shared configuration Secret.</summary>
 /// <param name="Bytes">The contribution's size in bytes. The size of a shared file is divided among the resources that use it.</param>
-/// <param name="BytesAtWork">The contribution's size in the last known good configuration, in bytes.</param>
-public sealed record Contribution(string Name, long Bytes, long BytesAtWork)
+/// <param name="ActiveBytes">The contribution's size in the last known good configuration, in bytes.</param>
+public sealed record Contribution(string Name, long Bytes, long ActiveBytes)
 {
     /// <summary>True if the resource needs more space in the Secret than its last known good version did.</summary>
-    public bool HasGrown => Bytes > BytesAtWork;
+    public bool HasGrown => Bytes > ActiveBytes;
 }
 
 /// <summary>
@@ -20,7 +20,7 @@ public static class SecretSpaceAllocation
     /// displace other resources.
     /// </summary>
     /// <returns>An empty list if even removing all resources would not save enough space.</returns>
-    public static IReadOnlyList<Contribution> ChooseToGiveWay(IReadOnlyCollection<Contribution> all, long excess)
+    public static IReadOnlyList<Contribution> ChooseToHoldBack(IReadOnlyCollection<Contribution> all, long excess)
     {
         if (all.Sum(one => one.Bytes) < excess)
         {
@@ -29,7 +29,7 @@ public static class SecretSpaceAllocation
 
         var grown = all.Where(one => one.HasGrown).ToList();
         var candidates =
-            grown.Count > 0 ? grown.Select(one => (one, Saved: one.Bytes - one.BytesAtWork)) : all.Select(one => (one, Saved: one.Bytes));
+            grown.Count > 0 ? grown.Select(one => (one, Saved: one.Bytes - one.ActiveBytes)) : all.Select(one => (one, Saved: one.Bytes));
         var chosen = new List<Contribution>();
         foreach (
             var (one, saved) in candidates.OrderByDescending(entry => entry.Saved).ThenBy(entry => entry.one.Name, StringComparer.Ordinal)

@@ -21,7 +21,7 @@ public sealed class ServerCertificates(ReadEntry read)
     /// <param name="namespace">The pod's namespace.</param>
     public async Task<ServerAddress> WithTrustAsync(string @namespace, ServerAddress address, CancellationToken cancellationToken)
     {
-        if (address.CertificateFile is not { } file || MountedEntry.OfCertificate(file) is not { } entry)
+        if (address.CertificateFile is not { } file || MountedEntry.FindCertificateEntry(file) is not { } entry)
         {
             return address;
         }

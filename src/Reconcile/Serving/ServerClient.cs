@@ -33,14 +33,14 @@ public sealed class ServerClient : IDisposable
     public static readonly TimeSpan ReloadDeadline = TimeSpan.FromMinutes(10);
 
     /// <summary>The maximum number of bytes to read from a reload response, which contains at most one error message.</summary>
-    private const int MaxReloadAnswerLength = 64 << 10;
+    private const int MaxReloadResponseLength = 64 << 10;
 
     private const int MaxErrorLength = 2000;
 
     /// <summary>The expected certificates by address.</summary>
     private readonly ConcurrentDictionary<string, ServerTrust> _trusted = [];
 
-    private readonly AnswerMemory _memory;
+    private readonly ResponseMemoryLimiter _memory;
     private readonly TimeProvider _time;
     private readonly PodConnections? _connections;
     private readonly TimeSpan _deadline;
@@ -71,15 +71,15 @@ public sealed class ServerClient : IDisposable
 
     /// <summary>Runs a series of requests with the default timeout. Returns null if the process is unresponsive.</summary>
     /// <param name="ask">Sends the requests and extracts the result from the responses.</param>
-    public Task<T?> AskAsync<T>(
+    public Task<T?> QueryAsync<T>(
         ServerAddress server,
         Func<ServerSession, CancellationToken, Task<T?>> ask,
         CancellationToken cancellationToken
     )
-        where T : class => AskAsync(server, _deadline, ask, cancellationToken);
+        where T : class => QueryAsync(server, _deadline, ask, cancellationToken);
 
     /// <summary>Runs a series of requests with the specified timeout. Returns null if the process is unresponsive.</summary>
-    public async Task<T?> AskAsync<T>(
+    public async Task<T?> QueryAsync<T>(
         ServerAddress server,
         TimeSpan deadline,
         Func<ServerSession, CancellationToken, Task<T?>> ask,
@@ -92,12 +92,12 @@ public sealed class ServerClient : IDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
 
         // If teams do not have their own service accounts, assign memory quotas by namespace.
-        var claim = new AnswerMemory.Claim(Impersonation.Account ?? server.Pod?.Namespace ?? "", either);
+        var claim = new ResponseMemoryLimiter.Claim(Impersonation.Account ?? server.Pod?.Namespace ?? "", either);
         try
         {
             return await ask(new(_http, root, _memory, claim), either.Token);
         }
-        catch (Exception e) when (IsSilence(e, cancellationToken))
+        catch (Exception e) when (IsUnresponsiveError(e, cancellationToken))
         {
             return null;
         }
@@ -126,7 +126,7 @@ public sealed class ServerClient : IDisposable
                 _ => throw new ServerCallException($"{root}-/reload returned HTTP {(int)answer.StatusCode}: {said}"),
             };
         }
-        catch (Exception e) when (IsSilence(e, cancellationToken))
+        catch (Exception e) when (IsUnresponsiveError(e, cancellationToken))
         {
             throw new ServerCallException($"{root}-/reload: {e.Message}");
         }
@@ -141,7 +141,7 @@ public sealed class ServerClient : IDisposable
     private static async Task<string> ReadBeginningAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
         await using var body = await answer.Content.ReadAsStreamAsync(cancellationToken);
-        var beginning = new byte[MaxReloadAnswerLength];
+        var beginning = new byte[MaxReloadResponseLength];
         var length = await body.ReadAtLeastAsync(beginning, beginning.Length, throwOnEndOfStream: false, cancellationToken);
         return Encoding.UTF8.GetString(beginning, 0, length).Trim();
     }
@@ -167,7 +167,7 @@ public sealed class ServerClient : IDisposable
         && _trusted.TryGetValue(host, out var trust)
         && trust.Accepts(shown);
 
-    private static bool IsSilence(Exception e, CancellationToken cancellationToken) =>
+    private static bool IsUnresponsiveError(Exception e, CancellationToken cancellationToken) =>
         e is HttpRequestException or IOException or JsonException or KeyNotFoundException or InvalidOperationException
         || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 }

@@ -19,11 +19,11 @@ public sealed class ServerSession
 
     private readonly HttpClient _http;
     private readonly Uri _root;
-    private readonly AnswerMemory _memory;
-    private readonly AnswerMemory.Claim _claim;
+    private readonly ResponseMemoryLimiter _memory;
+    private readonly ResponseMemoryLimiter.Claim _claim;
     private long _bytes;
 
-    internal ServerSession(HttpClient http, Uri root, AnswerMemory memory, AnswerMemory.Claim claim)
+    internal ServerSession(HttpClient http, Uri root, ResponseMemoryLimiter memory, ResponseMemoryLimiter.Claim claim)
     {
         _http = http;
         _root = root;

@@ -22,7 +22,7 @@ public sealed partial record ServingContainer(string Name, int Port)
     /// also cannot query a pod that prometheus-operator created with TLS enabled, because that pod's certificate is configured in a
     /// separate Secret.
     /// </summary>
-    public bool CanBeAsked(V1Pod pod) =>
+    public bool CanBeQueried(V1Pod pod) =>
         ArgumentsOf(pod)
             .LastOrDefault(argument => argument.StartsWith(ListenFlag, StringComparison.Ordinal))
             ?.StartsWith(ListenFlag + LocalServer.Host, StringComparison.Ordinal) != true
@@ -34,7 +34,7 @@ public sealed partial record ServingContainer(string Name, int Port)
     /// <summary>Returns the server's address, or null if the pod has no IP address or the server cannot be queried.</summary>
     public ServerAddress? AddressOf(V1Pod pod)
     {
-        if (pod.Status?.PodIP is not { Length: > 0 } address || !CanBeAsked(pod))
+        if (pod.Status?.PodIP is not { Length: > 0 } address || !CanBeQueried(pod))
         {
             return null;
         }

@@ -9,20 +9,20 @@ namespace GitOpsOperator.Reconcile.Writing;
 /// </summary>
 public static class RefusedWrite
 {
-    private const string GiveTheRight =
+    private const string GrantPermissionFix =
         "Make sure that the namespace exists. Then grant the permission, or adjust the quota or policy, named in the error. "
         + "The operator retries automatically. To see which permissions are missing and how to grant them, "
         + "run `gitops-operator check --config FILE --service-account NAMESPACE/NAME` with the operator's configuration file "
         + "and service account";
 
-    private const string DoAsThePolicySays =
+    private const string FollowPolicyFix =
         "Follow the instructions from the admission policy or webhook, or commit a manifest that passes its checks. "
         + "The operator retries automatically";
 
     /// <summary>The text with which <see cref="OwnedObjects.GrowClaimAsync"/> starts to describe its request in error messages.</summary>
     internal const string EnlargeClaim = "expand PersistentVolumeClaim/";
 
-    private const string GiveAnotherVolume =
+    private const string VolumeExpansionFix =
         "Revert to the previous volume size, or set allowVolumeExpansion: true on the StorageClass if it supports expansion. "
         + "The operator retries automatically";
 
@@ -37,7 +37,7 @@ public static class RefusedWrite
             HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized => new(
                 ReconcileBlockers.WriteForbidden,
                 refused.Message,
-                ChooseRemediation(refused, otherwise: GiveTheRight)
+                ChooseRemediation(refused, otherwise: GrantPermissionFix)
             ),
             HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity => new(
                 ReconcileBlockers.WriteRefused,
@@ -58,10 +58,10 @@ public static class RefusedWrite
     {
         if (IsDeniedByAdmission(refused))
         {
-            return DoAsThePolicySays;
+            return FollowPolicyFix;
         }
 
-        return IsOfVolume(refused) ? GiveAnotherVolume : otherwise;
+        return IsVolumeExpansionError(refused) ? VolumeExpansionFix : otherwise;
     }
 
     public static Blocker MissingNamespace(string space) =>
@@ -81,7 +81,7 @@ public static class RefusedWrite
     /// Returns whether a PVC expansion failed for a reason other than a missing permission. The API server reports a missing permission as
     /// <c>User "…" cannot patch resource</c>.
     /// </summary>
-    private static bool IsOfVolume(KubernetesCallException refused) =>
+    private static bool IsVolumeExpansionError(KubernetesCallException refused) =>
         refused.Message.Contains(EnlargeClaim, StringComparison.Ordinal)
         && !refused.Message.Contains(" cannot patch resource ", StringComparison.Ordinal);
 }

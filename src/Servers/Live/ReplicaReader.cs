@@ -25,7 +25,7 @@ public sealed class ReplicaReader(
     /// <summary>The time at which each replica was first observed to be ready or serving.</summary>
     private readonly ConcurrentDictionary<string, long> _readySince = [];
 
-    private readonly SilentPods _silent = new(time);
+    private readonly UnresponsivePods _silent = new(time);
 
     /// <summary>Records the error from a pod's reload. Pass null after a successful reload.</summary>
     public void Note(string podUid, ReloadError? refusal)
@@ -54,7 +54,7 @@ public sealed class ReplicaReader(
     )
     {
         var replica = Read(desired, pod, ordinal, filesWrittenAt);
-        if (!container.CanBeAsked(pod))
+        if (!container.CanBeQueried(pod))
         {
             return WithTimeReady(desired, replica with { Server = assume(replica) });
         }

@@ -63,7 +63,7 @@ public abstract record ServersLive
     /// The selected resources, such as monitors, that are suspected of making a server reject its configuration. These resources keep their
     /// previous version.
     /// </summary>
-    public SuspectParts Suspects { get; init; } = SuspectParts.None;
+    public SuspectResources Suspects { get; init; } = SuspectResources.None;
 
     /// <summary>The approved data losses, and the number of approvals that the cluster has already used.</summary>
     public ApprovalLive Approval { get; init; } = ApprovalLive.None;

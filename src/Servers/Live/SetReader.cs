@@ -61,7 +61,7 @@ public static class SetReader
             select new ReplicaClaimLive(ordinal.Value, claim.Metadata.Uid, ClaimTemplate.SizeOf(claim))
             {
                 Capacity = ClaimRequest.CapacityOf(claim),
-                GrowthFault = ClaimRequest.GrowthFaultOf(claim),
+                GrowthFault = ClaimRequest.FindExpansionError(claim),
             };
     }
 

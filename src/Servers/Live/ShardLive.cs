@@ -22,7 +22,7 @@ public sealed record ShardLive(int Index)
     public string? ConfigurationGeneration { get; init; }
 
     /// <summary>The additional configuration Secrets, ordered by number.</summary>
-    public ImmutableArray<FurtherFilesLive> FurtherFiles { get; init; } = [];
+    public ImmutableArray<AdditionalFilesLive> FurtherFiles { get; init; } = [];
 
     public ImmutableArray<ReplicaLive> Replicas { get; init; } = [];
 
@@ -41,7 +41,7 @@ public sealed record ShardLive(int Index)
 /// <summary>An additional Secret that contains configuration files.</summary>
 /// <param name="Digest">The digest that the operator recorded when it wrote the Secret.</param>
 /// <param name="Generation">An identifier of the operator's last write to the Secret. Null for the initial configuration.</param>
-public sealed record FurtherFilesLive(string Digest, string? Generation);
+public sealed record AdditionalFilesLive(string Digest, string? Generation);
 
 /// <param name="Size">The requested size.</param>
 public sealed record ReplicaClaimLive(int Ordinal, string Uid, Quantity Size)

@@ -67,7 +67,7 @@ internal static class FileRules
     }
 
     public static Blocked? RefusedByServer(ServerComparison context) =>
-        HasNoOther(context) && RefusalOf(context) is ({ } shard, { } rejected) && context.IsTemplateAsAsked(shard)
+        HasNoOther(context) && RefusalOf(context) is ({ } shard, { } rejected) && context.IsTemplateAsDesired(shard)
             ? new(
                 context.Words.RefusedByServer,
                 rejected.Error,
@@ -129,7 +129,7 @@ internal static class FileRules
 
         // Wait if a replica that has not started yet may take over the targets. Otherwise, the shards are exchanging targets with each
         // other, and one shard has to reload first.
-        return context.IsSomebodyToCome(files) ? null : Load(due[0].Shard, due[0].Replica, files);
+        return context.HasPendingReplica(files) ? null : Load(due[0].Shard, due[0].Replica, files);
     }
 
     /// <summary>
@@ -243,7 +243,7 @@ internal static class FileRules
             return true;
         }
 
-        var isOutdated = replica.TemplateHash != shard.Set?.TemplateHash || !context.IsTemplateAsAsked(shard);
+        var isOutdated = replica.TemplateHash != shard.Set?.TemplateHash || !context.IsTemplateAsDesired(shard);
         return replica.Refusal?.Digest == files.Digest && (isOutdated || HasNoOther(context));
     }
 

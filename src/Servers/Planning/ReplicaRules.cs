@@ -108,7 +108,7 @@ public static class ReplicaRules
     /// </summary>
     internal static bool CanStandIn(ServerComparison context, ShardLive shard, ReplicaLive other)
     {
-        var isOutdated = other.IsRestartDue || other.TemplateHash != shard.Set!.TemplateHash || !context.IsTemplateAsAsked(shard);
+        var isOutdated = other.IsRestartDue || other.TemplateHash != shard.Set!.TemplateHash || !context.IsTemplateAsDesired(shard);
         return context.HasCaughtUp(other) && (ServerComparison.IsReady(other) || isOutdated);
     }
 
@@ -198,7 +198,7 @@ public static class ReplicaRules
             return silent;
         }
 
-        if (context.IsAtWork(replica) && context.RunsPublished(shard, replica))
+        if (context.IsOperational(replica) && context.RunsPublished(shard, replica))
         {
             return ServerComparison.IsReady(replica) ? null : new Progress($"pod {name} to be ready{Because(replica.NotReadyReason)}");
         }

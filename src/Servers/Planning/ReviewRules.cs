@@ -12,7 +12,7 @@ internal static class ReviewRules
     /// <param name="unfold">A function that computes the plan for the change.</param>
     public static Decision<ServerStep>? WorseThanReviewed(ServerComparison context, Func<PlanForecast> unfold)
     {
-        if (IsBegun(context) || IsInForce(context))
+        if (HasStarted(context) || IsInForce(context))
         {
             return null;
         }
@@ -31,7 +31,7 @@ internal static class ReviewRules
     }
 
     /// <summary>Returns whether the change has already started, or is the first deployment. Such a change is never put on hold.</summary>
-    private static bool IsBegun(ServerComparison context) =>
+    private static bool HasStarted(ServerComparison context) =>
         context.Live.Reached is null || context.Published != context.Live.Confirmed?.Digest;
 
     private static bool IsInForce(ServerComparison context) =>

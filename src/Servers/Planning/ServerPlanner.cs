@@ -17,7 +17,7 @@ public sealed class ServerPlanner<TContext>
     private readonly Func<TContext, PlanForecast> _unfold;
 
     /// <param name="unfold">A function that computes the plan for a change while ignoring any review.</param>
-    public ServerPlanner(OwnRules<TContext> own, Func<TContext, PlanForecast> unfold)
+    public ServerPlanner(DomainRules<TContext> own, Func<TContext, PlanForecast> unfold)
     {
         _unfold = unfold;
         _rules = new([

@@ -43,7 +43,7 @@ internal static class SetRules
         }
 
         var isAnyToChange =
-            context.Running.Any(shard => !context.IsAsAsked(shard))
+            context.Running.Any(shard => !context.IsAsDesired(shard))
             || context.ActiveShards.Any(shard => context.Live.Shard(shard)?.Set is null);
         return isAnyToChange ? new(new ServerStep.Begin()) : null;
     }
@@ -100,7 +100,7 @@ internal static class SetRules
 
     public static Decision<ServerStep>? StatefulSet(ServerComparison context)
     {
-        if (context.Running.FirstOrDefault(shard => !context.IsAsAsked(shard)) is not { } shard)
+        if (context.Running.FirstOrDefault(shard => !context.IsAsDesired(shard)) is not { } shard)
         {
             return null;
         }

@@ -54,7 +54,7 @@ internal static class StorageRules
         return (
             from shard in context.Active
             from claim in shard.Claims
-            where claim.Ordinal < context.ReplicasOf(shard) && (claim.Size < desired.Size || IsTooMuchAsked(claim, desired.Size))
+            where claim.Ordinal < context.ReplicasOf(shard) && (claim.Size < desired.Size || IsRequestOversized(claim, desired.Size))
             select new Act(new ServerStep.GrowClaim(shard.Index, claim.Ordinal, claim.Uid, claim.Size, desired.Size))
         ).FirstOrDefault();
     }
@@ -63,7 +63,7 @@ internal static class StorageRules
     /// Returns true if a PVC requests more than the desired size, but its actual capacity is below the desired size. This happens after a
     /// user corrects a mistyped size.
     /// </summary>
-    private static bool IsTooMuchAsked(ReplicaClaimLive claim, Quantity desired) => claim.Capacity < desired && claim.Size > desired;
+    private static bool IsRequestOversized(ReplicaClaimLive claim, Quantity desired) => claim.Capacity < desired && claim.Size > desired;
 
     /// <summary>
     /// Waits until Kubernetes reports the desired capacity for every volume. Some storage classes never complete an expansion.

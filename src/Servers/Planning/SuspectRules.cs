@@ -13,7 +13,7 @@ internal static class SuspectRules
 {
     public static Act? HoldBack(ServerComparison context)
     {
-        if (FileRules.RefusedFiles(context) is not ({ } files, { } rejected) || IsAtWorkUnknown(context))
+        if (FileRules.RefusedFiles(context) is not ({ } files, { } rejected) || IsLastKnownGoodMissing(context))
         {
             return null;
         }
@@ -25,8 +25,8 @@ internal static class SuspectRules
             return null;
         }
 
-        var changed = ChangedParts(context, files);
-        var parts = changed.Where(part => part.Key != SuspectParts.Own).ToList();
+        var changed = ListChangedResources(context, files);
+        var parts = changed.Where(part => part.Key != SuspectResources.Own).ToList();
         if (parts.Count == 0)
         {
             return null;
@@ -41,10 +41,10 @@ internal static class SuspectRules
         var isOwnSuspect = parts.Count < changed.Count && !isOwnTried;
         var held = isOwnSuspect || parts.Count == 1 ? parts : parts.Skip(parts.Count / 2).ToList();
         var error = !isOwnSuspect && parts.Count == 1 ? rejected.Error : null;
-        var inGit = context.FilesOfGit.FirstOrDefault(context.IsKnownAsRefused) is { } refused ? context.PartsOf(refused) : null;
+        var inGit = context.FilesOfGit.FirstOrDefault(context.IsKnownAsRefused) is { } refused ? context.GetResourceDigests(refused) : null;
         var suspects = held.ToDictionary(
             part => part.Key,
-            part => new SuspectPart(part.Value, context.PodsTemplate, error) { DigestInGit = inGit?.GetValueOrDefault(part.Key) }
+            part => new SuspectResource(part.Value, context.PodsTemplate, error) { DigestInGit = inGit?.GetValueOrDefault(part.Key) }
         );
         return new(
             new ServerStep.Suspect(
@@ -71,16 +71,16 @@ internal static class SuspectRules
     /// Returns true if servers are running but no last known good configuration is stored, for example because its Secret was deleted. In
     /// that case, no previous versions are available, so holding back resources would remove them from the running servers.
     /// </summary>
-    private static bool IsAtWorkUnknown(ServerComparison context) =>
+    private static bool IsLastKnownGoodMissing(ServerComparison context) =>
         context.Live.Confirmed is null && context.Readers.Any(entry => ServerComparison.Serves(entry.Replica));
 
-    private static List<KeyValuePair<string, string>> ChangedParts(ServerComparison context, ServerFiles files)
+    private static List<KeyValuePair<string, string>> ListChangedResources(ServerComparison context, ServerFiles files)
     {
-        var before = context.Live.Confirmed is { } confirmed ? context.PartsOf(confirmed) : null;
+        var before = context.Live.Confirmed is { } confirmed ? context.GetResourceDigests(confirmed) : null;
         return
         [
             .. context
-                .PartsOf(files)
+                .GetResourceDigests(files)
                 .Where(part =>
                     before?.GetValueOrDefault(part.Key) != part.Value && context.Live.GetPostponementReason(part.Key, part.Value) is null
                 ),

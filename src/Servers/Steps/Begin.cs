@@ -14,10 +14,10 @@ public abstract partial record ServerStep
         public override StepDescription Describe(ServersLive before) => Note(before, "record the start of a new rollout");
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            execution.RememberAsync(Begun(execution.Live), cancellationToken);
+            execution.RememberAsync(MarkStarted(execution.Live), cancellationToken);
 
-        public override ServersLive ApplyTo(ServersLive live, ServerModel model) => Begun(live);
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) => MarkStarted(live);
 
-        private static ServersLive Begun(ServersLive live) => live with { Reached = null, Held = null };
+        private static ServersLive MarkStarted(ServersLive live) => live with { Reached = null, Held = null };
     }
 }

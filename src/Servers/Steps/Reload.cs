@@ -15,11 +15,11 @@ public abstract partial record ServerStep
         /// Prometheus, new jobs pass through the discovery manager and the scrape manager. Each manager can add five seconds
         /// (discovery/manager.go and scrape/manager.go).
         /// </summary>
-        private const int MaxLooks = 15;
+        private const int MaxPolls = 15;
 
         /// <summary>The step's time limit, which covers the reload, the status polls and their response times.</summary>
         private static readonly TimeSpan LongestReload =
-            PendingReloads.LongestWait + ServerClient.BusyDeadline + TimeSpan.FromSeconds(2 * MaxLooks);
+            PendingReloads.LongestWait + ServerClient.BusyDeadline + TimeSpan.FromSeconds(2 * MaxPolls);
 
         /// <inheritdoc/>
         protected override TimeSpan? Limit => LongestReload;
@@ -110,7 +110,7 @@ public abstract partial record ServerStep
                     return true;
                 }
 
-                if (looks == MaxLooks || !execution.Context.IsLoading(shard, asked))
+                if (looks == MaxPolls || !execution.Context.IsLoading(shard, asked))
                 {
                     return false;
                 }

@@ -106,8 +106,8 @@ public abstract class ServerComparison
     /// <summary>Returns whether pods with the given layout mount all of the files.</summary>
     public virtual bool CanRead(FileLayout layout, ServerFiles files) => true;
 
-    /// <summary>Returns a digest of each manifest's contribution to the files, keyed by name (see <see cref="SuspectParts"/>).</summary>
-    public abstract ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files);
+    /// <summary>Returns a digest of each manifest's contribution to the files, keyed by name (see <see cref="SuspectResources"/>).</summary>
+    public abstract ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files);
 
     /// <summary>The permanent data losses that the desired change would cause.</summary>
     public virtual ImmutableArray<DataEffect> Losses => [];
@@ -123,7 +123,7 @@ public abstract class ServerComparison
     public virtual bool CanLoad(ShardLive shard, ReplicaLive replica, ServerFiles files) => true;
 
     /// <summary>Returns whether a replica that is not serving yet may still take over work from other shards.</summary>
-    public virtual bool IsSomebodyToCome(ServerFiles files) => false;
+    public virtual bool HasPendingReplica(ServerFiles files) => false;
 
     /// <summary>Returns whether a server was started with a manually edited copy of the published configuration.</summary>
     public virtual bool HasReadAnEdit(ShardLive shard, ReplicaLive replica) => false;
@@ -141,7 +141,7 @@ public abstract class ServerComparison
     public bool IsPassedOver(ReplicaLive replica) => Desired.OnEachNode && replica.IsNodeSilent;
 
     /// <summary>Returns whether a replica is fully operational, so that the planner does not need to wait for it.</summary>
-    public virtual bool IsAtWork(ReplicaLive replica) => Serves(replica);
+    public virtual bool IsOperational(ReplicaLive replica) => Serves(replica);
 
     /// <summary>
     /// Returns true if a shard needs a PodDisruptionBudget. A single replica gets no budget, so that it can be evicted. Pods that another
@@ -214,7 +214,7 @@ public abstract class ServerComparison
     public string PodsTemplate => Live.Shard(0)?.Set?.TemplateHash ?? TemplateHash(0);
 
     /// <summary>Whether some shards already use the desired pod template and other shards do not.</summary>
-    public bool IsHalfApplied => Active.Select(IsTemplateAsAsked).Distinct().Count() > 1;
+    public bool IsHalfApplied => Active.Select(IsTemplateAsDesired).Distinct().Count() > 1;
 
     /// <summary>The indexes of the desired shards.</summary>
     public IEnumerable<int> ActiveShards => Enumerable.Range(0, Desired.Shards);
@@ -265,14 +265,14 @@ public abstract class ServerComparison
     public bool IsReached => Live.Reached is { } reached && reached == DesiredHash;
 
     /// <summary>Returns whether a workload was applied from the current manifest.</summary>
-    protected virtual bool IsAppliedAsAsked(ShardSetLive set) => IsReached;
+    protected virtual bool IsAppliedAsDesired(ShardSetLive set) => IsReached;
 
     /// <summary>
     /// Returns true if a shard's workload matches the desired state. If a new operator version renders the same manifest differently, the
     /// workload still matches unless the manifest sets the rollout policy to <c>Always</c>. The operator applies such a difference with the
     /// next change to the manifest. A shard that is being removed always matches.
     /// </summary>
-    public bool IsAsAsked(ShardLive shard) =>
+    public bool IsAsDesired(ShardLive shard) =>
         Desired.IsLeaving(shard)
         || (
             shard.Set is { } set
@@ -281,13 +281,13 @@ public abstract class ServerComparison
         );
 
     /// <summary>
-    /// Returns true if a shard's pod template matches the desired state. <c>IsAsAsked</c> describes how differences between operator
+    /// Returns true if a shard's pod template matches the desired state. <c>IsAsDesired</c> describes how differences between operator
     /// versions are handled.
     /// </summary>
-    public bool IsTemplateAsAsked(ShardLive shard) =>
+    public bool IsTemplateAsDesired(ShardLive shard) =>
         shard.Set is { } set && (IsUnchanged(set) || set.TemplateHash == TemplateHash(shard.Index));
 
-    private bool IsUnchanged(ShardSetLive set) => IsAppliedAsAsked(set) && !Desired.RollsForRendering && set.Layout.Covers(Desired.Layout);
+    private bool IsUnchanged(ShardSetLive set) => IsAppliedAsDesired(set) && !Desired.RollsForRendering && set.Layout.Covers(Desired.Layout);
 
     /// <summary>
     /// The configuration to publish. If a server rejected the configuration in Git, this is <c>Fallback</c>. Null if there is no

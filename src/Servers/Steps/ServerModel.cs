@@ -21,10 +21,10 @@ public abstract class ServerModel
     public virtual ServersLive InNextGeneration(ServersLive live, string target) => live;
 
     /// <summary>Returns the simulated status of a server that runs its shard's published configuration.</summary>
-    protected abstract ServerLive Answer(ServersLive live, ShardLive shard, ReplicaLive replica);
+    protected abstract ServerLive SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica);
 
     /// <summary>Returns the simulated status of a server after a reload, which does not change the server's version.</summary>
-    protected abstract ServerLive AnswerAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica);
+    protected abstract ServerLive SimulateStatusAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica);
 
     /// <summary>Simulates peer discovery among the replicas of a shard.</summary>
     protected virtual IEnumerable<ReplicaLive> Meet(ImmutableArray<ReplicaLive> replicas) => replicas;
@@ -52,11 +52,11 @@ public abstract class ServerModel
     }
 
     /// <summary>Returns the replica as it would be when serving its shard's published configuration.</summary>
-    public ReplicaLive Serving(ServersLive live, ShardLive shard, ReplicaLive replica) => Up(replica, Answer(live, shard, replica));
+    public ReplicaLive Serving(ServersLive live, ShardLive shard, ReplicaLive replica) => Up(replica, SimulateStatus(live, shard, replica));
 
     /// <summary>Returns the replica as it would be after reloading the published configuration.</summary>
     public ReplicaLive Loaded(ServersLive live, ShardLive shard, ReplicaLive replica) =>
-        Up(replica, replica.Server is null ? Answer(live, shard, replica) : AnswerAfterReload(live, shard, replica));
+        Up(replica, replica.Server is null ? SimulateStatus(live, shard, replica) : SimulateStatusAfterReload(live, shard, replica));
 
     public static T With<T>(T live, int index, Func<ShardLive, ShardLive> change)
         where T : ServersLive

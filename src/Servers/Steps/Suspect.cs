@@ -7,7 +7,7 @@ public abstract partial record ServerStep
 {
     /// <summary>Records which selected resources keep their last known good version after a server rejected the configuration.</summary>
     /// <param name="Why">The description that is shown to users.</param>
-    public sealed record Suspect(SuspectParts Parts, string Why) : ServerStep
+    public sealed record Suspect(SuspectResources Parts, string Why) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) => Note(before, Why);
 

@@ -36,7 +36,7 @@ public sealed class ConfigSequence : ConfigNode, IEnumerable<ConfigNode>
 
     public int Count => _items.Count;
 
-    public static ConfigSequence OfTexts(IEnumerable<string> texts) => new(texts.Select(text => (ConfigNode)text));
+    public static ConfigSequence FromTexts(IEnumerable<string> texts) => new(texts.Select(text => (ConfigNode)text));
 
     public void Add(ConfigNode item) => _items.Add(item);
 
@@ -55,7 +55,7 @@ public sealed class ConfigMapping : ConfigNode, IEnumerable<KeyValuePair<string,
 
     public ConfigNode? this[string key] => _entries.Find(entry => entry.Key == key).Value;
 
-    public static ConfigMapping OfTexts(IEnumerable<KeyValuePair<string, string>> texts)
+    public static ConfigMapping FromTexts(IEnumerable<KeyValuePair<string, string>> texts)
     {
         var mapping = new ConfigMapping();
         foreach (var (key, text) in texts)

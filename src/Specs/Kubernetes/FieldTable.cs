@@ -10,14 +10,14 @@ public sealed class FieldTable
 {
     private const string DetailIndent = "    ";
 
-    private static readonly Lazy<FieldTable> OfKubernetes = new(() => Embedded(typeof(FieldTable), "fields.txt"));
+    private static readonly Lazy<FieldTable> KubernetesTable = new(() => Embedded(typeof(FieldTable), "fields.txt"));
 
     private readonly ImmutableDictionary<string, ImmutableArray<FieldDefinition>> _types;
 
     private FieldTable(ImmutableDictionary<string, ImmutableArray<FieldDefinition>> types) => _types = types;
 
     /// <summary>The table of built-in Kubernetes types.</summary>
-    public static FieldTable Kubernetes => OfKubernetes.Value;
+    public static FieldTable Kubernetes => KubernetesTable.Value;
 
     public ImmutableArray<FieldDefinition> GetFields(string type) => _types[type];
 

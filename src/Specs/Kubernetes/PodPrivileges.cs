@@ -99,7 +99,7 @@ public static class PodPrivileges
     public static IEnumerable<PodPrivilege> Find(SpecNode pod, string path) =>
         [
             .. HostNamespaces.SelectMany(field => IfTrue("hostNamespaces", pod[field], $"{path}.{field}")),
-            .. OfContext(pod["securityContext"], $"{path}.securityContext"),
+            .. FindInSecurityContext(pod["securityContext"], $"{path}.securityContext"),
             .. pod["securityContext"]
                 ["sysctls"]
                 .Items.SelectMany(
@@ -111,14 +111,14 @@ public static class PodPrivileges
                 ? [new PodPrivilege("systemPriority", $"{path}.priorityClassName", priority)]
                 : Array.Empty<PodPrivilege>(),
             .. ContainerLists.SelectMany(list =>
-                pod[list].Items.SelectMany((container, index) => OfContainer(container, $"{path}.{list}[{index}]"))
+                pod[list].Items.SelectMany((container, index) => FindInContainer(container, $"{path}.{list}[{index}]"))
             ),
         ];
 
     /// <summary>
     /// Returns the privileges that pod annotations request. Before Kubernetes 1.30, AppArmor was configured with annotations.
     /// </summary>
-    public static IEnumerable<PodPrivilege> OfAnnotations(SpecNode annotations, string path) =>
+    public static IEnumerable<PodPrivilege> FindInAnnotations(SpecNode annotations, string path) =>
         annotations
             .Fields.Where(annotation =>
                 annotation.Key.StartsWith(AppArmorAnnotation, StringComparison.Ordinal)
@@ -128,12 +128,12 @@ public static class PodPrivileges
             )
             .Select(annotation => new PodPrivilege("appArmor", $"{path}.{annotation.Key}", annotation.Value.Text!));
 
-    private static IEnumerable<PodPrivilege> OfContainer(SpecNode container, string path)
+    private static IEnumerable<PodPrivilege> FindInContainer(SpecNode container, string path)
     {
         var context = container["securityContext"];
         return
         [
-            .. OfContext(context, $"{path}.securityContext"),
+            .. FindInSecurityContext(context, $"{path}.securityContext"),
             .. IfTrue("privileged", context["privileged"], $"{path}.securityContext.privileged"),
             .. context["capabilities"]
                 ["add"]
@@ -161,7 +161,7 @@ public static class PodPrivileges
     }
 
     /// <summary>Checks the fields that pod and container security contexts have in common.</summary>
-    private static IEnumerable<PodPrivilege> OfContext(SpecNode context, string path) =>
+    private static IEnumerable<PodPrivilege> FindInSecurityContext(SpecNode context, string path) =>
         [
             .. IfTrue("privileged", context["windowsOptions"]["hostProcess"], $"{path}.windowsOptions.hostProcess"),
             .. Unless("appArmor", context["appArmorProfile"]["type"], Profiles, $"{path}.appArmorProfile.type"),

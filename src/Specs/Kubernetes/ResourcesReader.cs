@@ -12,12 +12,12 @@ public static class ResourcesReader
     /// <param name="ofBytes">True if the quantity is a number of bytes. A fraction of a byte is then reported as a typo.</param>
     internal static Quantity? ReadQuantity(Fields fields, string name, bool ofBytes, bool zeroAllowed)
     {
-        if (fields.NumberOrText(name, QuantityFault.Allowed) is not { } text)
+        if (fields.NumberOrText(name, QuantityValidator.Allowed) is not { } text)
         {
             return null;
         }
 
-        if (QuantityFault.Find(text, ofBytes, zeroAllowed, out var quantity) is var (message, rule))
+        if (QuantityValidator.Find(text, ofBytes, zeroAllowed, out var quantity) is var (message, rule))
         {
             fields.Error(name, message, rule);
             return null;
@@ -37,7 +37,7 @@ public static class ResourcesReader
         var limits = ReadList(resources, "limits");
         foreach (var (name, request) in requests)
         {
-            if (limits.TryGetValue(name, out var limit) && QuantityFault.OfRequest(name, request, limit) is var (message, rule))
+            if (limits.TryGetValue(name, out var limit) && QuantityValidator.ValidateRequest(name, request, limit) is var (message, rule))
             {
                 resources.Error("requests", message, rule);
             }
@@ -58,7 +58,7 @@ public static class ResourcesReader
                     list.Findings.Error(
                         list.LocationOf(name),
                         list.PathOf(name),
-                        $"unknown container resource. {Shown.AsSentence(NearestName.Hint(name, Known))}",
+                        $"unknown container resource. {DisplayText.AsSentence(NearestName.Hint(name, Known))}",
                         DocumentRules.ResourceName
                     );
                 }

@@ -96,7 +96,7 @@ public sealed partial class SpecReader
                 OwnList(json, fields, field, list.Item, rule);
                 break;
             default:
-                OwnScalar.Write(json, fields, field, rule);
+                ScalarValidator.Write(json, fields, field, rule);
                 break;
         }
 
@@ -110,7 +110,7 @@ public sealed partial class SpecReader
     {
         if (field.Details.RefusesNull && fields.Mapping[field.Name] is YamlScalar { Type: ScalarType.Null })
         {
-            fields.Error(field.Name, $"missing value. {Shown.AsSentence(field.Advice)}", rule);
+            fields.Error(field.Name, $"missing value. {DisplayText.AsSentence(field.Advice)}", rule);
         }
 
         if (fields.Nested(field.Name, field.Advice) is not { } nested)
@@ -168,7 +168,7 @@ public sealed partial class SpecReader
 
         fields.Error(
             field.Name,
-            $"must be a list of at most {most} {(ofMappings ? "mappings" : "names")}. {Shown.AsSentence(field.Advice)}",
+            $"must be a list of at most {most} {(ofMappings ? "mappings" : "names")}. {DisplayText.AsSentence(field.Advice)}",
             rule
         );
         return [];

@@ -55,7 +55,7 @@ public sealed partial class SpecReader(
                 if (value is not YamlRefused)
                 {
                     var hint = WordsOfOthers?.Invoke(below) ?? NearestName.Hint(key.Text, [.. fields.Select(known => known.Name)]);
-                    findings.Add(unknown, key.Location, below, $"unknown field. {Shown.AsSentence(hint)}", DocumentRules.UnknownField);
+                    findings.Add(unknown, key.Location, below, $"unknown field. {DisplayText.AsSentence(hint)}", DocumentRules.UnknownField);
                 }
             }
             else if (isPatch && value is YamlScalar { Type: ScalarType.Null })
@@ -64,7 +64,7 @@ public sealed partial class SpecReader(
             }
             else if (!IsAbsent(value))
             {
-                if (!AsksForNothing(value) && advise?.Invoke(below) is { } advice)
+                if (!IsFalseOrEmpty(value) && advise?.Invoke(below) is { } advice)
                 {
                     findings.Add(advice.Severity, key.Location, below, advice.Message, advice.Rule);
                 }
@@ -92,7 +92,7 @@ public sealed partial class SpecReader(
             }
         }
 
-        foreach (var (field, at, message, rule) in StructureFaults.Find(type, mapping, path))
+        foreach (var (field, at, message, rule) in StructureValidator.Find(type, mapping, path))
         {
             findings.Error(at.Location, FindingList.Below(path, field), message, rule);
         }
@@ -207,7 +207,7 @@ public sealed partial class SpecReader(
                 break;
             case FieldType.Simple { Type: SimpleType.Quantity }
                 when scalar.Type is ScalarType.Text or ScalarType.Integer or ScalarType.Number
-                    && QuantityFault.Find(scalar.Text, IsOfBytes(path), zeroAllowed: true, out _) is var (fault, rule):
+                    && QuantityValidator.Find(scalar.Text, IsOfBytes(path), zeroAllowed: true, out _) is var (fault, rule):
                 findings.ErrorOf(scalar, scalar.Location, path, fault, rule);
                 json.WriteNullValue();
                 break;
@@ -256,7 +256,7 @@ public sealed partial class SpecReader(
             findings.Error(
                 scalar.Location,
                 path,
-                $"the unquoted value {Shown.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2. Put the value in quotes",
+                $"the unquoted value {DisplayText.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2. Put the value in quotes",
                 DocumentRules.AmbiguousValue
             );
             json.WriteNullValue();
@@ -271,7 +271,7 @@ public sealed partial class SpecReader(
                 scalar,
                 scalar.Location,
                 path,
-                $"invalid value {Shown.Quoted(scalar.Text)}. {Shown.AsSentence(allowed)}",
+                $"invalid value {DisplayText.Quoted(scalar.Text)}. {DisplayText.AsSentence(allowed)}",
                 DocumentRules.FieldValue
             );
             json.WriteNullValue();
@@ -300,13 +300,13 @@ public sealed partial class SpecReader(
             node,
             node.Location,
             path,
-            $"wrong type: found {node.Description}. {Shown.AsSentence(allowed)}",
+            $"wrong type: found {node.Description}. {DisplayText.AsSentence(allowed)}",
             DocumentRules.WrongType
         );
         json.WriteNullValue();
     }
 
-    private static bool AsksForNothing(YamlNode value) =>
+    private static bool IsFalseOrEmpty(YamlNode value) =>
         value
             is YamlScalar { Type: ScalarType.Boolean, Text: "false" }
                 or YamlMapping { Entries.Count: 0 }

@@ -24,7 +24,7 @@ public static class DocumentFields
             case YamlMapping { Entries.Count: > 0 } mapping:
                 foreach (var entry in mapping.Entries)
                 {
-                    Add(fields, $"{path}.{Shown.Shorten(entry.Key.Text)}", entry.Value);
+                    Add(fields, $"{path}.{DisplayText.Shorten(entry.Key.Text)}", entry.Value);
                 }
 
                 break;
@@ -36,7 +36,7 @@ public static class DocumentFields
 
                 break;
             case YamlScalar scalar:
-                fields[path] = Shown.Shorten(scalar.Text, int.MaxValue);
+                fields[path] = DisplayText.Shorten(scalar.Text, int.MaxValue);
                 break;
             case YamlMapping:
                 fields[path] = "{}";

@@ -14,7 +14,7 @@ public sealed class DocumentInterpreter(
 )
 {
     /// <summary>The maximum number of characters that a finding quotes from an exception message.</summary>
-    private const int LongestFault = 200;
+    private const int MaxErrorLength = 200;
 
     /// <summary>Returns the manifest with its findings. For a list, returns each item with its own findings.</summary>
     public IEnumerable<(ReadDocument Document, FindingList Findings)> Read(YamlDocument yaml, SourceLocation partStart, string blobId)
@@ -129,7 +129,7 @@ public sealed class DocumentInterpreter(
             document.Findings.Error(
                 document.LocationOf("spec"),
                 document.PathOf("spec"),
-                $"internal error while reading the manifest: {fault.GetType().Name}: {Shown.Shorten(fault.Message, LongestFault)}. "
+                $"internal error while reading the manifest: {fault.GetType().Name}: {DisplayText.Shorten(fault.Message, MaxErrorLength)}. "
                     + "Revert the last change to this manifest, and report this bug to the operator's maintainers",
                 DocumentRules.ReaderFailed
             );
@@ -187,7 +187,7 @@ public sealed class DocumentInterpreter(
         {
             document.Error(
                 "apiVersion",
-                $"{Shown.Quoted(apiVersion)} is not in the API group {DocumentKind.Group}. {allowedVersion}",
+                $"{DisplayText.Quoted(apiVersion)} is not in the API group {DocumentKind.Group}. {allowedVersion}",
                 DocumentRules.ApiGroup
             );
             return null;
@@ -208,7 +208,7 @@ public sealed class DocumentInterpreter(
         {
             document.Error(
                 "kind",
-                $"unknown kind {Shown.Quoted(kindName)} in API group {group}. {Shown.AsSentence(NearestName.Hint(kindName, kindNames))}",
+                $"unknown kind {DisplayText.Quoted(kindName)} in API group {group}. {DisplayText.AsSentence(NearestName.Hint(kindName, kindNames))}",
                 DocumentRules.UnknownKind
             );
             return null;
@@ -219,7 +219,7 @@ public sealed class DocumentInterpreter(
         {
             document.Error(
                 "apiVersion",
-                $"unsupported API version {Shown.Quoted(apiVersion)} for {kindName}. "
+                $"unsupported API version {DisplayText.Quoted(apiVersion)} for {kindName}. "
                     + $"Use {string.Join(" or ", ofName.Select(known => known.ApiVersion))}",
                 DocumentRules.UnknownVersion
             );

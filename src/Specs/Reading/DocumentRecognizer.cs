@@ -80,7 +80,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         if (_related.FirstOrDefault(related => related.Group == group && related.Kinds.Contains(kind)) is { } related)
         {
             return (
-                $"this operator ignores {kind} resources, which belong to {related.Project}. " + $"{Shown.AsSentence(related.WayOver)}",
+                $"this operator ignores {kind} resources, which belong to {related.Project}. " + $"{DisplayText.AsSentence(related.WayOver)}",
                 DocumentRules.OtherOperator
             );
         }
@@ -93,7 +93,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
             }
 
             return (
-                $"unknown kind {Shown.Quoted(kind)} in API group {group}, so the manifest is ignored. Use one of "
+                $"unknown kind {DisplayText.Quoted(kind)} in API group {group}, so the manifest is ignored. Use one of "
                     + string.Join(", ", one.KindsOfGroup),
                 DocumentRules.UnknownKind
             );
@@ -101,7 +101,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
 
         return _ownNames.Contains(kind)
             ? (
-                $"{kind} in API group {Shown.Shorten(group)} belongs to another operator and is ignored. "
+                $"{kind} in API group {DisplayText.Shorten(group)} belongs to another operator and is ignored. "
                     + $"This operator uses apiVersion {ApiVersionOf(kind)}",
                 DocumentRules.OtherOperator
             )

@@ -31,7 +31,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
     public void Warn(string name, string message, Rule rule) => findings.Warn(ValueLocation(name), PathOf(name), message, rule);
 
     public void Missing(string name, string allowed) =>
-        findings.Error(LocationOf(name), PathOf(name), $"missing required field. {Shown.AsSentence(allowed)}", DocumentRules.MissingField);
+        findings.Error(LocationOf(name), PathOf(name), $"missing required field. {DisplayText.AsSentence(allowed)}", DocumentRules.MissingField);
 
     public BigInteger? Integer(string name, string allowed)
     {
@@ -140,7 +140,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
                 WrongType(scalar, field, $"{allowed}. To specify a string, put the value in quotes");
                 return null;
             case YamlScalar:
-                findings.Error(node.Location, field, $"missing value. {Shown.AsSentence(allowed)}", DocumentRules.WrongType);
+                findings.Error(node.Location, field, $"missing value. {DisplayText.AsSentence(allowed)}", DocumentRules.WrongType);
                 return null;
             default:
                 WrongType(node, field, allowed);
@@ -164,7 +164,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
                 findings.Error(
                     entry.Key.Location,
                     PathOf(entry.Key.Text),
-                    $"unknown field. {Shown.AsSentence(wordsOfOthers?.Invoke(entry.Key.Text) ?? NearestName.Hint(entry.Key.Text, _known))}",
+                    $"unknown field. {DisplayText.AsSentence(wordsOfOthers?.Invoke(entry.Key.Text) ?? NearestName.Hint(entry.Key.Text, _known))}",
                     DocumentRules.UnknownField
                 );
             }
@@ -186,7 +186,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
                 findings.Error(
                     LocationOf(name),
                     PathOf(name),
-                    $"missing value. {Shown.AsSentence(allowed)}. Alternatively, remove the line",
+                    $"missing value. {DisplayText.AsSentence(allowed)}. Alternatively, remove the line",
                     DocumentRules.WrongType
                 );
                 return null;
@@ -201,7 +201,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
             node,
             node.Location,
             field,
-            $"wrong type: found {node.Description}. {Shown.AsSentence(allowed)}",
+            $"wrong type: found {node.Description}. {DisplayText.AsSentence(allowed)}",
             DocumentRules.WrongType
         );
 
@@ -209,7 +209,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
         findings.Error(
             scalar.Location,
             field,
-            $"the unquoted value {Shown.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2. {Shown.AsSentence(allowed)}",
+            $"the unquoted value {DisplayText.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2. {DisplayText.AsSentence(allowed)}",
             DocumentRules.AmbiguousValue
         );
 }

@@ -42,10 +42,10 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
     /// </param>
     public FileContent Read(SourceFile file, Action<long>? spend = null)
     {
-        if (file.Path.EnumerateRunes().Any(rune => !Shown.IsVisible(rune)))
+        if (file.Path.EnumerateRunes().Any(rune => !DisplayText.IsVisible(rune)))
         {
             return Refused(
-                new(Shown.Shorten(file.Path), 1, 1),
+                new(DisplayText.Shorten(file.Path), 1, 1),
                 "the file path contains invisible characters. Rename the file",
                 DocumentRules.FileName
             );

@@ -60,7 +60,7 @@ public static partial class MetadataReader
         {
             metadata.Error(
                 "name",
-                $"invalid {style.Noun} name {Shown.Quoted(name)}. {Shown.AsSentence(style.NameAllowed)}",
+                $"invalid {style.Noun} name {DisplayText.Quoted(name)}. {DisplayText.AsSentence(style.NameAllowed)}",
                 DocumentRules.Name
             );
         }
@@ -72,7 +72,7 @@ public static partial class MetadataReader
         var space = metadata.Text("namespace", NamespaceAllowed);
         if (space is not null && !IsNamespace(space))
         {
-            metadata.Error("namespace", $"invalid namespace {Shown.Quoted(space)}. {NamespaceAllowed}", DocumentRules.Namespace);
+            metadata.Error("namespace", $"invalid namespace {DisplayText.Quoted(space)}. {NamespaceAllowed}", DocumentRules.Namespace);
         }
 
         var labels = Pairs(metadata, "labels", CheckLabel);
@@ -132,7 +132,7 @@ public static partial class MetadataReader
         {
             labels.Error(
                 key.Text,
-                $"invalid label value {Shown.Quoted(value)}. Use at most 63 letters, digits, '-', '_' and '.', "
+                $"invalid label value {DisplayText.Quoted(value)}. Use at most 63 letters, digits, '-', '_' and '.', "
                     + "starting and ending with a letter or digit",
                 DocumentRules.Label
             );
@@ -155,7 +155,7 @@ public static partial class MetadataReader
                 {
                     annotations.Error(
                         key.Text,
-                        $"invalid restart time {Shown.Quoted(value)}. {Shown.AsSentence(RestartTime.Allowed)}",
+                        $"invalid restart time {DisplayText.Quoted(value)}. {DisplayText.AsSentence(RestartTime.Allowed)}",
                         DocumentRules.Annotation
                     );
                 }
@@ -166,7 +166,7 @@ public static partial class MetadataReader
                 {
                     annotations.Error(
                         key.Text,
-                        $"invalid rollout policy {Shown.Quoted(value)}. Use OnChange or Always",
+                        $"invalid rollout policy {DisplayText.Quoted(value)}. Use OnChange or Always",
                         DocumentRules.Annotation
                     );
                 }
@@ -177,7 +177,7 @@ public static partial class MetadataReader
                 {
                     annotations.Error(
                         key.Text,
-                        $"invalid value {Shown.Quoted(value)}. Use {string.Join(" or ", allowed)}",
+                        $"invalid value {DisplayText.Quoted(value)}. Use {string.Join(" or ", allowed)}",
                         DocumentRules.Annotation
                     );
                 }

@@ -29,7 +29,7 @@ internal static partial class UnresolvedVariables
                 findings.Warn(
                     scalar.Location,
                     field,
-                    $"unresolved variable {Shown.Shorten(variable.Value)} is treated as literal text, because no Flux Kustomization "
+                    $"unresolved variable {DisplayText.Shorten(variable.Value)} is treated as literal text, because no Flux Kustomization "
                     + "defines it. Replace the variable with its value, "
                         + "or point the operator to the folder that contains the Flux Kustomization",
                     DocumentRules.UnresolvedVariable

@@ -110,7 +110,7 @@ public sealed class FindingList
         var shown =
             name.Length > 0 && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
                 ? name
-                : $"[{Shown.Quoted(name)}]";
+                : $"[{DisplayText.Quoted(name)}]";
         return path.Length == 0 || shown[0] == '[' ? path + shown : $"{path}.{shown}";
     }
 }

@@ -17,7 +17,7 @@ internal static class MergeConflict
             {
                 return (
                     number,
-                    $"found the merge conflict marker {Shown.Quoted(line.ToString())}. Resolve the conflict and remove the markers"
+                    $"found the merge conflict marker {DisplayText.Quoted(line.ToString())}. Resolve the conflict and remove the markers"
                 );
             }
         }

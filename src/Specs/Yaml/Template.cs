@@ -16,7 +16,7 @@ public static partial class Template
 
     /// <summary>Returns an error message for the first template expression in the value, or null if the value has no expression.</summary>
     public static string? Explain(string value) =>
-        Expression().Match(value) is { Success: true } found ? $"{Shown.Shorten(found.Value)} is {Explanation}" : null;
+        Expression().Match(value) is { Success: true } found ? $"{DisplayText.Shorten(found.Value)} is {Explanation}" : null;
 
     /// <summary>
     /// Like <c>Explain</c>, but checks the raw text at <paramref name="start"/>. This is needed because YAML parses an unquoted <c>{{ …
@@ -48,7 +48,7 @@ public static partial class Template
             if (number >= line - Near && Unquoted().Match(content.ToString()) is { Success: true } found)
             {
                 var at = found.Groups["template"];
-                last = (number, at.Index + 1, Explain(at.Value) ?? $"{Shown.Shorten(at.Value)} is {Explanation}");
+                last = (number, at.Index + 1, Explain(at.Value) ?? $"{DisplayText.Shorten(at.Value)} is {Explanation}");
             }
         }
 

@@ -99,7 +99,7 @@ public sealed class YamlDocument
 
         Error(
             At(place),
-            $"invalid YAML: {Shown.Shorten(broken.Message.TrimEnd('.'), longest: 200)}. The rest of this manifest was not read",
+            $"invalid YAML: {DisplayText.Shorten(broken.Message.TrimEnd('.'), longest: 200)}. The rest of this manifest was not read",
             DocumentRules.BrokenYaml
         );
     }
@@ -214,7 +214,7 @@ public sealed class YamlDocument
         {
             Error(
                 location,
-                $"the alias *{Shown.Shorten(name)} has no matching anchor &{Shown.Shorten(name)} earlier in this manifest. "
+                $"the alias *{DisplayText.Shorten(name)} has no matching anchor &{DisplayText.Shorten(name)} earlier in this manifest. "
                     + "Replace the alias with its value",
                 DocumentRules.YamlAlias
             );
@@ -252,7 +252,7 @@ public sealed class YamlDocument
     private bool RefuseTag(NodeEvent node, SourceLocation location)
     {
         var tag = node.Tag.IsNonSpecific ? "!" : node.Tag.Value.Replace("tag:yaml.org,2002:", "!!", StringComparison.Ordinal);
-        Error(location, $"unsupported YAML tag {Shown.Shorten(tag)}. Remove the tag", DocumentRules.YamlTag);
+        Error(location, $"unsupported YAML tag {DisplayText.Shorten(tag)}. Remove the tag", DocumentRules.YamlTag);
         return true;
     }
 
@@ -370,7 +370,7 @@ public sealed class YamlDocument
                 mapping.Ambiguous.Add(name.Text);
                 Error(
                     key.Location,
-                    $"duplicate key {Shown.Quoted(name.Text)}, first defined on line {first.Line}. Remove one of the two entries",
+                    $"duplicate key {DisplayText.Quoted(name.Text)}, first defined on line {first.Line}. Remove one of the two entries",
                     DocumentRules.DuplicateKey
                 );
             }

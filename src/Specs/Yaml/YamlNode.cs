@@ -25,10 +25,10 @@ public sealed class YamlScalar(SourceLocation location, string text, bool plain)
         Type switch
         {
             ScalarType.Null => "no value",
-            ScalarType.Boolean => $"the boolean {Shown.Shorten(Text)}",
-            ScalarType.Integer => $"the integer {Shown.Shorten(Text)}",
-            ScalarType.Number => $"the number {Shown.Shorten(Text)}",
-            _ => $"the string {Shown.Quoted(Text)}",
+            ScalarType.Boolean => $"the boolean {DisplayText.Shorten(Text)}",
+            ScalarType.Integer => $"the integer {DisplayText.Shorten(Text)}",
+            ScalarType.Number => $"the number {DisplayText.Shorten(Text)}",
+            _ => $"the string {DisplayText.Quoted(Text)}",
         };
 }
 

@@ -71,7 +71,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
                 ReadEntry(entry, path, 0);
             }
         }
-        catch (LimitPassedException e)
+        catch (LimitExceededException e)
         {
             return RevisionFiles.TooLarge.Create(name, e.Message);
         }
@@ -124,7 +124,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     {
         if (depth > limits.MaxTreeDepth)
         {
-            throw new LimitPassedException($"has folders nested over {limits.MaxTreeDepth} levels deep at '{Redaction.Printable(path)}'");
+            throw new LimitExceededException($"has folders nested over {limits.MaxTreeDepth} levels deep at '{Redaction.Printable(path)}'");
         }
 
         spend?.Invoke(0);
@@ -133,7 +133,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         {
             if (++_entries > limits.MaxTreeEntries)
             {
-                throw new LimitPassedException($"contains more than {limits.MaxTreeEntries} files and folders");
+                throw new LimitExceededException($"contains more than {limits.MaxTreeEntries} files and folders");
             }
 
             entries.Add(entry);
@@ -200,7 +200,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         {
             if (holesAreDamage)
             {
-                throw new DamagedCopyException(
+                throw new CorruptMirrorException(
                     $"The local Git mirror in {repository.Info.Path} is corrupt: the content of {Redaction.Printable(path)} is missing. "
                         + "The operator rebuilds the mirror automatically."
                 );
@@ -224,7 +224,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 
         if (_files.Count >= limits.MaxFiles)
         {
-            throw new LimitPassedException($"contains more than {limits.MaxFiles} YAML files");
+            throw new LimitExceededException($"contains more than {limits.MaxFiles} YAML files");
         }
 
         if (tooLarge is not null)
@@ -237,7 +237,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         _bytes += size;
         if (_bytes > limits.MaxTotalBytes)
         {
-            throw new LimitPassedException($"contains more than {limits.MaxTotalBytes} bytes of YAML files");
+            throw new LimitExceededException($"contains more than {limits.MaxTotalBytes} bytes of YAML files");
         }
 
         spend?.Invoke(size);
@@ -297,5 +297,5 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         _findings.Add(new(FindingSeverity.Error, new(Redaction.Printable(path), 1, 1), "", message, rule));
     }
 
-    private sealed class LimitPassedException(string message) : Exception(message);
+    private sealed class LimitExceededException(string message) : Exception(message);
 }

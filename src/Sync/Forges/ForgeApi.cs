@@ -35,7 +35,7 @@ internal sealed class ForgeApi
     /// <param name="path">The escaped path and query, relative to the API root.</param>
     /// <returns>The provider's response, which may have an error status.</returns>
     /// <exception cref="ForgeException">The provider did not respond, or its response requires a backoff.</exception>
-    public async Task<ForgeAnswer> AskAsync(HttpMethod method, string path, object? body, CancellationToken cancellationToken)
+    public async Task<ForgeResponse> SendRequestAsync(HttpMethod method, string path, object? body, CancellationToken cancellationToken)
     {
         string? token;
         try
@@ -62,20 +62,20 @@ internal sealed class ForgeApi
     }
 
     /// <exception cref="ForgeException">The request failed.</exception>
-    public async Task<T> AskAsync<T>(HttpMethod method, string path, object? body, CancellationToken cancellationToken) =>
-        Read<T>(await AskAsync(method, path, body, cancellationToken));
+    public async Task<T> SendRequestAsync<T>(HttpMethod method, string path, object? body, CancellationToken cancellationToken) =>
+        Read<T>(await SendRequestAsync(method, path, body, cancellationToken));
 
     /// <returns>The resource, or null if it does not exist.</returns>
     /// <exception cref="ForgeException">The request failed.</exception>
     public async Task<T?> FindAsync<T>(HttpMethod method, string path, object? body, CancellationToken cancellationToken)
         where T : class
     {
-        var answer = await AskAsync(method, path, body, cancellationToken);
+        var answer = await SendRequestAsync(method, path, body, cancellationToken);
         return answer.Status is HttpStatusCode.NotFound or HttpStatusCode.NoContent ? null : Read<T>(answer);
     }
 
     /// <exception cref="ForgeException">The response has an error status or an unexpected body.</exception>
-    public T Read<T>(ForgeAnswer answer)
+    public T Read<T>(ForgeResponse answer)
     {
         if ((int)answer.Status >= 300)
         {
@@ -100,7 +100,7 @@ internal sealed class ForgeApi
     }
 
     /// <summary>Converts an error response to an exception whose message includes the cause and the fix.</summary>
-    public ForgeException Error(ForgeAnswer answer)
+    public ForgeException Error(ForgeResponse answer)
     {
         var said = answer.Said;
         var (kind, advice) = (int)answer.Status switch

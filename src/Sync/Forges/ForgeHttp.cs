@@ -59,7 +59,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     {
         var failures = _backoff.Begin();
         account.Backoff.Begin();
-        var remembered = _remembered.Ask(request);
+        var remembered = _remembered.MakeConditional(request);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.Timeout);
         try
@@ -84,7 +84,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
                 _backoff.Succeeded();
             }
 
-            return _remembered.Answer(request, response, remembered);
+            return _remembered.ResolveResponse(request, response, remembered);
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {

@@ -42,7 +42,7 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
     )
     {
         var status = (int)response.StatusCode;
-        return (status, Asked(response, rateLimitHeaders, now)) switch
+        return (status, GetRequestedDelay(response, rateLimitHeaders, now)) switch
         {
             (429 or 403, { } asked) => For(asked, ForgeErrorKind.RateLimited, $"exceeded the API rate limit for {host}"),
             (429, null) => For(
@@ -51,7 +51,7 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
                 $"exceeded the API rate limit for {host}",
                 failures
             ),
-            (403, null) when IsOfRate(said) => For(
+            (403, null) when IsRateLimitError(said) => For(
                 Delay.After(failures) + WithoutTimeNamed,
                 ForgeErrorKind.RateLimited,
                 $"exceeded the API rate limit for {host}",
@@ -82,13 +82,13 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
     /// <summary>
     /// Returns true if a 403 response reports a rate limit. Only the response body distinguishes a rate limit from a missing permission.
     /// </summary>
-    private static bool IsOfRate(ReadOnlySpan<byte> said) => said.IndexOf("rate limit"u8) >= 0;
+    private static bool IsRateLimitError(ReadOnlySpan<byte> said) => said.IndexOf("rate limit"u8) >= 0;
 
     /// <summary>
     /// Returns the delay from the Retry-After header. Without that header, returns the time until the exhausted rate limit resets. Returns
     /// null if the response specifies neither.
     /// </summary>
-    private static TimeSpan? Asked(HttpResponseMessage response, string rateLimitHeaders, DateTimeOffset now)
+    private static TimeSpan? GetRequestedDelay(HttpResponseMessage response, string rateLimitHeaders, DateTimeOffset now)
     {
         if (response.Headers.RetryAfter is { } after)
         {

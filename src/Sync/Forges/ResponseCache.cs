@@ -28,7 +28,7 @@ internal sealed class ResponseCache
     /// The cached response, or null on a cache miss. The caller must keep this value, because a concurrent request may replace the cache
     /// entry.
     /// </returns>
-    public CachedResponse? Ask(HttpRequestMessage request)
+    public CachedResponse? MakeConditional(HttpRequestMessage request)
     {
         lock (_lock)
         {
@@ -42,8 +42,8 @@ internal sealed class ResponseCache
         }
     }
 
-    /// <param name="asked">The value that <see cref="Ask"/> returned for this request.</param>
-    public HttpResponseMessage Answer(HttpRequestMessage request, HttpResponseMessage response, CachedResponse? asked)
+    /// <param name="asked">The value that <see cref="MakeConditional"/> returned for this request.</param>
+    public HttpResponseMessage ResolveResponse(HttpRequestMessage request, HttpResponseMessage response, CachedResponse? asked)
     {
         if (response.StatusCode == HttpStatusCode.NotModified && asked is not null)
         {

@@ -42,6 +42,6 @@ internal static class LibGit2
     public static void Isolate() => _ = Isolated.Value;
 
     /// <summary>Returns whether a libgit2 message reports a resource or permission problem rather than corrupt data.</summary>
-    public static bool IsOfTheDisk(string message) =>
+    public static bool IsResourceError(string message) =>
         Array.Exists(Unwritable, text => message.Contains(text, StringComparison.OrdinalIgnoreCase));
 }

@@ -93,7 +93,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         {
             throw new BuildException(
                 source.Location,
-                $"cannot render {Shown.Quoted($"/{source.Folder}")}: no such folder in this repository. Correct the path, or "
+                $"cannot render {DisplayText.Quoted($"/{source.Folder}")}: no such folder in this repository. Correct the path, or "
                     + "skip the folder by adding it to .gitopsignore in the repository root"
             );
         }

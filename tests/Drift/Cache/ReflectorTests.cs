@@ -134,7 +134,7 @@ public sealed class ReflectorTests
         void AssertFault(bool isExpected) =>
             Assert.Equal(isExpected ? ["odd"] : [], world.Reflector.Now.Objects.Values.Where(IsOdd).Select(item => item.Metadata.Name));
 
-        static bool IsOdd(V1ConfigMap item) => ObjectReading.FaultOf(item) is not null;
+        static bool IsOdd(V1ConfigMap item) => ObjectReading.FindError(item) is not null;
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Drift.Tests.Cache;
 
 public sealed class SharedTextsTests
 {
-    private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web) { Converters = { new SharedTexts() } };
+    private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web) { Converters = { new StringDeduplicator() } };
 
     [Fact]
     public void What_two_objects_say_is_kept_once()

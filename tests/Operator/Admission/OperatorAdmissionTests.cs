@@ -16,8 +16,8 @@ public sealed class OperatorAdmissionTests
     [Fact]
     public void What_has_begun_in_a_window_is_finished_by_an_operator_that_was_started_after_it()
     {
-        Assert.Equal("maintenance-window", Started().Ask(Restart)?.Rule.Id);
-        Assert.Null(Started().Ask(Restart with { HasBegun = true }));
+        Assert.Equal("maintenance-window", Started().Admit(Restart)?.Rule.Id);
+        Assert.Null(Started().Admit(Restart with { HasBegun = true }));
     }
 
     [Fact]
@@ -25,7 +25,7 @@ public sealed class OperatorAdmissionTests
     {
         var denied = new Denied(AdmissionBlockers.OperatorStopped, "storage is being moved", "Resume");
 
-        Assert.Equal(denied, Started(denied).Ask(Restart with { HasBegun = true }));
+        Assert.Equal(denied, Started(denied).Admit(Restart with { HasBegun = true }));
     }
 
     private OperatorAdmission Started(Denied? stopped = null)

@@ -38,7 +38,7 @@ public sealed class LiveDiffTests
         var offering = new Blocker(rule, "reason", $"Bring the node back, or add {ClusterDocument.ApprovalAnnotation}");
 
         Assert.False(offering.NeedsApproval());
-        Assert.Equal($"reason. {offering.Remediation}", LiveDiff.DescribeWaysOut(offering));
-        Assert.Null(LiveDiff.DescribeWaysOut(new(rule, "reason", "Wait")));
+        Assert.Equal($"reason. {offering.Remediation}", LiveDiff.DescribeApprovableBlocker(offering));
+        Assert.Null(LiveDiff.DescribeApprovableBlocker(new(rule, "reason", "Wait")));
     }
 }

@@ -147,10 +147,10 @@ public sealed class OperatorAnswersTests
         await using var page = await ServedPage.StartWithAsync(new RecordingDomain(), _sample);
         using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
 
-        var compared = await OperatorAnswers.AskAsync(running, AnswerRoutes.Drift, TestContext.Current.CancellationToken);
+        var compared = await OperatorQueries.QueryAsync(running, CommandRoutes.Drift, TestContext.Current.CancellationToken);
 
         Assert.StartsWith($"etcd/team-000: the change in Git was refused [{rule}]", Assert.Single(compared.LeftOut));
-        Assert.Contains($"[{rule}]", AnswerOutput.Write(compared, "json", "", answer => answer.Text), StringComparison.Ordinal);
+        Assert.Contains($"[{rule}]", ResultOutput.Write(compared, "json", "", answer => answer.Text), StringComparison.Ordinal);
         Assert.Equal(ExitCode.Blocked, compared.Code);
     }
 
@@ -163,7 +163,7 @@ public sealed class OperatorAnswersTests
         await using var page = await ServedPage.StartWithAsync(new RecordingDomain(), _sample);
         using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
 
-        var compared = await OperatorAnswers.AskAsync(running, AnswerRoutes.Drift, TestContext.Current.CancellationToken);
+        var compared = await OperatorQueries.QueryAsync(running, CommandRoutes.Drift, TestContext.Current.CancellationToken);
 
         Assert.Equal(["etcd/team-000: the cluster does not match Git yet: restart team-000-1"], compared.Waiting);
         Assert.StartsWith(
@@ -174,21 +174,21 @@ public sealed class OperatorAnswersTests
         Assert.Equal(ExitCode.Progressing, compared.Code);
         Assert.EndsWith(
             "No changes were made outside Git.\n\nProblems found: 1 item not yet in sync with Git.",
-            AnswerOutput.Write(compared, "markdown", "", answer => answer.Text),
+            ResultOutput.Write(compared, "markdown", "", answer => answer.Text),
             StringComparison.Ordinal
         );
-        Assert.Contains("restart team-000-1", AnswerOutput.Write(compared, "json", "", answer => answer.Text), StringComparison.Ordinal);
+        Assert.Contains("restart team-000-1", ResultOutput.Write(compared, "json", "", answer => answer.Text), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Standard_output_says_what_is_wrong_also_without_any_answer()
     {
         var finding = new Finding(FindingSeverity.Error, new("broken.yaml", 1, 1), "spec.size", "is no number", "size");
-        var answers = new ClusterAnswers([], [finding]) { NotChecked = ["Not checked: a limit."] };
+        var answers = new ClusterResults([], [finding]) { NotChecked = ["Not checked: a limit."] };
 
         Assert.Equal(
             "Not checked: a limit.\n\nProblems found: 1 error in the manifests.",
-            AnswerOutput.Write(answers, "text", "", answer => answer.Text)
+            ResultOutput.Write(answers, "text", "", answer => answer.Text)
         );
     }
 
@@ -202,7 +202,7 @@ public sealed class OperatorAnswersTests
         await using var page = await ServedPage.StartWithAsync(domain, _sample);
         using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
 
-        var planned = await OperatorAnswers.AskAsync(running, AnswerRoutes.Plan, TestContext.Current.CancellationToken);
+        var planned = await OperatorQueries.QueryAsync(running, CommandRoutes.Plan, TestContext.Current.CancellationToken);
 
         var answer = Assert.Single(planned.Answers);
         Assert.Contains(Verdict, answer.Text, StringComparison.Ordinal);
@@ -226,15 +226,15 @@ public sealed class OperatorAnswersTests
         await using var page = await ServedPage.StartWithAsync(domain, _sample);
         using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
 
-        var planned = await OperatorAnswers.AskAsync(running, AnswerRoutes.Plan, TestContext.Current.CancellationToken);
-        var compared = await OperatorAnswers.AskAsync(running, AnswerRoutes.Drift, TestContext.Current.CancellationToken);
+        var planned = await OperatorQueries.QueryAsync(running, CommandRoutes.Plan, TestContext.Current.CancellationToken);
+        var compared = await OperatorQueries.QueryAsync(running, CommandRoutes.Drift, TestContext.Current.CancellationToken);
 
         Assert.Equal(named, planned.Unknown.Concat(planned.Waiting));
         Assert.Equal(named, compared.Unknown.Concat(compared.Waiting));
         Assert.Equal((plan, diff), (planned.Code, compared.Code));
 
         // Whoever reads only standard output is not left with "No changes".
-        var lastLine = AnswerOutput.Write(planned, "text", "\n\n", answer => answer.Text).TrimEnd().Split('\n')[^1];
+        var lastLine = ResultOutput.Write(planned, "text", "\n\n", answer => answer.Text).TrimEnd().Split('\n')[^1];
         Assert.False(plan is ExitCode.Error or ExitCode.Blocked && lastLine.StartsWith("No changes", StringComparison.Ordinal), lastLine);
     }
 

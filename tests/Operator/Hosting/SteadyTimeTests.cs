@@ -19,7 +19,7 @@ public sealed class SteadyTimeTests
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Services.AddQuartz(quartz =>
         {
-            quartz.UseTimeProvider(new SteadyTime(clock));
+            quartz.UseTimeProvider(new MonotonicTimeProvider(clock));
             quartz.AddJob<Tick>(job => job.WithIdentity("tick"));
             quartz.AddTrigger(trigger =>
                 trigger

@@ -103,7 +103,7 @@ internal sealed class RecordingDomain : IClusterDomain
 
         public bool IsCurrent => false;
 
-        public Task LookAgainAsync() => Task.CompletedTask;
+        public Task ReconcileNowAsync() => Task.CompletedTask;
 
         public bool Desire(ClusterDocument document, DocumentSource source)
         {

@@ -18,7 +18,7 @@ public sealed class FreshPollsTests
         var time = new FakeTimeProvider();
         var repositories = new RepositorySnapshots([new("platform", "/srv/git/platform.git")]);
         await using var services = new ServiceCollection().AddLogging().AddQuartz().BuildServiceProvider();
-        var polls = new FreshPolls(new(services.GetRequiredService<ISchedulerFactory>(), time), repositories, time);
+        var polls = new OnDemandPolls(new(services.GetRequiredService<ISchedulerFactory>(), time), repositories, time);
         time.Advance(TimeSpan.FromSeconds(1));
         EndPoll(began: time.GetTimestamp());
         time.Advance(TimeSpan.FromSeconds(10));

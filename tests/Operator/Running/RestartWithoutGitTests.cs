@@ -72,7 +72,7 @@ public sealed class RestartWithoutGitTests
         await UntilAsync(() => Reports().Count(report => report.Blocker?.Rule == "document-unread" && report.Revision == world.Head) == 2);
         foreach (var report in Reports())
         {
-            await host.Services.GetRequiredService<ClusterSupervisor>().LookAgainAsync(report.Cluster);
+            await host.Services.GetRequiredService<ClusterSupervisor>().ReconcileNowAsync(report.Cluster);
         }
 
         var services = await client.CoreV1.ListNamespacedServiceAsync("default", cancellationToken: Token);

@@ -57,7 +57,7 @@ public sealed class RestartedOperatorTests
 
         host = await StartAsync(world, "second");
         await OperatorWorld.UntilAsync(() => Task.FromResult(Says(host, told)), () => $"{Report(host)}");
-        await host.Services.GetRequiredService<ClusterSupervisor>().LookAgainAsync(Orders);
+        await host.Services.GetRequiredService<ClusterSupervisor>().ReconcileNowAsync(Orders);
 
         Assert.Equal(before, await VersionsAsync(client));
     }

@@ -43,12 +43,12 @@ public sealed class ClusterReportStoreTests
     [Fact]
     public void A_cluster_is_known_from_when_its_document_was_read()
     {
-        Assert.Equal([Cluster], _known.NotLookedAt("main"));
-        Assert.Empty(_known.NotLookedAt("other"));
+        Assert.Equal([Cluster], _known.ListUnobserved("main"));
+        Assert.Empty(_known.ListUnobserved("other"));
 
         _known.Report("main", Report("1/1 healthy"));
 
-        Assert.Empty(_known.NotLookedAt("main"));
+        Assert.Empty(_known.ListUnobserved("main"));
     }
 
     private static ClusterReport Report(string summary) =>

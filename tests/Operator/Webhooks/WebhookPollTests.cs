@@ -181,7 +181,7 @@ public sealed class WebhookPollTests
     {
         var leadership = new LeadershipState("standby", TimeSpan.FromSeconds(10), TimeProvider.System);
         leadership.SeeOtherPage(isKnown ? new(LoopbackPorts.RefusingUrl) : null);
-        using var calls = new StandbyCalls(leadership, TimeProvider.System);
+        using var calls = new WebhookForwarder(leadership, TimeProvider.System);
 
         Assert.False(await calls.PassOnAsync("platform", [Hook.Secret], Token));
     }

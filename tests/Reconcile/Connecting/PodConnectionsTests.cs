@@ -49,8 +49,8 @@ public sealed class PodConnectionsTests
         Assert.Equal("served", await AskAsync(connections, "a-1"));
 
         connections.EnsureReached();
-        Assert.Equal("a-0 does not respond to requests forwarded through the API server", connections.NoteOnSilent(["a-0"]));
-        Assert.Null(connections.NoteOnSilent([]));
+        Assert.Equal("a-0 does not respond to requests forwarded through the API server", connections.DescribeUnresponsive(["a-0"]));
+        Assert.Null(connections.DescribeUnresponsive([]));
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class PodConnectionsTests
         Assert.Equal("served", await AskAsync(connections, new Uri($"http://127.0.0.1:{new Uri(api.Urls.Single()).Port}/served")));
         await Assert.ThrowsAnyAsync<Exception>(() => AskAsync(connections, new Uri($"http://{listener.LocalEndPoint}/")));
         connections.EnsureReached();
-        Assert.Null(connections.NoteOnSilent(["a-0"]));
+        Assert.Null(connections.DescribeUnresponsive(["a-0"]));
     }
 
     private static Task<string> AskAsync(PodConnections connections, string pod) =>

@@ -7,12 +7,12 @@ namespace GitOpsOperator.Reconcile.Tests.Serving;
 /// <summary>However many pods of one team answer without end, they take a limited memory, and another team's answers are read.</summary>
 public sealed class AnswerMemoryTests : IDisposable
 {
-    private const int Usual = AnswerMemory.MaxUsualBytes;
+    private const int Usual = ResponseMemoryLimiter.MaxUsualBytes;
     private const int Large = Usual + 1;
 
     private readonly FakeTimeProvider _time = new();
     private readonly List<CancellationTokenSource> _sessions = [];
-    private readonly AnswerMemory _memory;
+    private readonly ResponseMemoryLimiter _memory;
 
     public AnswerMemoryTests() => _memory = new(_time);
 
@@ -23,8 +23,8 @@ public sealed class AnswerMemoryTests : IDisposable
     {
         var ofA = Enumerable.Range(0, 100).Select(_ => Grow("a", Usual)).ToList();
 
-        Assert.Equal((AnswerMemory.ShareBytes / Usual) + 1, ofA.Count(one => one.Granted.IsCompleted));
-        Assert.True(Grow("a", AnswerMemory.FreeBytes).Granted.IsCompleted);
+        Assert.Equal((ResponseMemoryLimiter.ShareBytes / Usual) + 1, ofA.Count(one => one.Granted.IsCompleted));
+        Assert.True(Grow("a", ResponseMemoryLimiter.FreeBytes).Granted.IsCompleted);
         Assert.True(Grow("b", Usual).Granted.IsCompleted);
 
         _memory.Release(ofA[0].Claim);
@@ -54,7 +54,7 @@ public sealed class AnswerMemoryTests : IDisposable
         Grow("b", Large);
         Assert.False(slow.IsCancellationRequested);
 
-        _time.Advance(AnswerMemory.LongestPause);
+        _time.Advance(ResponseMemoryLimiter.LongestPause);
 
         await Eventually.TrueAsync(() => slow.IsCancellationRequested, "the slow answer is ended", Token);
     }
@@ -63,7 +63,7 @@ public sealed class AnswerMemoryTests : IDisposable
     public async Task An_answer_that_keeps_coming_has_the_whole_turn_and_no_more()
     {
         var steady = Grow("a", Large).Claim;
-        _time.Advance(AnswerMemory.LongestTurn - TimeSpan.FromSeconds(1));
+        _time.Advance(ResponseMemoryLimiter.LongestTurn - TimeSpan.FromSeconds(1));
         await _memory.GrowAsync(steady, Large + 1, Token);
 
         Grow("b", Large);
@@ -78,15 +78,15 @@ public sealed class AnswerMemoryTests : IDisposable
     {
         var granted = Enumerable.Range(0, 100).Count(team => Grow($"{team}", Usual).Granted.IsCompleted);
 
-        Assert.Equal((AnswerMemory.AllSharesBytes / Usual) + 1, granted);
-        Assert.True(Grow("another", AnswerMemory.GuaranteedBytes).Granted.IsCompleted);
+        Assert.Equal((ResponseMemoryLimiter.AllSharesBytes / Usual) + 1, granted);
+        Assert.True(Grow("another", ResponseMemoryLimiter.GuaranteedBytes).Granted.IsCompleted);
     }
 
     [Fact]
     public void A_slow_answer_is_not_ended_for_its_own_team()
     {
         var slow = Grow("a", Large).Claim.Session;
-        _time.Advance(AnswerMemory.LongestTurn);
+        _time.Advance(ResponseMemoryLimiter.LongestTurn);
 
         Assert.False(Grow("a", Large).Granted.IsCompleted);
         Assert.False(slow.IsCancellationRequested);
@@ -94,10 +94,10 @@ public sealed class AnswerMemoryTests : IDisposable
 
     public void Dispose() => _sessions.ForEach(session => session.Dispose());
 
-    private (AnswerMemory.Claim Claim, Task Granted) Grow(string account, int bytes)
+    private (ResponseMemoryLimiter.Claim Claim, Task Granted) Grow(string account, int bytes)
     {
         _sessions.Add(new());
-        var claim = new AnswerMemory.Claim(account, _sessions[^1]);
+        var claim = new ResponseMemoryLimiter.Claim(account, _sessions[^1]);
         return (claim, _memory.GrowAsync(claim, bytes, _sessions[^1].Token));
     }
 }

@@ -16,7 +16,7 @@ public sealed class ServerClientTests
         await using var disposed = server = new ServerAnswers(response => server!.RepeatAsync(response, new byte[1 << 20], 1000));
         using var client = new ServerClient(TimeProvider.System);
 
-        Assert.Null(await AskAsync(client, server, async (session, token) => await session.GetJsonAsync("api/v1/status/config", token)));
+        Assert.Null(await QueryAsync(client, server, async (session, token) => await session.GetJsonAsync("api/v1/status/config", token)));
         Assert.InRange(server.Written, ServerSession.MaxBytes, 2L * ServerSession.MaxBytes);
     }
 
@@ -30,7 +30,7 @@ public sealed class ServerClientTests
         using var client = new ServerClient(TimeProvider.System);
         var read = 0;
 
-        var answer = await AskAsync(
+        var answer = await QueryAsync(
             client,
             server,
             async (session, token) =>
@@ -57,7 +57,7 @@ public sealed class ServerClientTests
         });
         using var client = new ServerClient(TimeProvider.System);
 
-        var length = await AskAsync(
+        var length = await QueryAsync(
             client,
             server,
             async (session, token) => (await session.GetJsonAsync("api/v1/rules", token)).GetArrayLength()
@@ -81,7 +81,7 @@ public sealed class ServerClientTests
         using var client = new ServerClient(TimeProvider.System);
 
         var metrics = Assert.IsType<ScrapedValues>(
-            await AskAsync(client, server, async (session, token) => await session.MetricsAsync(["hash", "last", "missing"], token))
+            await QueryAsync(client, server, async (session, token) => await session.MetricsAsync(["hash", "last", "missing"], token))
         );
 
         Assert.Equal((2.5e14, 1d, null), (metrics["hash"], metrics["last"], metrics["missing"]));
@@ -106,11 +106,11 @@ public sealed class ServerClientTests
         }
     }
 
-    private static Task<object?> AskAsync(
+    private static Task<object?> QueryAsync(
         ServerClient client,
         ServerAnswers server,
         Func<ServerSession, CancellationToken, Task<object?>> ask
-    ) => client.AskAsync(new(server.Root, null), Patience.Left, ask, Token);
+    ) => client.QueryAsync(new(server.Root, null), Patience.Left, ask, Token);
 
     /// <summary>It gives some bytes at a time.</summary>
     private sealed class SlowStream(byte[] content, int size) : MemoryStream(content)

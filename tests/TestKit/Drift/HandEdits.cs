@@ -79,7 +79,7 @@ public sealed class HandEdits : IAsyncDisposable
                     return null;
                 }
 
-                await Objects.ApplyAsync(kind, KeptChanges.Keep(rendered(), applied(), changed), cancellationToken);
+                await Objects.ApplyAsync(kind, ManualEditMerger.Keep(rendered(), applied(), changed), cancellationToken);
                 var after = await kind.ReadAsync(ObjectKey.From(before), cancellationToken);
                 return ChangesOf(applied(), changed)
                     .Except(ChangesOf(rendered(), after))

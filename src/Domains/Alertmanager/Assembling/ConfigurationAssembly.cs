@@ -11,9 +11,9 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
 /// Builds one configuration from an Alertmanager's manifests and the objects that they reference. An invalid AlertmanagerConfig keeps its
-/// last known good version (see <see cref="FormerConfigs"/>), or is omitted if no such version exists. The operator warns about the invalid
+/// last known good version (see <see cref="LastKnownGoodConfigs"/>), or is omitted if no such version exists. The operator warns about the invalid
 /// resource and still applies the other resources. If the base configuration is invalid, the resources are merged into the last known good
-/// base configuration (see <see cref="FormerBase"/>).
+/// base configuration (see <see cref="LastKnownGoodBase"/>).
 /// </summary>
 /// <param name="cluster">The selectable resources in the Kubernetes cluster, or null to select only from Git.</param>
 internal sealed class ConfigurationAssembly(
@@ -23,7 +23,7 @@ internal sealed class ConfigurationAssembly(
     ISelectableObjects? cluster = null
 )
 {
-    private readonly IncompleteParts _incomplete = new(time);
+    private readonly IncompleteResources _incomplete = new(time);
 
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public async Task<RenderedConfiguration> RenderAsync(
@@ -71,7 +71,7 @@ internal sealed class ConfigurationAssembly(
 
     private static bool IsBaseSuspect(RenderedConfiguration rendered, AlertmanagerLive live) =>
         live.Confirmed is { } confirmed
-        && (rendered.Files is null || live.HasRefusal || (rendered.MissingBase is not null && !BaseConfiguration.IsOfNobody(confirmed)));
+        && (rendered.Files is null || live.HasRefusal || (rendered.MissingBase is not null && !BaseConfiguration.UsesDefaultBase(confirmed)));
 
     /// <summary>
     /// Merges the AlertmanagerConfigs in Git into the last known good base configuration. Returns null if that base is unknown.
@@ -82,7 +82,7 @@ internal sealed class ConfigurationAssembly(
         CancellationToken cancellationToken
     )
     {
-        if (live.Confirmed is not { Spec: { } spec } confirmed || FormerBase.Read(confirmed) is not { } @base)
+        if (live.Confirmed is not { Spec: { } spec } confirmed || LastKnownGoodBase.Read(confirmed) is not { } @base)
         {
             return null;
         }
@@ -107,7 +107,7 @@ internal sealed class ConfigurationAssembly(
         var candidates = ConfigCandidate.Collect(document, cluster, live?.Confirmed);
         var known = candidates.Select(candidate => candidate.Config).ToList();
         var configs = await SelectAsync(document, candidates, rendering, cancellationToken);
-        var lacking = FormerConfigs.TakeLacking(document, configs, contents, _incomplete);
+        var lacking = LastKnownGoodConfigs.RemoveUnresolved(document, configs, contents, _incomplete);
         var silent = configs.Merged.Where(config => config is { Route: null, Fault: not null }).ToList();
         silent.ForEach(configs.Postpone);
 
@@ -121,19 +121,19 @@ internal sealed class ConfigurationAssembly(
             return Refuse(unusable.Message);
         }
 
-        if (await FaultAsync([]) is { } ofBase)
+        if (await FindErrorAsync([]) is { } ofBase)
         {
             return Refuse($"amtool rejected the base configuration: {ofBase}");
         }
 
-        var former = new FormerConfigs(document, configs, @base, live?.Confirmed);
+        var former = new LastKnownGoodConfigs(document, configs, @base, live?.Confirmed);
         former.KeepUnread(known, lacking);
         foreach (var config in silent)
         {
-            await former.TakeInsteadAsync(config, config.Fault!, FaultAsync);
+            await former.TakeInsteadAsync(config, config.Fault!, FindErrorAsync);
         }
 
-        if (await former.TakeInsteadOfRefusedAsync(FaultAsync) is { } together)
+        if (await former.TakeInsteadOfRefusedAsync(FindErrorAsync) is { } together)
         {
             return Refuse(
                 $"the base configuration is valid, but amtool rejected it after the AlertmanagerConfigs were merged in: {together}"
@@ -143,7 +143,7 @@ internal sealed class ConfigurationAssembly(
         var files = former.Fit();
         if (live is { Suspects.ByName.IsEmpty: false })
         {
-            files = await former.TakeInsteadOfSuspectsAsync(files, live.GetPostponementReason, FaultAsync);
+            files = await former.TakeInsteadOfSuspectsAsync(files, live.GetPostponementReason, FindErrorAsync);
         }
 
         foreach (var config in configs.Merged)
@@ -161,13 +161,13 @@ internal sealed class ConfigurationAssembly(
 
         return ConfigurationSize.ExcessOf(files) > 0
             ? Refuse(
-                $"the base configuration and its files exceed the Secret size limit of {FormerConfigs.MaxSize}. "
+                $"the base configuration and its files exceed the Secret size limit of {LastKnownGoodConfigs.MaxSize}. "
                     + "Reduce the size of the configuration or the files"
             )
             : new(files, null, configs.Verdicts, [.. configs.Notes]) { MissingBase = @base.Missing };
 
         async Task<BaseConfiguration> RenderBaseAsync() =>
-            await ServingFiles.FaultAsync(document, objects => contents.RequireAsync(objects, cancellationToken)) is { } unserved
+            await ServingFileValidator.FindErrorAsync(document, objects => contents.RequireAsync(objects, cancellationToken)) is { } unserved
                 ? throw new InvalidDataException(unserved)
                 : await rendering.RenderBaseAsync(known, cancellationToken);
 
@@ -175,7 +175,7 @@ internal sealed class ConfigurationAssembly(
 
         // An amtool that is older than Alertmanager may reject valid new fields. In that case, only the running Alertmanager validates the
         // configuration.
-        async Task<string?> FaultAsync(IReadOnlyCollection<ConfigRendering> merged) =>
+        async Task<string?> FindErrorAsync(IReadOnlyCollection<ConfigRendering> merged) =>
             amtool.IsOlder(version) ? null : await amtool.ConfigurationAsync(version, @base.TextWith(document, merged), cancellationToken);
     }
 

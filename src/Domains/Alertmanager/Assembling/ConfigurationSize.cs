@@ -43,7 +43,7 @@ internal sealed class ConfigurationSize
     /// result includes the version to merge instead, or null if the resource is omitted.
     /// </summary>
     /// <param name="before">The last known good version of each AlertmanagerConfig, keyed by name.</param>
-    public IReadOnlyList<(ConfigRendering Config, ConfigRendering? Instead)> ChooseToGiveWay(
+    public IReadOnlyList<(ConfigRendering Config, ConfigRendering? Instead)> ChooseToHoldBack(
         IReadOnlyDictionary<string, ConfigRendering> before,
         long excess
     )
@@ -59,7 +59,7 @@ internal sealed class ConfigurationSize
         return
         [
             .. SecretSpaceAllocation
-                .ChooseToGiveWay(contributions, excess)
+                .ChooseToHoldBack(contributions, excess)
                 .Select(chosen => (configs[chosen.Name], chosen.HasGrown ? before.GetValueOrDefault(chosen.Name) : null)),
         ];
     }

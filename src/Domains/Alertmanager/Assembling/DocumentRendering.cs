@@ -26,20 +26,20 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
     /// <param name="known">The AlertmanagerConfigs that <c>spec.alertmanagerConfiguration</c> can reference.</param>
     /// <exception cref="InvalidDataException">The base configuration is missing or invalid.</exception>
     public Task<BaseConfiguration> RenderBaseAsync(IEnumerable<AlertmanagerConfigDocument> known, CancellationToken cancellationToken) =>
-        document.Spec["alertmanagerConfiguration"].IsBlank ? OfSecretAsync(cancellationToken) : OfConfigAsync(known, cancellationToken);
+        document.Spec["alertmanagerConfiguration"].IsBlank ? ReadBaseFromSecretAsync(cancellationToken) : ReadBaseFromConfigAsync(known, cancellationToken);
 
-    private async Task<BaseConfiguration> OfSecretAsync(CancellationToken cancellationToken)
+    private async Task<BaseConfiguration> ReadBaseFromSecretAsync(CancellationToken cancellationToken)
     {
         var named = document.Spec["configSecret"].NonEmptyText;
         var secret = new ReferencedObject(IsSecret: true, document.Key.Namespace, named ?? $"alertmanager-{document.Key.Name}");
-        return BaseConfiguration.OfSecret(
+        return BaseConfiguration.FromSecret(
             (await contents.RequireAsync([secret], cancellationToken))[secret],
             $"{secret.Namespace}/{secret.Name}",
             isNamed: named is not null
         );
     }
 
-    private async Task<BaseConfiguration> OfConfigAsync(IEnumerable<AlertmanagerConfigDocument> known, CancellationToken cancellationToken)
+    private async Task<BaseConfiguration> ReadBaseFromConfigAsync(IEnumerable<AlertmanagerConfigDocument> known, CancellationToken cancellationToken)
     {
         var given = document.Spec["alertmanagerConfiguration"];
         var name = $"{document.Key.Namespace}/{given["name"].Text}";
@@ -47,7 +47,7 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
             known.FirstOrDefault(one => one.Name == name)
             ?? throw new InvalidDataException($"spec.alertmanagerConfiguration: AlertmanagerConfig {name} not found");
         var asked = new ReferencedEntries(Nothing, document.Key.Namespace, new());
-        BaseConfiguration.OfConfig(ConfigRendering.Render(config, version, Nothing, new()), given, version, asked);
+        BaseConfiguration.FromConfig(ConfigRendering.Render(config, version, Nothing, new()), given, version, asked);
         var entries = new ReferencedEntries(
             await contents.RequireAsync(asked.Needed, cancellationToken),
             document.Key.Namespace,
@@ -59,7 +59,7 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
             throw new InvalidDataException($"spec.alertmanagerConfiguration: {refusal}");
         }
 
-        var @base = BaseConfiguration.OfConfig(rendered, given, version, entries);
+        var @base = BaseConfiguration.FromConfig(rendered, given, version, entries);
         string[] missing = [.. rendered.Missing, .. entries.Missing];
         return missing.Length == 0
             ? @base

@@ -33,7 +33,7 @@ internal sealed class SelectedConfigs
     public void Judge(AlertmanagerConfigDocument config, string place, bool isIn, string reason) =>
         _verdicts[config.Name] = new($"AlertmanagerConfig {config.Name}", place, isIn, reason);
 
-    public string PlaceOf(ConfigRendering config) => _verdicts[config.Config.Name].Place;
+    public string GetLocation(ConfigRendering config) => _verdicts[config.Config.Name].Place;
 
     public void Merge(ConfigRendering config) => _merged.Add(config);
 

@@ -17,7 +17,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </param>
 internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadOnlyDictionary<string, string> Files, string? Missing = null)
 {
-    private const string NobodyName = "null";
+    private const string NullReceiverName = "null";
 
     /// <summary>
     /// True if the base configuration is <see cref="Missing"/> although its Secret exists. For example, the key in the Secret may be
@@ -28,11 +28,11 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     /// <summary>
     /// The default base configuration, which accepts alerts but sends no notifications. prometheus-operator uses the same default.
     /// </summary>
-    private const string Nobody = $"""
+    private const string DefaultConfiguration = $"""
         route:
-          receiver: "{NobodyName}"
+          receiver: "{NullReceiverName}"
         receivers:
-        - name: "{NobodyName}"
+        - name: "{NullReceiverName}"
 
         """;
 
@@ -43,13 +43,13 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     /// Returns true if a configuration was built on the default base configuration, which sends no notifications. Checking the top-level
     /// receiver is not enough, because many real configurations use a <c>null</c> receiver there and notify through child routes.
     /// </summary>
-    public static bool IsOfNobody(ConfigurationFiles files) =>
+    public static bool UsesDefaultBase(ConfigurationFiles files) =>
         ConfigParser.Parse(files.Text) is ConfigMapping root
         && root["global"] is null
         && root["route"] is ConfigMapping route
-        && route["receiver"] is ConfigScalar { Text: NobodyName }
+        && route["receiver"] is ConfigScalar { Text: NullReceiverName }
         && Names(route["routes"], "receiver").All(IsMerged)
-        && Names(root["receivers"], "name").Where(name => name != NobodyName).All(IsMerged);
+        && Names(root["receivers"], "name").Where(name => name != NullReceiverName).All(IsMerged);
 
     /// <summary>Returns the configuration with AlertmanagerConfigs merged into it.</summary>
     public string TextWith(AlertmanagerDocument document, IReadOnlyCollection<ConfigRendering> merged) =>
@@ -65,7 +65,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     /// <param name="secret">The Secret's name, formatted as <c>NAMESPACE/NAME</c>.</param>
     /// <param name="isNamed">True if the manifest references the Secret explicitly. The Secret is then required.</param>
     /// <exception cref="InvalidDataException">The configuration is invalid, or a required configuration is missing.</exception>
-    public static BaseConfiguration OfSecret(IReadOnlyDictionary<string, string>? entries, string secret, bool isNamed)
+    public static BaseConfiguration FromSecret(IReadOnlyDictionary<string, string>? entries, string secret, bool isNamed)
     {
         var text = entries?.GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
         if (string.IsNullOrWhiteSpace(text))
@@ -78,7 +78,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
                 throw new InvalidDataException($"spec.configSecret: {missing}");
             }
 
-            return OfText(Nobody, ImmutableDictionary<string, string>.Empty) with
+            return FromText(DefaultConfiguration, ImmutableDictionary<string, string>.Empty) with
             {
                 Missing = missing,
                 HasSecret = entries is not null,
@@ -87,7 +87,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
 
         try
         {
-            return OfText(text, entries!.Where(entry => entry.Key != ConfigurationFiles.ConfigurationKey).ToImmutableDictionary());
+            return FromText(text, entries!.Where(entry => entry.Key != ConfigurationFiles.ConfigurationKey).ToImmutableDictionary());
         }
         catch (InvalidDataException unreadable)
         {
@@ -97,7 +97,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
 
     /// <summary>Builds the base from <c>spec.alertmanagerConfiguration</c>.</summary>
     /// <exception cref="InvalidDataException">The top-level receiver has no supported integration.</exception>
-    public static BaseConfiguration OfConfig(ConfigRendering config, SpecNode given, AlertmanagerVersion version, ReferencedEntries entries)
+    public static BaseConfiguration FromConfig(ConfigRendering config, SpecNode given, AlertmanagerVersion version, ReferencedEntries entries)
     {
         if (config.Fault is { } fault)
         {
@@ -105,7 +105,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         }
 
         var root = new ConfigMapping();
-        var global = new PartRendering(entries, version);
+        var global = new ReceiverRendering(entries, version);
         if (given["global"].Exists)
         {
             root.Add("global", GlobalSection.Render(given["global"], global));
@@ -131,6 +131,6 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         }
     }
 
-    private static BaseConfiguration OfText(string text, IReadOnlyDictionary<string, string> files) =>
+    private static BaseConfiguration FromText(string text, IReadOnlyDictionary<string, string> files) =>
         ConfigParser.Parse(text) is ConfigMapping root ? new(root, text, files) : throw new InvalidDataException("is not a YAML mapping");
 }

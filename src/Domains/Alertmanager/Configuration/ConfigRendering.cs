@@ -41,13 +41,13 @@ internal sealed partial record ConfigRendering(
     )
     {
         var entries = new ReferencedEntries(known, config.Key.Namespace, files);
-        var parts = new PartRendering(entries, version);
+        var parts = new ReceiverRendering(entries, version);
         var spec = config.Spec;
         var receivers = spec["route"].Exists
             ? spec["receivers"].Items.Select(receiver => (Given: receiver, Rendered: Receiver(config, parts, receiver))).ToArray()
             : [];
         var silent = receivers
-            .Where(receiver => receiver.Given.SortedFields.Any(field => field.Value.Count > 0) && IsSilent(receiver.Rendered))
+            .Where(receiver => receiver.Given.SortedFields.Any(field => field.Value.Count > 0) && HasNoIntegrations(receiver.Rendered))
             .Select(receiver => receiver.Given["name"].Text)
             .OfType<string>()
             .ToHashSet(StringComparer.Ordinal);
@@ -76,7 +76,7 @@ internal sealed partial record ConfigRendering(
         };
     }
 
-    private static bool IsSilent(ConfigMapping receiver) =>
+    private static bool HasNoIntegrations(ConfigMapping receiver) =>
         receiver.Without("name").All(entry => entry.Value is ConfigSequence { Count: 0 });
 
     /// <summary>
@@ -86,7 +86,7 @@ internal sealed partial record ConfigRendering(
     public static string Matcher(string name, string operation, string value) =>
         $"{(Label().IsMatch(name) ? name : Quoted(name))}{operation}{Quoted(value)}";
 
-    private static ConfigMapping Receiver(AlertmanagerConfigDocument config, PartRendering parts, SpecNode receiver)
+    private static ConfigMapping Receiver(AlertmanagerConfigDocument config, ReceiverRendering parts, SpecNode receiver)
     {
         var rendered = new ConfigMapping { { "name", Named(config, receiver["name"].Text) } };
         foreach (var (key, value) in parts.Render(receiver, "Receiver").Without("name"))
@@ -101,7 +101,7 @@ internal sealed partial record ConfigRendering(
     /// The receivers without a supported integration. Alerts for such a receiver are sent to the parent route's receiver instead.
     /// </param>
     /// <returns>The rendered route. Null if neither this route nor any child route has a usable receiver.</returns>
-    private static ConfigMapping? RouteOf(AlertmanagerConfigDocument config, PartRendering parts, SpecNode route, HashSet<string> silent)
+    private static ConfigMapping? RouteOf(AlertmanagerConfigDocument config, ReceiverRendering parts, SpecNode route, HashSet<string> silent)
     {
         var isSilent = silent.Contains(route["receiver"].Text ?? "");
         var routes = route["routes"].Items.Select(child => RouteOf(config, parts, child, silent)).OfType<ConfigMapping>().ToArray();
@@ -199,7 +199,7 @@ internal sealed partial record ConfigRendering(
 
     private static void AddTexts(ConfigMapping onto, string key, IEnumerable<string> texts)
     {
-        var sequence = ConfigSequence.OfTexts(texts);
+        var sequence = ConfigSequence.FromTexts(texts);
         if (sequence.Count > 0)
         {
             onto.Add(key, sequence);

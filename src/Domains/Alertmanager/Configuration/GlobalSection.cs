@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </summary>
 internal static class GlobalSection
 {
-    public static ConfigMapping Render(SpecNode global, PartRendering parts)
+    public static ConfigMapping Render(SpecNode global, ReceiverRendering parts)
     {
         var section = new ConfigMapping();
         foreach (var (name, value) in parts.Render(global, "Global"))

@@ -14,7 +14,7 @@ public sealed record GossipGroup(string Label, bool IsEncrypted, bool IsAlone)
     /// The argument that disables gossip by setting an empty address. prometheus-operator passes this argument if there is only one
     /// replica.
     /// </summary>
-    private const string ListensToNobody = "--cluster.listen-address=";
+    private const string DisableGossipArgument = "--cluster.listen-address=";
 
     /// <param name="arguments">An Alertmanager's command line.</param>
     public static GossipGroup FromArguments(IEnumerable<string> arguments)
@@ -23,7 +23,7 @@ public sealed record GossipGroup(string Label, bool IsEncrypted, bool IsAlone)
         return new(
             all.FindLast(argument => argument.StartsWith(LabelFlag, StringComparison.Ordinal))?[LabelFlag.Length..] ?? "",
             all.Exists(argument => argument.StartsWith(ClusterTls.Flag, StringComparison.Ordinal)),
-            all.Contains(ListensToNobody)
+            all.Contains(DisableGossipArgument)
         );
     }
 }

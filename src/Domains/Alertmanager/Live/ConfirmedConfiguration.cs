@@ -34,7 +34,7 @@ public static class ConfirmedConfiguration
         ConfigurationFiles? confirmed,
         RejectedFiles? rejected,
         byte[]? document = null,
-        SuspectParts? suspects = null
+        SuspectResources? suspects = null
     )
     {
         var data = (confirmed?.All ?? []).ToDictionary(file => FilePrefix + file.Key, file => Encoding.UTF8.GetBytes(file.Value));
@@ -45,7 +45,7 @@ public static class ConfirmedConfiguration
 
         Add(FollowedDocument.Entry, document);
         Add(SourcesKey, confirmed?.Sources is { } sources ? JsonSerializer.SerializeToUtf8Bytes(sources) : null);
-        Add(SuspectParts.Entry, suspects?.Write());
+        Add(SuspectResources.Entry, suspects?.Write());
         Add(SpecKey, confirmed?.Spec is { Exists: true } spec ? Encoding.UTF8.GetBytes(spec.ToString()) : null);
         return data;
 

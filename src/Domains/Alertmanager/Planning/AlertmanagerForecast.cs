@@ -14,7 +14,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Planning;
 public static class AlertmanagerForecast
 {
     /// <summary>Returns a short description of the desired state, such as <c>3 replicas, version 0.28.0</c>.</summary>
-    public static string InWords(AlertmanagerDesired desired) =>
+    public static string DescribeDesired(AlertmanagerDesired desired) =>
         $"{desired.Replicas} {(desired.Replicas == 1 ? "replica" : "replicas")}, version {desired.Version}";
 
     public static PlanForecast Unfold(AlertmanagerDesired desired, AlertmanagerLive start)
@@ -77,12 +77,12 @@ public static class AlertmanagerForecast
     {
         if (start.OtherOperator is not null)
         {
-            return [$"{InWords(desired)}, taken over from prometheus-operator"];
+            return [$"{DescribeDesired(desired)}, taken over from prometheus-operator"];
         }
 
         if (start.Confirmed is not { } confirmed)
         {
-            return [$"new Alertmanager: {InWords(desired)}"];
+            return [$"new Alertmanager: {DescribeDesired(desired)}"];
         }
 
         if (start.Rendered.Files is not { } files || files.Digest == confirmed.Digest)

@@ -104,7 +104,7 @@ public static partial class AlertmanagerRendering
     private static V1Probe Probe(AlertmanagerDesired desired, string path, int? delay) =>
         new()
         {
-            Exec = desired.ListensLocally ? AlertmanagerServer.Local.Ask(PathOf(desired, path)) : null,
+            Exec = desired.ListensLocally ? AlertmanagerServer.Local.CreateProbe(PathOf(desired, path)) : null,
             HttpGet = desired.ListensLocally
                 ? null
                 : new V1HTTPGetAction

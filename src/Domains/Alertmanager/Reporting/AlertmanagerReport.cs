@@ -25,7 +25,7 @@ public static class AlertmanagerReport
             Cluster = live.Cluster,
             Revision = desired.Commit,
             Path = desired.Document.Entry.Path,
-            Desired = AlertmanagerForecast.InWords(desired),
+            Desired = AlertmanagerForecast.DescribeDesired(desired),
             Spec = new JsonObject
             {
                 ["version"] = desired.Version.ToString(),

@@ -60,7 +60,7 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     {
         var type = Version == "v1beta1" ? "AlertmanagerConfigSpecV1beta1" : "AlertmanagerConfigSpec";
         var read = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, unknown: _unknownFields).Read(spec.Mapping, type);
-        new ConfigFaults(spec.Findings).Find(spec.Mapping);
+        new AlertmanagerConfigValidator(spec.Findings).Find(spec.Mapping);
         return metadata is null
             ? null
             : new AlertmanagerConfigDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, read);

@@ -75,7 +75,7 @@ public sealed record AlertmanagerDocument(
     public override IEnumerable<PodPrivilege> Privileges =>
         [
             .. PodPrivileges.Find(Spec, "spec"),
-            .. PodPrivileges.OfAnnotations(Spec["podMetadata"]["annotations"], "spec.podMetadata.annotations"),
+            .. PodPrivileges.FindInAnnotations(Spec["podMetadata"]["annotations"], "spec.podMetadata.annotations"),
         ];
 
     public override IEnumerable<(string Field, string Namespace)> SelectedNamespaces =>

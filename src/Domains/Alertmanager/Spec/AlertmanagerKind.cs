@@ -39,18 +39,18 @@ public sealed class AlertmanagerKind : DocumentKind
             "AlertmanagerSpec"
         );
         CheckVersion(spec, read);
-        OwnArguments.Check(spec, read);
-        FeatureFaults.Check(spec, read);
-        FlagFaults.Check(spec, read);
-        ServingFaults.Check(spec, read);
+        AdditionalArgsValidator.Check(spec, read);
+        FeatureFlagValidator.Check(spec, read);
+        FlagFieldValidator.Check(spec, read);
+        ServingSettingsValidator.Check(spec, read);
         var containers = read["listenLocal"].Boolean == true ? ["alertmanager", "config-reloader"] : (string[])["alertmanager"];
-        new PodFaults(containers, ["mesh-tcp", "mesh-udp"], AlertmanagerRules.WithoutEffect).Check(spec, read);
+        new PodValidator(containers, ["mesh-tcp", "mesh-udp"], AlertmanagerRules.WithoutEffect).Check(spec, read);
         if (!spec.Findings.HasErrors)
         {
-            new MountFaults(spec.Findings, read, containers, name => IsOwnVolume(name, metadata?.Key.Name)).Check(spec.Mapping);
+            new MountValidator(spec.Findings, read, containers, name => IsOwnVolume(name, metadata?.Key.Name)).Check(spec.Mapping);
         }
 
-        if (metadata is not null && StatefulSetName.Fault(AlertmanagerDocument.SetName(metadata.Key), metadata.Key.Name) is { } fault)
+        if (metadata is not null && StatefulSetName.FindError(AlertmanagerDocument.SetName(metadata.Key), metadata.Key.Name) is { } fault)
         {
             spec.Findings.Warn(metadata.Location, "metadata.name", fault, DocumentRules.Name);
         }
@@ -85,7 +85,7 @@ public sealed class AlertmanagerKind : DocumentKind
         {
             spec.Error(
                 "version",
-                $"unsupported Alertmanager version {Shown.Quoted(text)}. Use {AlertmanagerVersion.Oldest} or later, "
+                $"unsupported Alertmanager version {DisplayText.Quoted(text)}. Use {AlertmanagerVersion.Oldest} or later, "
                     + $"such as v{AlertmanagerVersion.Default}",
                 AlertmanagerRules.Version
             );

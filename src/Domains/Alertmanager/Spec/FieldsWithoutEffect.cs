@@ -25,7 +25,7 @@ internal static partial class FieldsWithoutEffect
         Harmless.Contains(Index().Replace(path, "[]"))
             ? new(
                 AlertmanagerRules.WithoutEffect,
-                ImageParts.Advise(path) ?? "this operator ignores this prometheus-operator field. Remove the field if possible"
+                DeprecatedImageFields.Advise(path) ?? "this operator ignores this prometheus-operator field. Remove the field if possible"
             )
             : null;
 

@@ -74,7 +74,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
                 );
             }
 
-            return live is { Confirmed: { } confirmed, Rendered.MissingBase: { } missing } && !BaseConfiguration.IsOfNobody(confirmed)
+            return live is { Confirmed: { } confirmed, Rendered.MissingBase: { } missing } && !BaseConfiguration.UsesDefaultBase(confirmed)
                 ? (
                     $"{missing}. The operator keeps the last known good base configuration, so that notifications are still sent",
                     "Restore the Secret, or set spec.configSecret to a different Secret"
@@ -146,7 +146,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override int ShardsIn(ServerFiles files) => 1;
 
     /// <inheritdoc/>
-    public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.GetDigests((ConfigurationFiles)files);
+    public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) => ResourceDigests.GetDigests((ConfigurationFiles)files);
 
     /// <summary>
     /// Returns true if a replica is serving, has synchronized its state, and is connected to all replicas with the same gossip settings.
@@ -167,7 +167,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     }
 
     /// <inheritdoc/>
-    public override bool IsAtWork(ReplicaLive replica) => HasCaughtUp(replica);
+    public override bool IsOperational(ReplicaLive replica) => HasCaughtUp(replica);
 
     /// <summary>
     /// Returns the number of replicas to run now, which is normally the desired count. A single replica without a PVC gets a temporary
@@ -206,7 +206,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
         };
 
     /// <inheritdoc/>
-    protected override bool IsAppliedAsAsked(ShardSetLive set) => set.DesiredHash == DesiredHash;
+    protected override bool IsAppliedAsDesired(ShardSetLive set) => set.DesiredHash == DesiredHash;
 
     /// <summary>
     /// True if a second replica exists and the first replica has not synchronized with it yet. The second replica counts even if it is

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Steps;
 internal static class AlertmanagerLosses
 {
     public static ImmutableArray<DataEffect> Find(AlertmanagerComparison context) =>
-        context.Live.Set is not { } set ? [] : [.. set.Claim is null ? OfPods(context) : [], .. OfFirstVolume(context, set)];
+        context.Live.Set is not { } set ? [] : [.. set.Claim is null ? FindPodLosses(context) : [], .. FindFirstVolumeLosses(context, set)];
 
     /// <summary>Returns a blocker that explains how to save the silences or approve their loss.</summary>
     public static Blocker Needed(AlertmanagerComparison context, ImmutableArray<DataEffect> losses, string digest)
@@ -31,7 +31,7 @@ internal static class AlertmanagerLosses
         };
     }
 
-    private static IEnumerable<DataEffect> OfPods(AlertmanagerComparison context)
+    private static IEnumerable<DataEffect> FindPodLosses(AlertmanagerComparison context)
     {
         var pods = context.Live.Replicas;
         if (context.Desired.Replicas == 0)
@@ -54,7 +54,7 @@ internal static class AlertmanagerLosses
         // for a different change does not cover this loss.
         var wanted = GossipGroup.FromArguments(context.Arguments);
         var runs = pods.Select(replica => replica.Gossip()).FirstOrDefault(group => group != wanted);
-        return runs is null ? [] : [Forgotten(DigestKey(wanted.Label, wanted.IsEncrypted), OfAnotherGroup(context, runs, wanted))];
+        return runs is null ? [] : [Forgotten(DigestKey(wanted.Label, wanted.IsEncrypted), DescribeGossipChange(context, runs, wanted))];
     }
 
     /// <summary>The text is hashed into approvals, so it must not be shared with a message.</summary>
@@ -67,7 +67,7 @@ internal static class AlertmanagerLosses
     /// Explains the data loss when the gossip settings change. Replicas can communicate only if they have the same cluster label and TLS
     /// mode. After such a change, a restarted replica can recover its state only from its own volume.
     /// </summary>
-    private static string OfAnotherGroup(AlertmanagerComparison context, GossipGroup runs, GossipGroup wanted)
+    private static string DescribeGossipChange(AlertmanagerComparison context, GossipGroup runs, GossipGroup wanted)
     {
         if (runs.IsAlone)
         {
@@ -86,7 +86,7 @@ internal static class AlertmanagerLosses
     /// Reports the data loss when a single replica gets its first PVC. A temporary second replica cannot be created in this case, so the
     /// state cannot be copied.
     /// </summary>
-    private static IEnumerable<DataEffect> OfFirstVolume(AlertmanagerComparison context, ShardSetLive set)
+    private static IEnumerable<DataEffect> FindFirstVolumeLosses(AlertmanagerComparison context, ShardSetLive set)
     {
         var pods = context.Live.Replicas.Where(replica => !replica.Terminating).ToList();
         var isAlone = set.Claim is null

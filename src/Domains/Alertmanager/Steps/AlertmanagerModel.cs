@@ -24,7 +24,7 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
         );
 
     /// <inheritdoc/>
-    protected override AlertmanagerProcess Answer(ServersLive live, ShardLive shard, ReplicaLive replica) =>
+    protected override AlertmanagerProcess SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         new(
             desired.Version.ToString(),
             Compare(live).PublishedFiles?.LoadedHash ?? 0,
@@ -37,8 +37,8 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
         };
 
     /// <inheritdoc/>
-    protected override AlertmanagerProcess AnswerAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
-        Answer(live, shard, replica) with
+    protected override AlertmanagerProcess SimulateStatusAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
+        SimulateStatus(live, shard, replica) with
         {
             Version = replica.Server!.Version,
         };

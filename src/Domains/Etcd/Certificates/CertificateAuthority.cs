@@ -17,7 +17,7 @@ internal static class CertificateAuthority
     /// <summary>The time by which certificates are backdated to tolerate clock skew between nodes.</summary>
     public static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
 
-    private const double LifeBeforeRenewal = 2.0 / 3;
+    private const double LifetimeFractionBeforeRenewal = 2.0 / 3;
 
     private const string NamePrefix = "etcd CA ";
 
@@ -31,7 +31,7 @@ internal static class CertificateAuthority
 
     /// <summary>Returns the time at which a certificate with the given validity period is due for renewal.</summary>
     public static DateTimeOffset RenewalOf(DateTimeOffset begins, DateTimeOffset expires) =>
-        begins + ((expires - begins) * LifeBeforeRenewal);
+        begins + ((expires - begins) * LifetimeFractionBeforeRenewal);
 
     /// <param name="name">
     /// The cluster's name. The subject also contains a timestamp, which distinguishes successive CAs of the same cluster.
@@ -112,7 +112,7 @@ internal static class CertificateAuthority
     }
 
     /// <summary>Returns the reason why the certificate cannot be used as a CA, or null if it is usable.</summary>
-    public static string? FaultOf(X509Certificate2 certificate)
+    public static string? FindError(X509Certificate2 certificate)
     {
         if (!IsOne(certificate))
         {

@@ -58,7 +58,7 @@ internal static class ConvertCommand
 
                 foreach (var document in state.Documents.OfType<EtcdClusterDocument>().Where(document => document.WrittenFor is not null))
                 {
-                    await parsed.InvocationConfiguration.Output.WriteAsync(OwnDocument.Write(document));
+                    await parsed.InvocationConfiguration.Output.WriteAsync(NativeDocumentWriter.Write(document));
                 }
 
                 if (state.Findings.Any(finding => finding.Severity == FindingSeverity.Error))

@@ -103,7 +103,7 @@ internal static class SnapshotCommand
             );
         var file = string.Create(CultureInfo.InvariantCulture, $"by-hand-{time.GetUtcNow():yyyyMMdd-HHmmss}.db");
         var answer =
-            await AskAndWaitAsync(connection, cluster, record, file, timeout, time, loggers, cancellationToken)
+            await RequestAndWaitAsync(connection, cluster, record, file, timeout, time, loggers, cancellationToken)
             ?? throw new CommandException(
                 $"Timed out after {timeout.TotalSeconds:0} s waiting for a snapshot of {cluster}. Check that the operator is "
                     + "running, then check the cluster's status. Snapshots are postponed while the cluster is suspended, has "
@@ -122,7 +122,7 @@ internal static class SnapshotCommand
     }
 
     /// <summary>Submits the snapshot request and waits for the operator's result. Returns null on timeout.</summary>
-    private static async Task<AnsweredSnapshot?> AskAndWaitAsync(
+    private static async Task<SnapshotRequestResult?> RequestAndWaitAsync(
         ApiConnection connection,
         ClusterKey cluster,
         V1ConfigMap record,
@@ -149,9 +149,9 @@ internal static class SnapshotCommand
         var watch = watched.RunAsync(watching.Token);
         try
         {
-            await AskAsync(client, SnapshotRequest.Render(cluster, record.GetLabel(ObjectLabels.Owner), file), either.Token);
-            await watched.WaitAsync(map => Answer(map) is not null, either.Token);
-            return Answer(watched.Current);
+            await SubmitRequestAsync(client, SnapshotRequest.Render(cluster, record.GetLabel(ObjectLabels.Owner), file), either.Token);
+            await watched.WaitAsync(map => FindResult(map) is not null, either.Token);
+            return FindResult(watched.Current);
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
@@ -164,7 +164,7 @@ internal static class SnapshotCommand
             await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        AnsweredSnapshot? Answer(V1ConfigMap? current) =>
+        SnapshotRequestResult? FindResult(V1ConfigMap? current) =>
             current is not null && EtcdRecordJson.Read(current).Record?.Answered is { } given && given.File == file ? given : null;
     }
 
@@ -186,7 +186,7 @@ internal static class SnapshotCommand
     }
 
     /// <summary>Applies the ConfigMap that requests a snapshot, replacing any earlier request.</summary>
-    private static Task<V1ConfigMap> AskAsync(Kubernetes client, V1ConfigMap request, CancellationToken cancellationToken) =>
+    private static Task<V1ConfigMap> SubmitRequestAsync(Kubernetes client, V1ConfigMap request, CancellationToken cancellationToken) =>
         client.CoreV1.PatchNamespacedConfigMapAsync(
             new V1Patch(request, V1Patch.PatchType.ApplyPatch),
             request.Metadata.Name,

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Cli;
 internal static class SnapshotStoreCommands
 {
     public static IEnumerable<Command> Create() =>
-        [ProveSnapshotCommand.Create(), CheckSnapshotCommand.Create(), Fetch(), .. OpenRestoredCommands.Create()];
+        [VerifySnapshotCommand.Create(), CheckSnapshotCommand.Create(), Fetch(), .. DisableRestoredAuthCommands.Create()];
 
     private static OperatorCommand Fetch()
     {

@@ -94,7 +94,7 @@ internal sealed class FaultWalk(
         foreach (var member in live.Members.Where(member => member is { Pod: not null, Entry.Started: true }))
         {
             foreach (
-                var fault in (Func<MemberLive, MemberLive>[])[SilentMember.Silence, MemberFaults.WithoutData, MemberFaults.WithoutNode]
+                var fault in (Func<MemberLive, MemberLive>[])[UnresponsiveMember.MakeUnresponsive, MemberFaults.WithoutData, MemberFaults.WithoutNode]
             )
             {
                 yield return EtcdModel.Elect(EtcdModel.Change(live, member.Index, fault)) with
@@ -106,7 +106,7 @@ internal sealed class FaultWalk(
 
         if (moment is { Step: { } step, After: { } after })
         {
-            foreach (var half in HalfStep.Enumerate(live, step, after))
+            foreach (var half in InterruptedStep.Enumerate(live, step, after))
             {
                 yield return half with
                 {
@@ -170,7 +170,7 @@ internal sealed class FaultWalk(
         var decision = next(desired, EtcdModel.Observed(live));
         if (decision is Decision<EtcdStep>.Act { Step: var step } && EtcdModel.IsTaken(live, step))
         {
-            return (WithoutBegun(EtcdForecast.After(desired, _model, live, step)), step, null);
+            return (ClearStartedFlag(EtcdForecast.After(desired, _model, live, step)), step, null);
         }
 
         if (decision is Decision<EtcdStep>.Converged)
@@ -189,7 +189,7 @@ internal sealed class FaultWalk(
     }
 
     /// <summary>Clears <c>HasBegun</c> to merge states that differ only in this flag. The flag affects only maintenance windows.</summary>
-    private static EtcdLive WithoutBegun(EtcdLive live) =>
+    private static EtcdLive ClearStartedFlag(EtcdLive live) =>
         live.Record is { HasBegun: true } record ? live with { Record = record with { HasBegun = false } } : live;
 
     /// <summary>

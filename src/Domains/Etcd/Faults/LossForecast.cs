@@ -38,7 +38,7 @@ internal static class LossForecast
                         After(
                             $"{place.Key} with {string.Join(", ", place.Select(member => names.Member(member.Index)))}",
                             [.. place.Select(member => member.Index)],
-                            member => SilentMember.ForLong(MemberFaults.WithoutNode(member))
+                            member => UnresponsiveMember.ForLong(MemberFaults.WithoutNode(member))
                         )
                     ),
             ];

@@ -13,16 +13,16 @@ internal static class MemberFaults
             yield return (
                 "is killed",
                 m =>
-                    SilentMember.Silence(m) with
+                    UnresponsiveMember.MakeUnresponsive(m) with
                     {
-                        Pod = SilentMember.Silence(m).Pod! with { TerminationMessage = "cannot fetch cluster info from peer urls" },
+                        Pod = UnresponsiveMember.MakeUnresponsive(m).Pod! with { TerminationMessage = "cannot fetch cluster info from peer urls" },
                     }
             );
             yield return (
                 "is evicted but briefly keeps responding",
                 m => m with { Pod = m.Pod! with { Terminating = true, Ready = false } }
             );
-            yield return ("loses its pod", m => SilentMember.Silence(m) with { Pod = null });
+            yield return ("loses its pod", m => UnresponsiveMember.MakeUnresponsive(m) with { Pod = null });
             yield return ("is wiped", WithoutData);
         }
 
@@ -35,16 +35,16 @@ internal static class MemberFaults
         {
             yield return (
                 "cannot be started",
-                m => SilentMember.Silence(m) with { Pod = SilentMember.Silence(m).Pod! with { WaitingReason = "ErrImagePull" } }
+                m => UnresponsiveMember.MakeUnresponsive(m) with { Pod = UnresponsiveMember.MakeUnresponsive(m).Pod! with { WaitingReason = "ErrImagePull" } }
             );
         }
 
         if (member.StatefulSet is not null)
         {
-            yield return ("loses its StatefulSet", m => SilentMember.Silence(m) with { StatefulSet = null, Pod = null });
+            yield return ("loses its StatefulSet", m => UnresponsiveMember.MakeUnresponsive(m) with { StatefulSet = null, Pod = null });
             yield return (
                 "loses its StatefulSet and its volume",
-                m => SilentMember.Silence(m) with { StatefulSet = null, Pod = null, Claim = null }
+                m => UnresponsiveMember.MakeUnresponsive(m) with { StatefulSet = null, Pod = null, Claim = null }
             );
             yield return ("loses its StatefulSet but keeps its pod", m => m with { StatefulSet = null });
         }
@@ -57,15 +57,15 @@ internal static class MemberFaults
 
     /// <summary>Returns the member after it has stopped and lost its data. A member that has never run has no data to lose.</summary>
     public static MemberLive WithoutData(MemberLive member) =>
-        SilentMember.Silence(member) with
+        UnresponsiveMember.MakeUnresponsive(member) with
         {
-            Pod = SilentMember.Silence(member).Pod! with { DataLost = member.Boot is { Sealed: true } },
+            Pod = UnresponsiveMember.MakeUnresponsive(member).Pod! with { DataLost = member.Boot is { Sealed: true } },
         };
 
     /// <summary>Returns the member after its node has become unreachable and may never return.</summary>
     public static MemberLive WithoutNode(MemberLive member) =>
-        SilentMember.Silence(member) with
+        UnresponsiveMember.MakeUnresponsive(member) with
         {
-            Pod = SilentMember.Silence(member).Pod! with { Node = "lost", NodeNotReadyReason = "its node is lost" },
+            Pod = UnresponsiveMember.MakeUnresponsive(member).Pod! with { Node = "lost", NodeNotReadyReason = "its node is lost" },
         };
 }

@@ -24,7 +24,7 @@ public sealed record EtcdLive
     /// The last known details of the cluster record, if the record was deleted after this operator process observed it. Null otherwise.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public GoneRecord? RecordGone { get; init; }
+    public DeletedRecord? RecordGone { get; init; }
 
     /// <summary>The reason why the cluster's record ConfigMap could not be parsed, or null if there was no error.</summary>
     public string? RecordFault { get; init; }
@@ -227,7 +227,7 @@ public sealed record OtherOperator(string Name, bool IsTold);
 
 /// <summary>The last known details of a deleted cluster record.</summary>
 /// <param name="NextIndex">The next free member index. All former members had a lower index, even if their objects no longer exist.</param>
-public sealed record GoneRecord(string Incarnation, int NextIndex)
+public sealed record DeletedRecord(string Incarnation, int NextIndex)
 {
     /// <summary>
     /// The complete cluster record, or null if the record can be rebuilt from running members. A rebuild is impossible if the cluster is

@@ -140,7 +140,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
     /// </summary>
     private static void TranslateEnvironment(SpecSection pod, TranslatedSpec translated)
     {
-        var flags = new List<GivenFlag>();
+        var flags = new List<ForeignFlag>();
         var others = new List<(YamlNode Item, string Path)>();
         foreach (var (item, path) in pod.GetItems("etcdEnv"))
         {
@@ -174,7 +174,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             }
         }
 
-        GivenFlag.Put(translated, flags);
+        ForeignFlag.Put(translated, flags);
         if (others.Count > 0)
         {
             var at = pod.LocationOf("etcdEnv");

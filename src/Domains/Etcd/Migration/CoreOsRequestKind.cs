@@ -42,11 +42,11 @@ internal abstract class CoreOsRequestKind : DocumentKind
         }
 
         var path = (store.Text("path", StoreAllowed) ?? "BUCKET/FILE").Split('/', 2);
-        var endpoint = store.Text("endpoint", StoreAllowed) is { Length: > 0 } url ? $", endpoint: {Shown.Shorten(url)}" : "";
+        var endpoint = store.Text("endpoint", StoreAllowed) is { Length: > 0 } url ? $", endpoint: {DisplayText.Shorten(url)}" : "";
         return (
-            path.Length > 1 ? Shown.Shorten(path[1], longest: 200) : "FILE",
-            $"bucket: {Shown.Shorten(path[0])}{endpoint}, credentialsSecret: "
-                + $"{Shown.Shorten(store.Text("awsSecret", StoreAllowed) ?? "NAME")}"
+            path.Length > 1 ? DisplayText.Shorten(path[1], longest: 200) : "FILE",
+            $"bucket: {DisplayText.Shorten(path[0])}{endpoint}, credentialsSecret: "
+                + $"{DisplayText.Shorten(store.Text("awsSecret", StoreAllowed) ?? "NAME")}"
         );
     }
 }

@@ -27,7 +27,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         TranslateVersion(spec, translated);
         TranslateStorage(spec, translated);
         TranslateTls(spec, translated);
-        GivenFlag.Put(translated, ReadOptions(spec));
+        ForeignFlag.Put(translated, ReadOptions(spec));
         if (spec.GetSection("podTemplate") is not { } template)
         {
             return;
@@ -105,7 +105,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
             Refuse(
                 tls,
                 "provider",
-                $"certificate provider {Shown.Quoted(provider)} is not supported. Configure the provider to store the "
+                $"certificate provider {DisplayText.Quoted(provider)} is not supported. Configure the provider to store the "
                     + $"certificates or the CA in Secrets. Then rewrite the manifest as {OwnApiVersion} and set "
                     + "spec.tls.certificates or spec.tls.issuer (see docs/etcd/tls.md)"
             );
@@ -154,9 +154,9 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
     /// Parses <c>etcdOptions</c> like Go's flag package. A flag starts with one or two dashes, and its value follows "=" or is the next
     /// argument.
     /// </summary>
-    private static IEnumerable<GivenFlag> ReadOptions(SpecSection spec)
+    private static IEnumerable<ForeignFlag> ReadOptions(SpecSection spec)
     {
-        GivenFlag? last = null;
+        ForeignFlag? last = null;
         foreach (var (item, path) in spec.GetItems("etcdOptions"))
         {
             if (spec.TextOf(item, path, spec.GetAdvice("etcdOptions")) is not { } text)
@@ -180,7 +180,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
             }
 
             var parts = text.TrimStart('-').Split('=', 2);
-            var flag = new GivenFlag(parts[0], parts.Length > 1 ? parts[1] : "true", item.Location, path);
+            var flag = new ForeignFlag(parts[0], parts.Length > 1 ? parts[1] : "true", item.Location, path);
             last = parts.Length == 1 ? flag : null;
             if (last is null)
             {

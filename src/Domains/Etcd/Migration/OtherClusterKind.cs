@@ -49,13 +49,13 @@ internal abstract class OtherClusterKind : DocumentKind
     /// the cluster's behavior.
     /// </summary>
     /// <param name="instead">The suggested fix, as a clause that completes the message.</param>
-    protected static void Refuse(Fields fields, string name, string instead) => Tell(FindingSeverity.Error, fields, name, instead);
+    protected static void Refuse(Fields fields, string name, string instead) => ReportIfSet(FindingSeverity.Error, fields, name, instead);
 
     /// <summary>Reports a warning if the manifest sets an unsupported field that can safely be ignored.</summary>
     /// <param name="why">The reason why the field is not needed, as a clause that completes the message.</param>
-    protected static void PassOver(Fields fields, string name, string why) => Tell(FindingSeverity.Warning, fields, name, why);
+    protected static void PassOver(Fields fields, string name, string why) => ReportIfSet(FindingSeverity.Warning, fields, name, why);
 
-    private static void Tell(FindingSeverity severity, Fields fields, string name, string message)
+    private static void ReportIfSet(FindingSeverity severity, Fields fields, string name, string message)
     {
         if (fields.Has(name))
         {

@@ -83,13 +83,13 @@ internal sealed class TranslatedSpec(Fields theirs)
         var read = Own.Read(metadata, new(_spec, Root, found)) as EtcdClusterDocument;
         foreach (var finding in found.Take(null, int.MaxValue))
         {
-            theirs.Findings.Add(InTheirWords(finding));
+            theirs.Findings.Add(MapToOriginalField(finding));
         }
 
         return read is null ? null : read with { WrittenFor = project };
     }
 
-    private Finding InTheirWords(Finding finding)
+    private Finding MapToOriginalField(Finding finding)
     {
         var (path, origin) = _origins
             .Where(known => IsWithin(finding.Field, known.Key))

@@ -42,7 +42,7 @@ public static class EtcdPlanner
         new("unknown-members", SafetyRules.UnknownMembers),
         new("position-behind", HistoryRules.PositionBehind),
         // A requested snapshot does not change the cluster, so it is taken regardless of other pending work.
-        new("snapshot-asked", AskedSnapshotRules.SnapshotAsked),
+        new("snapshot-asked", RequestedSnapshotRules.TakeRequestedSnapshot),
         new("hibernate", HibernationRules.Hibernate),
         new(ReconcileBlockers.ReportOnly.Id, ReportOnly),
         new("accept-before-founding", BootstrapRules.AcceptBeforeFounding),
@@ -67,7 +67,7 @@ public static class EtcdPlanner
         new("older-history", HistoryRules.OlderHistory),
         // Repairs take precedence over changes from the manifest.
         new("learner-without-intent", RepairRules.LearnerWithoutIntent),
-        new("alarm-of-nobody", AlarmRules.AlarmOfNobody),
+        new("alarm-of-nobody", AlarmRules.DisarmOrphanedAlarm),
         new("replace-wiped", RepairRules.ReplaceWiped),
         new("replace-lost", RepairRules.ReplaceLost),
         new("corrupt-member", AlarmRules.CorruptMember),
@@ -75,9 +75,9 @@ public static class EtcdPlanner
         new("cancel-downgrade", DowngradeRules.Cancel),
         new(EtcdBlockers.VotersDisconnected.Id, ConnectionRules.VotersDisconnected),
         // A member can take days to join or leave. Revoking a permission must not wait that long.
-        new("users-meanwhile", AuthenticationRules.Meanwhile),
+        new("users-meanwhile", AuthenticationRules.SyncDuringMemberChange),
         new("space-again", AlarmRules.SpaceAgain),
-        new("room-meanwhile", MaintenanceRules.RoomMeanwhile),
+        new("room-meanwhile", MaintenanceRules.FreeSpaceDuringMemberChange),
         new("addition-in-flight", AdditionRules.AdditionInFlight),
         new("removal-in-flight", RemovalRules.RemovalInFlight),
         new("departed-member", DepartureRules.DepartedMember),
@@ -85,7 +85,7 @@ public static class EtcdPlanner
         new("client-labels", ObjectRules.ClientLabels),
         // Roll out the desired state one member at a time. Changes to the version and other pod settings precede scaling.
         new("downgrade-over", DowngradeRules.Over),
-        new("authentication-no-longer-asked", AuthenticationRules.NoLongerAsked),
+        new("authentication-no-longer-asked", AuthenticationRules.DisableIfUnconfigured),
         new("authentication", AuthenticationRules.Authentication),
         new("volume-too-small", VolumeRules.Grow),
         new("template-of-other-volumes", VolumeRules.OtherTemplate),
@@ -102,7 +102,7 @@ public static class EtcdPlanner
         new(EtcdBlockers.AuthorityUnusable.Id, AuthorityRules.AuthorityUnusable),
         new("release-volume", RetentionRules.ReleaseVolume),
         new("maintain", MaintenanceRules.Maintain),
-        new("certificate-of-nobody", CertificateRules.CertificateOfNobody),
+        new("certificate-of-nobody", CertificateRules.DeleteOrphanedCertificate),
         new("certificate-not-shown", CertificateRules.CertificateNotShown),
         new("retire-authority", AuthorityRules.RetireAuthority),
         new("reached", DriftRules.Reached),
@@ -112,7 +112,7 @@ public static class EtcdPlanner
         new(ReconcileBlockers.WorseThanReviewed.Id, ReviewRules.WorseThanReviewed),
         new(EtcdBlockers.VolumeNotEnlarged.Id, VolumeRules.Grown),
         new("client-service-refused", ObjectRules.ClientServiceRefused),
-        new("authority-spoilt", AuthorityRules.AuthoritySpoilt),
+        new("authority-spoilt", AuthorityRules.ReportBrokenAuthority),
         new("hibernation-awaited", HibernationRules.HibernationAwaited)
     );
 
@@ -165,7 +165,7 @@ public static class EtcdPlanner
     /// Decides which work can proceed while the next disruptive step is postponed. Returns null if there is no such work.
     /// </summary>
     /// <param name="mayRun">Returns whether a step may run now.</param>
-    public static (Decision<EtcdStep> Decision, string Rule)? DecideMeanwhile(
+    public static (Decision<EtcdStep> Decision, string Rule)? DecideWhilePostponed(
         EtcdDesired desired,
         EtcdLive live,
         EtcdHashes hashes,

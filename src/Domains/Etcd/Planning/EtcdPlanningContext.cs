@@ -129,7 +129,7 @@ internal sealed record EtcdPlanningContext(
     /// Chooses the next leader among the given voters. Prefers the caught-up voter with the lowest index, because the highest indexes are
     /// removed first. Small differences in lag are ignored, because they reflect only the time of each query.
     /// </summary>
-    public MemberLive? Heir(IEnumerable<MemberLive> voters) =>
+    public MemberLive? ChooseNextLeader(IEnumerable<MemberLive> voters) =>
         voters
             .Where(MemberHealth.IsHealthyVoter)
             .OrderByDescending(m =>
@@ -145,7 +145,7 @@ internal sealed record EtcdPlanningContext(
     public MemberLive? Lost =>
         Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToArray() is [var lost]
         && ForeignVoters.All(m => m.IsHealthy)
-        && MemberHealth.IsSilentForLong(lost)
+        && MemberHealth.IsUnresponsiveForLong(lost)
         && !MemberHealth.IsOutOfReach(lost)
             ? lost
             : null;
@@ -157,9 +157,9 @@ internal sealed record EtcdPlanningContext(
     public ImmutableArray<MemberLive> Hindered =>
         Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToImmutableArray() is var down
         && down.All(m =>
-            MemberHealth.IsSilentForLong(m)
+            MemberHealth.IsUnresponsiveForLong(m)
             && !MemberHealth.IsOutOfReach(m)
-            && MemberHealth.Hindrance(m) is not null
+            && MemberHealth.GetNotRunningReason(m) is not null
             && !MemberHealth.IsWiped(m)
         )
         && (down.Length == 1 || HealthyCount >= Quorum.Majority(VoterCount))
@@ -173,7 +173,7 @@ internal sealed record EtcdPlanningContext(
     public ImmutableArray<MemberLive> Stopped =>
         [
             .. Live.Members.Where(m =>
-                MemberHealth.IsSilentForLong(m)
+                MemberHealth.IsUnresponsiveForLong(m)
                 && MemberHealth.RunsNowhere(m)
                 && (Live.Membership is null ? m.Boot is { Sealed: true } : m.Entry is { IsLearner: false })
             ),

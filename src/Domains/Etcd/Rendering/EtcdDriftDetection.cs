@@ -32,7 +32,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         [
             .. EtcdDesiredChanges.Find(desired, accepted),
             .. Shared(inForce, live, hashes),
-            .. record.Import is { } import && !desired.AsksFor(import) ? [] : NetworkPolicy(inForce),
+            .. record.Import is { } import && !desired.RequestsImport(import) ? [] : NetworkPolicy(inForce),
             .. live
                 .Members.Where(member => !EtcdStateDrift.IsMoving(record.Intent, member))
                 .SelectMany(member => Member(inForce, live, member, names, record, hashes)),

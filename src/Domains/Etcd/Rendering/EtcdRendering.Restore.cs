@@ -143,7 +143,7 @@ public static partial class EtcdRendering
     private static V1Container Open(string own) =>
         OwnTool(SnapshotLive.ProvingContainer, own, null, ["open-restored", LoopbackUrl, LoopbackKeysMount], KeysMount());
 
-    private static V1Container Copy(EtcdDesired desired, OtherEtcd other, string path) =>
+    private static V1Container Copy(EtcdDesired desired, ExternalEtcd other, string path) =>
         Tool(
             "copy",
             desired.Spec.Image,

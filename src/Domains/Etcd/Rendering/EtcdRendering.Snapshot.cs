@@ -32,7 +32,7 @@ public static partial class EtcdRendering
 
     private static Quantity SnapshotRoom(EtcdSpec spec, EtcdStorage.Persistent storage)
     {
-        var needed = Quantity.OfMebibytes(
+        var needed = Quantity.FromMebibytes(
             ((spec.KeptSnapshots + 1) * EtcdVolumeSizing.QuotaOf(spec) + EtcdVolumeSizing.Mebibyte - 1) / EtcdVolumeSizing.Mebibyte
         );
         return storage.Size < needed ? needed : storage.Size;
@@ -61,7 +61,7 @@ public static partial class EtcdRendering
         EtcdVersion of,
         string image,
         bool encrypted = false,
-        SnapshotProver? prover = null
+        SnapshotVerifierSettings? prover = null
     )
     {
         var names = new EtcdNames(desired.Cluster);
@@ -91,7 +91,7 @@ public static partial class EtcdRendering
             Tool("status", opener, [tool, "snapshot", "status", path], mounts),
             Tool(SnapshotLive.RestoringContainer, opener, [tool, "snapshot", "restore", path, $"--data-dir={RestoredFolder}"], mounts),
         ];
-        V1Container[] atLast = prover is null ? [] : [Serve(desired, prover, scratch), Prove(desired, prover, path, file)];
+        V1Container[] atLast = prover is null ? [] : [Serve(desired, prover, scratch), RenderVerifyContainer(desired, prover, path, file)];
         var pod = ToolPod(
             desired,
             names.SnapshotPod,
@@ -113,7 +113,7 @@ public static partial class EtcdRendering
     /// Renders a temporary etcd that serves the restored snapshot. This etcd exposes all of the cluster's data, so it has no peers and
     /// listens only on loopback.
     /// </summary>
-    private static V1Container Serve(EtcdDesired desired, SnapshotProver prover, V1VolumeMount scratch) =>
+    private static V1Container Serve(EtcdDesired desired, SnapshotVerifierSettings prover, V1VolumeMount scratch) =>
         Tool(
             SnapshotLive.ServingContainer,
             prover.Etcd,
@@ -128,7 +128,7 @@ public static partial class EtcdRendering
             scratch
         );
 
-    private static V1Container Prove(EtcdDesired desired, SnapshotProver prover, string path, string purpose)
+    private static V1Container RenderVerifyContainer(EtcdDesired desired, SnapshotVerifierSettings prover, string path, string purpose)
     {
         string[] stored = desired.Spec.Backup is { Store: not null } backup
             ?

@@ -16,7 +16,7 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 public static partial class EtcdRendering
 {
     /// <summary>The spec fields that apply to the cluster as a whole and do not affect a member's StatefulSet.</summary>
-    private static readonly string[] OfTheClusterAsAWhole =
+    private static readonly string[] ClusterWideFields =
     [
         "size",
         "suspend",
@@ -57,7 +57,7 @@ public static partial class EtcdRendering
     public static string DesiredHash(EtcdDesired desired, int index)
     {
         var fields = JsonNode.Parse(EtcdSpecFields.Write(desired.Spec))!.AsObject();
-        foreach (var name in OfTheClusterAsAWhole)
+        foreach (var name in ClusterWideFields)
         {
             fields.Remove(name);
         }

@@ -14,13 +14,13 @@ internal static class LoopbackKeys
     public const string Key = "tls.key";
 
     /// <summary>The certificate's lifetime, which exceeds the time that etcd needs to open the largest supported database.</summary>
-    private static readonly TimeSpan Life = TimeSpan.FromDays(1);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(1);
 
     public static async Task WriteAsync(string folder, TimeProvider time, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
         var authority = CertificateAuthority.Create("loopback", now);
-        var pair = CertificateAuthority.Issue(authority, new(EtcdAuth.Root, ["127.0.0.1"]), Life, now);
+        var pair = CertificateAuthority.Issue(authority, new(EtcdAuth.Root, ["127.0.0.1"]), Lifetime, now);
         await File.WriteAllTextAsync(Path.Combine(folder, Authority), authority.Certificate, cancellationToken);
         await File.WriteAllTextAsync(Path.Combine(folder, Certificate), pair.Certificate, cancellationToken);
         await File.WriteAllTextAsync(Path.Combine(folder, Key), pair.Key, cancellationToken);

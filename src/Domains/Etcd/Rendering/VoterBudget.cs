@@ -37,6 +37,6 @@ internal static class VoterBudget
     /// </summary>
     private static bool IsGrowthStalled(EtcdLive live) =>
         live.Record?.Intent is EtcdIntent.Add { Index: var index }
-            ? live.Members.Any(m => m.Index == index && MemberHealth.Hindrance(m) is not null)
+            ? live.Members.Any(m => m.Index == index && MemberHealth.GetNotRunningReason(m) is not null)
             : live.Record is { FailedJoins: >= EtcdRecord.JoinsBeforePause };
 }

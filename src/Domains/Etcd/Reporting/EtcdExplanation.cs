@@ -70,7 +70,7 @@ public static class EtcdExplanation
                 { Intent: null, Import.From.Endpoint: var from, Accepted: var accepted } =>
                     $"  record: {Accepted(accepted)}, in progress: importing the etcd cluster at {from}\n",
                 { Intent: null, Accepted: var accepted } => $"  record: {Accepted(accepted)}, no operation in progress\n",
-                { Intent: var intent, Accepted: var accepted } => $"  record: {Accepted(accepted)}, in progress: {Words(intent, live)}\n",
+                { Intent: var intent, Accepted: var accepted } => $"  record: {Accepted(accepted)}, in progress: {DescribeIntent(intent, live)}\n",
             }
         );
         foreach (var member in report.Members)
@@ -90,7 +90,7 @@ public static class EtcdExplanation
     private static string Accepted(AcceptedSpec? accepted) =>
         accepted is null ? "no commit accepted yet" : $"accepted commit {PlanText.ShortCommit(accepted.Commit)}";
 
-    private static string Words(EtcdIntent intent, EtcdLive live)
+    private static string DescribeIntent(EtcdIntent intent, EtcdLive live)
     {
         var name = new EtcdNames(live.Cluster).Member(intent.Index);
         return intent switch

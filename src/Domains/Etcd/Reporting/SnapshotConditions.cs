@@ -23,13 +23,13 @@ internal static class SnapshotConditions
                 true,
                 "Verified",
                 $"{Described(kept)} is stored on PVC {new EtcdNames(live.Cluster).SnapshotClaim}"
-                    + (kept.Served is { } served ? $". {Said(served)}" : "")
+                    + (kept.Served is { } served ? $". {DescribeTestRestore(served)}" : "")
                     + (live.Record.Earlier is { } older ? $". Older snapshots: {string.Join(", ", older.Files.Select(Described))}" : "")
             ),
         ];
     }
 
-    private static string Said(ServedSnapshot served) =>
+    private static string DescribeTestRestore(TestRestoreResult served) =>
         string.Create(
             CultureInfo.InvariantCulture,
             $"In a test restore, {(served.Content is { By: var by } ? $"etcd {by}" : "etcd")} was ready after {served.Seconds} s"

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <summary>Warns about settings that are valid but likely to cause problems in production.</summary>
 internal static class EtcdAdvice
 {
-    public static void Give(Fields spec, EtcdSpec read)
+    public static void AddWarnings(Fields spec, EtcdSpec read)
     {
         WarnOfRelease(spec, read);
         if (read.Size == 1)

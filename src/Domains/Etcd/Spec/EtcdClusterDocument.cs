@@ -49,7 +49,7 @@ public sealed record EtcdClusterDocument(
         [
             .. PodPrivileges.Find(SpecNode.Parse(Spec.Pods.Spec), "spec"),
             .. PodPrivileges.Find(Template, "spec.podTemplate.spec"),
-            .. PodPrivileges.OfAnnotations(SpecNode.Parse(Spec.Pods.Annotations), "spec.podAnnotations"),
+            .. PodPrivileges.FindInAnnotations(SpecNode.Parse(Spec.Pods.Annotations), "spec.podAnnotations"),
         ];
 
     public override (string Field, string Name)? ServiceAccount =>

@@ -20,7 +20,7 @@ internal static class EtcdForeignFieldNames
     private const string Flags = "use options for common etcd settings, and options.extraFlags for other flags";
     private const string Tls = "set tls: {} to have the operator issue the certificates";
 
-    private static readonly FrozenDictionary<string, string> Words = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase)
+    private static readonly FrozenDictionary<string, string> Equivalents = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase)
     {
         ["replicas"] = Size,
         ["replicaCount"] = Size,
@@ -112,5 +112,5 @@ internal static class EtcdForeignFieldNames
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the hint for a third-party field name, or null if the name is unknown.</summary>
-    public static string? FindFieldHint(string field) => Words.GetValueOrDefault(field);
+    public static string? FindFieldHint(string field) => Equivalents.GetValueOrDefault(field);
 }

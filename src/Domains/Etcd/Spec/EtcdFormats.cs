@@ -89,7 +89,7 @@ internal static partial class EtcdFormats
 
     private static string ExplainRepository(string text, string advice)
     {
-        var fault = $"invalid image repository {Shown.Quoted(text)}";
+        var fault = $"invalid image repository {DisplayText.Quoted(text)}";
         if (text.Contains('@', StringComparison.Ordinal))
         {
             return $"{fault}: {advice}. Set the digest in spec.image.digest";

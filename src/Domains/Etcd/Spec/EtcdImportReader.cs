@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <summary>Reads <c>spec.importFrom</c>.</summary>
 internal static class EtcdImportReader
 {
-    public static OtherEtcd? Read(SpecSection spec)
+    public static ExternalEtcd? Read(SpecSection spec)
     {
         if (spec.GetSection("importFrom") is not { } import)
         {

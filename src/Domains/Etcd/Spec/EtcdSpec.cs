@@ -66,7 +66,7 @@ public sealed record EtcdSpec
 
     /// <summary>The running cluster that this cluster takes over. Null if no cluster is imported.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public OtherEtcd? ImportFrom { get; init; }
+    public ExternalEtcd? ImportFrom { get; init; }
 
     /// <summary>The number of snapshots to keep.</summary>
     [JsonIgnore]

@@ -87,7 +87,7 @@ public static partial class EtcdSpecFields
         return node;
     }
 
-    private static JsonObject Other(OtherEtcd etcd) =>
+    private static JsonObject Other(ExternalEtcd etcd) =>
         etcd.Secret is { } secret
             ? new() { ["endpoint"] = etcd.Endpoint, ["clientSecret"] = secret }
             : new() { ["endpoint"] = etcd.Endpoint };

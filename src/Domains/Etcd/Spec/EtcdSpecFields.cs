@@ -13,9 +13,9 @@ public static partial class EtcdSpecFields
     /// </summary>
     private static readonly ConditionalWeakTable<EtcdSpec, string> Known = [];
 
-    public static string Write(EtcdSpec spec) => Known.GetValue(spec, WriteAnew);
+    public static string Write(EtcdSpec spec) => Known.GetValue(spec, WriteUncached);
 
-    private static string WriteAnew(EtcdSpec spec)
+    private static string WriteUncached(EtcdSpec spec)
     {
         var node = new JsonObject
         {

@@ -30,7 +30,7 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
     internal abstract EtcdLive ApplyTo(EtcdLive live, EtcdModel model);
 
     /// <summary>Sends a cluster-wide change to a healthy voter.</summary>
-    private static async Task<StepOutcome> AskVoterAsync(EtcdExecution execution, Func<IEtcdEndpoint, Task> change)
+    private static async Task<StepOutcome> CallVoterAsync(EtcdExecution execution, Func<IEtcdEndpoint, Task> change)
     {
         if (execution.Voter() is not { } voter)
         {

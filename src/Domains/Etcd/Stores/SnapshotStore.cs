@@ -54,7 +54,7 @@ internal sealed partial class SnapshotStore : IDisposable
 
         if (store.Authorities is { } authorities)
         {
-            config.HttpClientFactory = new TrustingClients(authorities);
+            config.HttpClientFactory = new PrivateCaHttpClients(authorities);
         }
 
         _store = store;
@@ -80,7 +80,7 @@ internal sealed partial class SnapshotStore : IDisposable
         Action<string> warn,
         CancellationToken cancellationToken
     ) =>
-        SayingWhereAsync(async () =>
+        RunWithLocationInErrorsAsync(async () =>
         {
             var hash = await HashAsync(File.OpenRead(path), cancellationToken);
             var time = _time.GetUtcNow().UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
@@ -114,7 +114,7 @@ internal sealed partial class SnapshotStore : IDisposable
 
     /// <summary>Downloads an object to a new file and returns the object's name.</summary>
     public Task<string> GetAsync(string name, string path, CancellationToken cancellationToken) =>
-        SayingWhereAsync(async () =>
+        RunWithLocationInErrorsAsync(async () =>
         {
             string? told = null;
             await using (var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write))
@@ -207,7 +207,7 @@ internal sealed partial class SnapshotStore : IDisposable
         }
     }
 
-    private async Task<string> SayingWhereAsync(Func<Task<string>> call)
+    private async Task<string> RunWithLocationInErrorsAsync(Func<Task<string>> call)
     {
         var where = $"bucket {_store.Bucket}{(_store.Endpoint is { } endpoint ? $" at {endpoint}" : "")}";
         try

@@ -15,33 +15,33 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     /// The approximate number of scrape jobs in a batch. promtool validates 500 jobs in about 100 ms. Starting promtool takes about a third
     /// as long.
     /// </summary>
-    private const int JobsOfOnePart = 500;
+    private const int JobsPerBatch = 500;
 
     /// <returns>
     /// promtool's error with secrets masked, and the error of each invalid monitor, keyed by <c>Kind namespace/name</c>. The dictionary is
     /// empty if no monitor caused the error.
     /// </returns>
-    public async Task<(PromtoolFault? Fault, Dictionary<string, string> Monitors)> ReadAsync(
+    public async Task<(PromtoolError? Fault, Dictionary<string, string> Monitors)> ReadAsync(
         ConfigMapping configuration,
         CancellationToken cancellationToken
     )
     {
         var monitors = new Dictionary<string, string>();
         var jobs = (configuration["scrape_configs"] as ConfigSequence)?.ToArray() ?? [];
-        var isDivided = jobs.Length > JobsOfOnePart;
+        var isDivided = jobs.Length > JobsPerBatch;
         var whole = ShardConfiguration.TextOf(isDivided ? configuration.Without("scrape_configs") : configuration, 0, input.Spec);
-        var fault = await AskAsync([whole], () => whole, cancellationToken);
+        var fault = await RunPromtoolAsync([whole], () => whole, cancellationToken);
         var global = configuration["global"]!;
-        if (fault is not null ? await AskAsync(global, [], cancellationToken) is not null : !isDivided)
+        if (fault is not null ? await RunPromtoolAsync(global, [], cancellationToken) is not null : !isDivided)
         {
             // No search for invalid monitors is needed: either the configuration is valid or its global section is invalid. Every batch
             // includes the global section, so an error in that section would make every monitor appear invalid.
             return (fault, monitors);
         }
 
-        foreach (var part in PartsOf(jobs))
+        foreach (var part in SplitIntoBatches(jobs))
         {
-            var found = await AskAsync(global, part, cancellationToken);
+            var found = await RunPromtoolAsync(global, part, cancellationToken);
             fault ??= found;
             if (found is not null)
             {
@@ -56,9 +56,9 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     /// Splits the jobs into batches by hash. A monitor remains in the same batch until the total number of jobs doubles. Jobs with the same
     /// name are always in the same batch.
     /// </summary>
-    private static IEnumerable<ConfigNode[]> PartsOf(ConfigNode[] jobs)
+    private static IEnumerable<ConfigNode[]> SplitIntoBatches(ConfigNode[] jobs)
     {
-        var count = BitOperations.RoundUpToPowerOf2((uint)((jobs.Length / JobsOfOnePart) + 1));
+        var count = BitOperations.RoundUpToPowerOf2((uint)((jobs.Length / JobsPerBatch) + 1));
         return jobs.GroupBy(job => JobText.Render(job).Place % count).Select(part => part.ToArray());
     }
 
@@ -81,7 +81,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     {
         if (
             monitors.Length == 0
-            || await AskAsync(global, monitors.SelectMany(monitor => monitor.Jobs), cancellationToken) is not { } fault
+            || await RunPromtoolAsync(global, monitors.SelectMany(monitor => monitor.Jobs), cancellationToken) is not { } fault
         )
         {
             return;
@@ -98,13 +98,13 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         }
     }
 
-    private Task<PromtoolFault?> AskAsync(ConfigNode global, IEnumerable<ConfigNode> jobs, CancellationToken cancellationToken)
+    private Task<PromtoolError?> RunPromtoolAsync(ConfigNode global, IEnumerable<ConfigNode> jobs, CancellationToken cancellationToken)
     {
         var rest = new ConfigMapping { { "global", global } };
-        return AskAsync(JobText.IdentityOf(rest, jobs, input.Spec), () => JobText.Join(rest, jobs, input.Spec), cancellationToken);
+        return RunPromtoolAsync(JobText.IdentityOf(rest, jobs, input.Spec), () => JobText.Join(rest, jobs, input.Spec), cancellationToken);
     }
 
-    private async Task<PromtoolFault?> AskAsync(IEnumerable<string> content, Func<string> text, CancellationToken cancellationToken)
+    private async Task<PromtoolError?> RunPromtoolAsync(IEnumerable<string> content, Func<string> text, CancellationToken cancellationToken)
     {
         var fault = await promtool.ConfigurationAsync(input.Version, content, text, input.IsAgent, cancellationToken);
         return fault is null ? null : fault with { Text = ConfigurationSecrets.MaskIn(fault.Text, text()) };

@@ -27,7 +27,7 @@ internal static class ConfigurationMark
                         { "scrape_interval", "1s" },
                         {
                             "params",
-                            new ConfigMapping { { "files", ConfigSequence.OfTexts([$"/{marker}/"]) } }
+                            new ConfigMapping { { "files", ConfigSequence.FromTexts([$"/{marker}/"]) } }
                         },
                     }
                 );

@@ -21,7 +21,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
     private static readonly ImmutableDictionary<string, Replacement> None = ImmutableDictionary<string, Replacement>.Empty;
 
-    private readonly IncompleteParts _incomplete = new(time);
+    private readonly IncompleteResources _incomplete = new(time);
 
     /// <param name="shards">The number of shards that need a configuration.</param>
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
@@ -50,14 +50,14 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     )
     {
         var prometheus = document.Prometheus;
-        var candidates = SelectionCandidates.Collect(document, cluster, UnreadObjects.FindInUnreadFiles(document, live?.Confirmed));
+        var candidates = SelectionCandidates.Collect(document, cluster, RecoveredResources.FindInUnreadFiles(document, live?.Confirmed));
         var judged = candidates
             .Objects.Select(item =>
                 (Item: item, Verdict: MonitorSelection.Evaluate(prometheus, item, candidates.LabelsOf(item.Key.Namespace)))
             )
             .ToList();
         var selected = judged.Where(entry => entry.Verdict.IsSelected).Select(entry => entry.Item).ToArray();
-        var unread = UnreadObjects.Recover(document, candidates.Objects, live?.Confirmed);
+        var unread = RecoveredResources.Recover(document, candidates.Objects, live?.Confirmed);
         var input = SelectedObjects.InputOf(prometheus, selected, live?.VersionInForce) with
         {
             Kept = unread.Monitors,
@@ -70,7 +70,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             selection.Judge(item, verdict, sound);
         }
 
-        selection.KeepUnread(unread.Monitors.Select(monitor => monitor.FullName).Concat(sound.Unread.Select(UnreadObjects.NameOf)));
+        selection.KeepUnread(unread.Monitors.Select(monitor => monitor.FullName).Concat(sound.Unread.Select(RecoveredResources.NameOf)));
         ImmutableArray<string> notes =
         [
             .. candidates.NotesOn(selected.Select(item => item.Key).ToHashSet()),
@@ -83,7 +83,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         var hasRules = prometheus.Spec["ruleSelector"].Exists;
         var rules = hasRules ? RuleFile.Distribute(sound.Files, live?.Confirmed?.Rules ?? [], PrometheusLayout.Mounted(live).RuleMaps) : [];
         var names = new PrometheusNames(document.Key);
-        var (rendering, fault) = await SoundRendering.RenderAsync(
+        var (rendering, fault) = await ValidatedRendering.RenderAsync(
             input.Without(replaced.Keys).With(replaced.Values.Select(one => one.Former).OfType<KeptMonitor>()) with
             {
                 RuleFolders = [.. rules.Select((_, index) => names.RuleFolder(index))],
@@ -124,7 +124,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         if (!jobs.IsEmpty)
         {
             configuration = rest;
-            configuration.Add("scrape_config_files", ConfigSequence.OfTexts([JobFiles.Pattern(jobs.Length)]));
+            configuration.Add("scrape_config_files", ConfigSequence.FromTexts([JobFiles.Pattern(jobs.Length)]));
         }
         else if (!canDivide && bytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarnedShare)
         {
@@ -220,9 +220,9 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             return [];
         }
 
-        var former = MonitorsAtWork.FromFiles(live.Confirmed);
-        return from monitor in MonitorsAtWork.FromFiles(files).Keys
-            let why = live.GetPostponementReason(monitor, FileParts.GetDigests(files)[monitor])
+        var former = LastKnownGoodMonitors.FromFiles(live.Confirmed);
+        return from monitor in LastKnownGoodMonitors.FromFiles(files).Keys
+            let why = live.GetPostponementReason(monitor, ResourceDigests.GetDigests(files)[monitor])
             where why is not null
             select KeyValuePair.Create(monitor, new Replacement(former.GetValueOrDefault(monitor), why));
     }

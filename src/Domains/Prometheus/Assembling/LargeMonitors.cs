@@ -29,22 +29,22 @@ internal static class LargeMonitors
     )
     {
         var known = (atWork?.Shards.FirstOrDefault()?.Assets.Values ?? []).ToHashSet(StringComparer.Ordinal);
-        var before = MonitorsAtWork.FromFiles(atWork);
+        var before = LastKnownGoodMonitors.FromFiles(atWork);
         var contributions = SharesOf(files, uses)
             .GroupBy(share => share.Monitor)
             .Select(shares => new Contribution(
                 shares.Key,
                 Sum(shares),
-                BytesAtWork(shares.Key, shares.Where(share => known.Contains(share.Content)))
+                ActiveBytes(shares.Key, shares.Where(share => known.Contains(share.Content)))
             ))
             .ToList();
         return SecretSpaceAllocation
-            .ChooseToGiveWay(contributions, excess)
+            .ChooseToHoldBack(contributions, excess)
             .ToImmutableDictionary(chosen => chosen.Name, chosen => chosen.HasGrown ? before.GetValueOrDefault(chosen.Name) : null);
 
         // A monitor has not grown if it only starts using a file that another monitor already uses. A renewed certificate is not growth
         // either, because it replaces the previous certificate.
-        long BytesAtWork(string monitor, IEnumerable<Share> shared) =>
+        long ActiveBytes(string monitor, IEnumerable<Share> shared) =>
             Math.Max(Sum(shared), before.GetValueOrDefault(monitor)?.Assets.Values.Sum(BytesOf) ?? 0);
     }
 

@@ -51,7 +51,7 @@ internal static class MonitorRules
     private static readonly PrometheusVersion LoadBalancersSince = PrometheusVersion.Parse("3.2.0");
 
     /// <returns>The error messages. Each message starts with the field path and has no trailing period.</returns>
-    public static IEnumerable<string> FaultsOf(RenderingInput input, MonitorObject monitor)
+    public static IEnumerable<string> FindErrors(RenderingInput input, MonitorObject monitor)
     {
         var classes = input.Spec["scrapeClasses"].Items.Select(known => known["name"].Text).ToArray();
         if (monitor.Spec["scrapeClass"].Text is { } name && !classes.Contains(name))
@@ -80,7 +80,7 @@ internal static class MonitorRules
                 + $"(current version: {input.Version})";
         }
 
-        foreach (var fault in monitor.Spec["azureSDConfigs"].Items.Select(azure => FaultOfAzure(azure, input.Version)).OfType<string>())
+        foreach (var fault in monitor.Spec["azureSDConfigs"].Items.Select(azure => FindAzureError(azure, input.Version)).OfType<string>())
         {
             yield return $"azureSDConfigs: {fault}";
         }
@@ -108,7 +108,7 @@ internal static class MonitorRules
         }
     }
 
-    private static string? FaultOfAzure(SpecNode azure, PrometheusVersion version)
+    private static string? FindAzureError(SpecNode azure, PrometheusVersion version)
     {
         string[] needed = azure["authenticationMethod"].NonEmptyText switch
         {

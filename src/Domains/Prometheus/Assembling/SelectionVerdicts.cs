@@ -26,7 +26,7 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
         get
         {
             var paths = candidates.Objects.ToDictionary(
-                item => UnreadObjects.NameOf(item.Key),
+                item => RecoveredResources.NameOf(item.Key),
                 item => candidates.IsOfCluster(item) ? "" : item.Location.Path
             );
             return _objects
@@ -47,7 +47,7 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
     private SelectedObject Evaluate(MonitoringDocument item, SelectionResult verdict, ValidatedRuleFiles rules)
     {
         var name = $"{item.Kind} {item.Key.Namespace}/{item.Key.Name}";
-        var place = candidates.PlaceOf(item);
+        var place = candidates.GetLocation(item);
         if (!verdict.IsSelected)
         {
             return new(name, place, false, verdict.Reason);

@@ -89,21 +89,21 @@ internal sealed record ValidatedRuleFiles(
                 );
             }
 
-            if (await FaultOfAsync(text) is not { } fault)
+            if (await FindErrorAsync(text) is not { } fault)
             {
-                return live?.GetPostponementReason(names[rule], FileParts.DigestOfRule(text)) is { } why
+                return live?.GetPostponementReason(names[rule], ResourceDigests.DigestOfRule(text)) is { } why
                     ? (rule, FormerOf(rule.Key, names[rule]), why)
                     : (rule, text, null);
             }
 
             // Validate the last known good file too, because the Prometheus version may have changed since that file was loaded.
             var kept = FormerOf(rule.Key, names[rule]);
-            return (rule, kept is not null && await FaultOfAsync(kept) is null ? kept : null, $"promtool validation failed: {fault}");
+            return (rule, kept is not null && await FindErrorAsync(kept) is null ? kept : null, $"promtool validation failed: {fault}");
         }
 
         string? FormerOf(ClusterKey rule, string file) => before.TryGetValue(file, out var text) ? RuleFile.Renew(text, rule, input) : null;
 
-        async Task<string?> FaultOfAsync(string text) =>
+        async Task<string?> FindErrorAsync(string text) =>
             await promtool.RulesAsync(input.Version, text, features, cancellationToken) is { IsUnknown: false } fault ? fault.Text : null;
     }
 

@@ -32,7 +32,7 @@ public sealed partial class BindingWriter(
     /// The delay before the operator retries status writes for a resource kind after a rejection. An administrator may grant the missing
     /// permission in the meantime.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<ClusterKey, ImmutableArray<SelectedObject>> _pending = [];
     private readonly ChangeSignal _changes = new();
@@ -122,7 +122,7 @@ public sealed partial class BindingWriter(
         }
     }
 
-    private bool IsRefused(string kind) => _refused.TryGetValue(kind, out var since) && time.GetElapsedTime(since) < Patience;
+    private bool IsRefused(string kind) => _refused.TryGetValue(kind, out var since) && time.GetElapsedTime(since) < RetryDelay;
 
     /// <returns>The reason that the status of this kind cannot be written, or null if it is writable.</returns>
     private async Task<string?> PatchAsync(string kind, CustomObject item, JsonArray bindings, CancellationToken cancellationToken)

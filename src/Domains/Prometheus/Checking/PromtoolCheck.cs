@@ -15,12 +15,12 @@ public sealed class PromtoolCheck : IDisposable
     /// The time and memory limits for validating one resource. Validating the largest possible Kubernetes object takes about a second, but
     /// promtool never finishes on some user-written expressions.
     /// </summary>
-    private static readonly ReadingCost OfOneObject = new(TimeSpan.FromSeconds(5), 256L << 20);
+    private static readonly ReadingCost SingleResourceLimits = new(TimeSpan.FromSeconds(5), 256L << 20);
 
     /// <summary>
     /// The time and memory limits for validating a whole configuration. Validating ten thousand scrape jobs takes a few seconds.
     /// </summary>
-    private static readonly ReadingCost OfAll = new(TimeSpan.FromSeconds(20), 384L << 20);
+    private static readonly ReadingCost WholeConfigurationLimits = new(TimeSpan.FromSeconds(20), 384L << 20);
 
     /// <summary>The feature flags that promtool supports. promtool prints a warning for any other flag.</summary>
     private static readonly string[] PromqlFeatures =
@@ -42,7 +42,7 @@ public sealed class PromtoolCheck : IDisposable
     /// </summary>
     private const int LengthAtOnce = 8 << 20;
 
-    private readonly ConcurrentDictionary<(PrometheusVersion, string), PromtoolFault?> _known = [];
+    private readonly ConcurrentDictionary<(PrometheusVersion, string), PromtoolError?> _known = [];
     private readonly SemaphoreSlim _few = new(2);
     private readonly string _folder;
     private readonly PrometheusVersion[] _versions;
@@ -80,12 +80,12 @@ public sealed class PromtoolCheck : IDisposable
 
     /// <param name="features">The <c>--enable-feature</c> values of the Prometheus. Some PromQL functions require a feature flag.</param>
     /// <returns>The error in the rule file, or null if the file is valid or no promtool is available.</returns>
-    public Task<PromtoolFault?> RulesAsync(
+    public Task<PromtoolError?> RulesAsync(
         PrometheusVersion version,
         string text,
         IEnumerable<string> features,
         CancellationToken cancellationToken
-    ) => CheckAsync(version, [text], () => text, OfRules(features), OfOneObject, cancellationToken);
+    ) => CheckAsync(version, [text], () => text, BuildRuleCheckArguments(features), SingleResourceLimits, cancellationToken);
 
     /// <summary>
     /// Validates many rule files in batches and caches the result for each valid file. Batching saves time, because starting promtool takes
@@ -103,7 +103,7 @@ public sealed class PromtoolCheck : IDisposable
             return;
         }
 
-        var command = OfRules(features);
+        var command = BuildRuleCheckArguments(features);
         var unknown = texts.Distinct().Where(text => !_known.ContainsKey(KeyOf(reader, command, text))).ToArray();
         foreach (var some in Divide(unknown).Where(some => some.Length > 1))
         {
@@ -146,7 +146,7 @@ public sealed class PromtoolCheck : IDisposable
         await _few.WaitAsync(cancellationToken);
         try
         {
-            areGood = await ConfigurationTool.ReadAsync(ProgramOf(reader), texts, command, OfOneObject, cancellationToken) is (true, null);
+            areGood = await ConfigurationTool.ReadAsync(ProgramOf(reader), texts, command, SingleResourceLimits, cancellationToken) is (true, null);
         }
         finally
         {
@@ -170,7 +170,7 @@ public sealed class PromtoolCheck : IDisposable
     /// <param name="content">The strings that identify the configuration in the cache. On a cache hit, the full text is not built.</param>
     /// <param name="isAgent">True to validate for agent mode, which accepts fewer settings than server mode.</param>
     /// <returns>The error in the configuration, or null if the configuration is valid or no promtool is available.</returns>
-    public Task<PromtoolFault?> ConfigurationAsync(
+    public Task<PromtoolError?> ConfigurationAsync(
         PrometheusVersion version,
         IEnumerable<string> content,
         Func<string> text,
@@ -182,11 +182,11 @@ public sealed class PromtoolCheck : IDisposable
             content,
             text,
             ["check", "config", "--syntax-only", .. isAgent ? ["--agent"] : Array.Empty<string>()],
-            OfAll,
+            WholeConfigurationLimits,
             cancellationToken
         );
 
-    private static string[] OfRules(IEnumerable<string> features) =>
+    private static string[] BuildRuleCheckArguments(IEnumerable<string> features) =>
         [
             .. features.Where(PromqlFeatures.Contains).Order(StringComparer.Ordinal).Select(feature => $"--enable-feature={feature}"),
             "check",
@@ -199,7 +199,7 @@ public sealed class PromtoolCheck : IDisposable
 
     private string ProgramOf(PrometheusVersion reader) => Path.Combine(_folder, reader.ToString(), "promtool");
 
-    private PromtoolFault? Remember((PrometheusVersion, string) key, PromtoolFault? found)
+    private PromtoolError? Remember((PrometheusVersion, string) key, PromtoolError? found)
     {
         if (_known.Count >= MaxRemembered)
         {
@@ -209,7 +209,7 @@ public sealed class PromtoolCheck : IDisposable
         return _known[key] = found;
     }
 
-    private async Task<PromtoolFault?> CheckAsync(
+    private async Task<PromtoolError?> CheckAsync(
         PrometheusVersion version,
         IEnumerable<string> content,
         Func<string> text,
@@ -239,7 +239,7 @@ public sealed class PromtoolCheck : IDisposable
             }
 
             var (isDone, said) = await ConfigurationTool.ReadAsync(ProgramOf(reader), [text()], command, limits, cancellationToken);
-            var found = said is null ? null : PromtoolFault.Parse(said, IsOlder(version));
+            var found = said is null ? null : PromtoolError.Parse(said, IsOlder(version));
             if (!isDone)
             {
                 return found! with { IsUnknown = true };

@@ -43,7 +43,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
         var unread = 0;
         foreach (var rule in rules)
         {
-            var faults = new HashSet<PromtoolFault>();
+            var faults = new HashSet<PromtoolError>();
             var isRead = true;
             foreach (var (version, features) in ReadersOf(rule, servers))
             {
@@ -72,7 +72,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
     /// Creates a finding that points to the expression of the rule that promtool identified. If promtool identified no rule, the finding
     /// points to the manifest.
     /// </summary>
-    internal static Finding Describe(MonitoringDocument document, PromtoolFault fault)
+    internal static Finding Describe(MonitoringDocument document, PromtoolError fault)
     {
         var finding = new Finding(
             FindingSeverity.Error,

@@ -95,7 +95,7 @@ internal static class AccessSettings
             var headers = new ConfigMapping();
             foreach (var (name, values) in owner["proxyConnectHeader"].SortedFields)
             {
-                headers.Add(name, ConfigSequence.OfTexts(values.Items.Select(value => context.Secret(space, value) ?? "")));
+                headers.Add(name, ConfigSequence.FromTexts(values.Items.Select(value => context.Secret(space, value) ?? "")));
             }
 
             target.Add("proxy_connect_header", headers);

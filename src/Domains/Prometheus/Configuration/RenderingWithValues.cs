@@ -37,7 +37,7 @@ internal sealed record RenderingWithValues(
     public static async Task<RenderingWithValues> RenderAsync(
         RenderingInput input,
         IReferencedObjects? referenced,
-        LackingMonitors lacking,
+        UnresolvedMonitors lacking,
         CancellationToken cancellationToken
     )
     {
@@ -69,18 +69,18 @@ internal sealed record RenderingWithValues(
 
         var (values, forbidden) = await ReadAsync(uses, input.OwnValues, referenced, cancellationToken);
         var missing = uses.Where(use =>
-                FaultOf(use, values) is not null && !fragments.Any(fragment => fragment.IsOptional && fragment.Use == use)
+                FindError(use, values) is not null && !fragments.Any(fragment => fragment.IsOptional && fragment.Use == use)
             )
             .ToList();
         var leftOut = ImmutableDictionary.CreateBuilder<string, string>();
         var kept = new List<(KeptMonitor Monitor, string Why)>();
         var lacks = missing
             .DistinctBy(use => (use.Job, use.Reference))
-            .ToLookup(use => MonitorOf(use.Job), use => (use.Job, Lack: LackOf(use, values, forbidden)));
-        var whole = lacks[null].Select(entry => $"{entry.Job}: {entry.Lack.Reason}").ToList();
+            .ToLookup(use => MonitorOf(use.Job), use => (use.Job, MissingReference: DescribeMissingReference(use, values, forbidden)));
+        var whole = lacks[null].Select(entry => $"{entry.Job}: {entry.MissingReference.Reason}").ToList();
         foreach (var monitor in uses.Select(use => MonitorOf(use.Job)).OfType<string>().Distinct())
         {
-            var lack = Join(lacks[monitor].Select(entry => entry.Lack));
+            var lack = Join(lacks[monitor].Select(entry => entry.MissingReference));
             if (lacking.Judge(monitor, lack) is { } former)
             {
                 kept.Add(former);
@@ -91,7 +91,7 @@ internal sealed record RenderingWithValues(
             }
         }
 
-        if (web?.FaultOf(input.Namespace, entry => values.Find(Reference(input.Namespace, entry))) is { } fault)
+        if (web?.FindError(input.Namespace, entry => values.Find(Reference(input.Namespace, entry))) is { } fault)
         {
             whole.Add(fault);
         }
@@ -145,7 +145,7 @@ internal sealed record RenderingWithValues(
     /// Returns the reason that a Secret or ConfigMap value is unusable, or null if the value is usable. Values that are stored as files
     /// must contain PEM data, because one invalid certificate or key makes Prometheus reject the whole configuration.
     /// </summary>
-    private static string? FaultOf(ValueUse use, ReferencedValues values)
+    private static string? FindError(ValueUse use, ReferencedValues values)
     {
         if (values.Find(use.Reference) is not { } value)
         {
@@ -155,16 +155,16 @@ internal sealed record RenderingWithValues(
         return use.File is not null && !PemEncoding.TryFind(value, out _) ? "does not contain a PEM certificate or key" : null;
     }
 
-    private static Lack LackOf(ValueUse use, ReferencedValues values, HashSet<ValueReference> forbidden)
+    private static MissingReference DescribeMissingReference(ValueUse use, ReferencedValues values, HashSet<ValueReference> forbidden)
     {
         var (isSecret, @namespace, name, _) = use.Reference;
         return forbidden.Contains(use.Reference)
             ? new(DeniedRead.Describe(new(isSecret, @namespace, name), "gitops-operator-prometheus"), IsMissing: false)
-            : new($"{use.Reference} {FaultOf(use, values)}", IsMissing: true);
+            : new($"{use.Reference} {FindError(use, values)}", IsMissing: true);
     }
 
     /// <summary>Combines several problems into one. Returns null if the sequence is empty.</summary>
-    private static Lack? Join(IEnumerable<Lack> lacks) =>
+    private static MissingReference? Join(IEnumerable<MissingReference> lacks) =>
         lacks.ToArray() is { Length: > 0 } all
             ? new(string.Join("; ", all.Select(lack => lack.Reason).Distinct()), all.Any(lack => lack.IsMissing))
             : null;

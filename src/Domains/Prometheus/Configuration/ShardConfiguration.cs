@@ -35,7 +35,7 @@ public static class ShardConfiguration
         [
             (Sharding.ShardPlaceholder, shard.ToString(CultureInfo.InvariantCulture)),
             (Sharding.ZonePlaceholder, zones?.ZoneOf(shard) ?? ""),
-            (Sharding.PlacePlaceholder, zones?.PlaceOf(shard).ToString(CultureInfo.InvariantCulture) ?? ""),
+            (Sharding.PlacePlaceholder, zones?.GetIndexInZone(shard).ToString(CultureInfo.InvariantCulture) ?? ""),
             (GlobalSection.PodNamePlaceholder, "${POD_NAME}"),
         ];
     }

@@ -20,14 +20,14 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
     public static TlsSettings WithFiles(SpecNode tls) => new(tls, default, Files: true);
 
     /// <summary>Returns the TLS settings of a job. The scrape class supplies defaults for the settings that the job omits.</summary>
-    public static TlsSettings OfJob(SpecNode tls, SpecNode scrapeClass)
+    public static TlsSettings ResolveForJob(SpecNode tls, SpecNode scrapeClass)
     {
         var defaults = scrapeClass["tlsConfig"];
         return tls.Exists ? new(tls, defaults, Files: true) : new(defaults, default, Files: true);
     }
 
-    /// <summary>Works like <see cref="OfJob"/>, but treats empty TLS settings as absent.</summary>
-    public static TlsSettings OfJobUnlessBlank(SpecNode tls, SpecNode scrapeClass) => OfJob(tls.IsBlank ? default : tls, scrapeClass);
+    /// <summary>Works like <see cref="ResolveForJob"/>, but treats empty TLS settings as absent.</summary>
+    public static TlsSettings ResolveForJobUnlessBlank(SpecNode tls, SpecNode scrapeClass) => ResolveForJob(tls.IsBlank ? default : tls, scrapeClass);
 
     public void AddTo(ConfigMapping target, RenderingContext context, string space)
     {

@@ -26,7 +26,7 @@ public static class ConfirmedFiles
     public static Dictionary<string, byte[]> Data(
         PrometheusFiles? confirmed,
         RejectedFiles? rejected,
-        ImmutableSortedDictionary<string, ShownByReplica> shown
+        ImmutableSortedDictionary<string, ReplicaReportedDigest> shown
     )
     {
         var data = new Dictionary<string, byte[]>();
@@ -69,9 +69,9 @@ public static class ConfirmedFiles
     }
 
     /// <summary>Returns the stored files, or null if they are missing or unreadable. Without them, no rollback is possible.</summary>
-    /// <param name="find">Looks up another Secret in the same namespace (see <see cref="DividedSecret"/>).</param>
+    /// <param name="find">Looks up another Secret in the same namespace (see <see cref="ChunkedSecret"/>).</param>
     public static PrometheusFiles? Read(V1Secret secret, Func<string, V1Secret?> find) =>
-        Unpack<Stored>(DividedSecret.Read(secret, FilesKey, find), Decompress) is { } stored
+        Unpack<Stored>(ChunkedSecret.Read(secret, FilesKey, find), Decompress) is { } stored
             ? new(
                 [.. stored.Shards.Select(Text)],
                 [
@@ -98,10 +98,10 @@ public static class ConfirmedFiles
     /// Returns the recorded digest of the configuration and rules that each replica reported. If no digests are stored, the result is empty
     /// and the operator records new digests.
     /// </summary>
-    public static ImmutableSortedDictionary<string, ShownByReplica> Shown(V1Secret secret) =>
-        Unpack<Dictionary<string, ShownByReplica>>(EntryOf(secret, ShownKey), bytes => bytes)
+    public static ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown(V1Secret secret) =>
+        Unpack<Dictionary<string, ReplicaReportedDigest>>(EntryOf(secret, ShownKey), bytes => bytes)
             ?.ToImmutableSortedDictionary(StringComparer.Ordinal)
-        ?? ImmutableSortedDictionary<string, ShownByReplica>.Empty;
+        ?? ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty;
 
     private static byte[]? EntryOf(V1Secret secret, string key) =>
         secret.Data is { } data && data.TryGetValue(key, out var content) ? content : null;
@@ -173,10 +173,10 @@ public static class ConfirmedFiles
 
         public List<StoredText>? JobsOfNewShards { get; init; }
 
-        public StoredOwn? Own { get; init; }
+        public StoredSettings? Own { get; init; }
     }
 
-    private sealed record StoredOwn(string Spec, Dictionary<string, string> Values);
+    private sealed record StoredSettings(string Spec, Dictionary<string, string> Values);
 
     private sealed record StoredText(string Digest, string Text, Dictionary<string, string>? Assets);
 

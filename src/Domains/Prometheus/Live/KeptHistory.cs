@@ -17,7 +17,7 @@ public sealed record KeptHistory(PrometheusVersion Version, Retention Retention)
     public static KeptHistory? Read(string? annotation) =>
         annotation?.Split(' ', 2) is [var version, var retention]
         && PrometheusVersion.TryParse(version, out var by)
-        && (retention.Length == 0 ? Retention.None : Retention.OfRuntime(retention)) is { } kept
+        && (retention.Length == 0 ? Retention.None : Retention.FromRuntimeInfo(retention)) is { } kept
             ? new(by, kept)
             : null;
 

@@ -145,7 +145,7 @@ public static class Digests
 
     private const int CharsAtOnce = 4096;
 
-    public static string OfBytes(ReadOnlySpan<byte> content) => Convert.ToHexStringLower(SHA256.HashData(content))[..Length];
+    public static string HashBytes(ReadOnlySpan<byte> content) => Convert.ToHexStringLower(SHA256.HashData(content))[..Length];
 
     public static string Combine(IEnumerable<string> parts)
     {

@@ -36,7 +36,7 @@ public sealed record PrometheusLive : ServersLive
     /// <summary>
     /// The digest of the configuration and rules that each replica reported when the operator last verified the replica, keyed by pod name.
     /// </summary>
-    public ImmutableSortedDictionary<string, ShownByReplica> Shown { get; init; } = ImmutableSortedDictionary<string, ShownByReplica>.Empty;
+    public ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown { get; init; } = ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty;
 
     /// <summary>
     /// The version and retention at the time when the desired state was last fully applied. Null if the desired state has never been fully
@@ -159,4 +159,4 @@ public sealed record OtherModeLive(string Kind, string Name, string Uid)
 /// inputs do not, the process has loaded a manually edited file.
 /// </param>
 /// <param name="Digest">See <see cref="PrometheusProcess.Shown"/>.</param>
-public sealed record ShownByReplica(string Of, string Digest);
+public sealed record ReplicaReportedDigest(string Of, string Digest);

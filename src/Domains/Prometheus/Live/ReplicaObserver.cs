@@ -54,7 +54,7 @@ internal sealed class ReplicaObserver(
                     entry.Pod,
                     entry.Ordinal,
                     filesWrittenAt,
-                    address => AskAsync(desired, entry.Pod.Metadata.Uid, address, cancellationToken),
+                    address => QueryAsync(desired, entry.Pod.Metadata.Uid, address, cancellationToken),
                     replica => AssumedServer.Infer(entry.Pod, replica, published, time.GetUtcNow()),
                     cancellationToken
                 )
@@ -81,7 +81,7 @@ internal sealed class ReplicaObserver(
                 )
             );
 
-    private async Task<ServerLive?> AskAsync(
+    private async Task<ServerLive?> QueryAsync(
         PrometheusDesired desired,
         string podUid,
         ServerAddress address,

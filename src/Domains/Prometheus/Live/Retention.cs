@@ -32,7 +32,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     }
 
     /// <summary>Reads the retention from command-line flags. Returns null if no retention flag is set.</summary>
-    public static Retention? OfArguments(IEnumerable<string> arguments)
+    public static Retention? FromArguments(IEnumerable<string> arguments)
     {
         var given = arguments.ToArray();
         var time = Value("time");
@@ -48,7 +48,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     /// <summary>
     /// Parses the <c>storageRetention</c> field of <c>/api/v1/status/runtimeinfo</c>. Returns null if the field is empty or invalid.
     /// </summary>
-    public static Retention? OfRuntime(string? said)
+    public static Retention? FromRuntimeInfo(string? said)
     {
         var parts = (said ?? "").Split(Or);
         var (time, size) = parts switch

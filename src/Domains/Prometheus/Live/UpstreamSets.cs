@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 /// </summary>
 public sealed class UpstreamSets(IKubernetes client)
 {
-    private static readonly OtherOperator OfServers = new(
+    private static readonly OtherOperator ServerOperator = new(
         "prometheus-operator",
         "monitoring.coreos.com",
         "v1",
@@ -22,7 +22,7 @@ public sealed class UpstreamSets(IKubernetes client)
         Mark: "prometheus-operator-input-hash"
     );
 
-    private static readonly OtherOperator OfAgents = OfServers with
+    private static readonly OtherOperator AgentOperator = ServerOperator with
     {
         Version = "v1alpha1",
         Kind = "PrometheusAgent",
@@ -70,5 +70,5 @@ public sealed class UpstreamSets(IKubernetes client)
     public Task<bool> HasMadeSecretAsync(ClusterKey cluster, string name, CancellationToken cancellationToken) =>
         OperatorFor(cluster).HasMadeSecretAsync(client, cluster.Namespace, name, cancellationToken);
 
-    private static OtherOperator OperatorFor(ClusterKey cluster) => PrometheusMode.FromKey(cluster).IsAgent ? OfAgents : OfServers;
+    private static OtherOperator OperatorFor(ClusterKey cluster) => PrometheusMode.FromKey(cluster).IsAgent ? AgentOperator : ServerOperator;
 }

@@ -18,7 +18,7 @@ public static class PrometheusForecast
     public static PlanForecast Unfold(PrometheusDesired desired, PrometheusLive live) => Unfold(desired, live, PrometheusHashes.Rendered);
 
     /// <summary>Summarizes the desired state, for example as <c>2 shards of 2 replicas, version 3.5.0</c>.</summary>
-    internal static string InWords(PrometheusDesired desired)
+    internal static string DescribeDesired(PrometheusDesired desired)
     {
         if (desired.OnEachNode)
         {
@@ -112,12 +112,12 @@ public static class PrometheusForecast
         var files = start.Rendered.Files;
         if (start.OtherOperator is not null)
         {
-            return [$"{InWords(desired)}, taken over from prometheus-operator"];
+            return [$"{DescribeDesired(desired)}, taken over from prometheus-operator"];
         }
 
         if (start.Confirmed is not { } confirmed)
         {
-            return [$"new {desired.Kind}: {InWords(desired)}"];
+            return [$"new {desired.Kind}: {DescribeDesired(desired)}"];
         }
 
         return files is null || confirmed.Digest == files.Digest ? [] : ConfigurationChanges.Between(confirmed, files);

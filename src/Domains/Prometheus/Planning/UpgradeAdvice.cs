@@ -50,7 +50,7 @@ internal static partial class UpgradeAdvice
             return [];
         }
 
-        ImmutableArray<string> gone = [.. OfNativeHistograms(desired.Document.Prometheus, running.Min(), next)];
+        ImmutableArray<string> gone = [.. ListNativeHistogramWarnings(desired.Document.Prometheus, running.Min(), next)];
         if (running.Min().Major != 2 || next.Major != 3)
         {
             return gone;
@@ -62,15 +62,15 @@ internal static partial class UpgradeAdvice
         );
         return
         [
-            .. desired.IsAgent ? [] : OfRelease(running.Min()),
-            .. OfSpec(desired.Document.Prometheus),
-            .. rules.SelectMany(OfRule),
-            .. OfTargets(desired),
+            .. desired.IsAgent ? [] : ListReleaseWarnings(running.Min()),
+            .. ListSpecWarnings(desired.Document.Prometheus),
+            .. rules.SelectMany(ListRuleWarnings),
+            .. ListTargetWarnings(desired),
             .. gone,
         ];
     }
 
-    private static IEnumerable<string> OfNativeHistograms(MonitoringDocument prometheus, PrometheusVersion running, PrometheusVersion next)
+    private static IEnumerable<string> ListNativeHistogramWarnings(MonitoringDocument prometheus, PrometheusVersion running, PrometheusVersion next)
     {
         var isGoing = running < NativeHistogramsSince && next >= NativeHistogramsSince;
         if (
@@ -88,7 +88,7 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> OfRelease(PrometheusVersion running)
+    private static IEnumerable<string> ListReleaseWarnings(PrometheusVersion running)
     {
         if (running.Minor < 55)
         {
@@ -97,7 +97,7 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> OfSpec(MonitoringDocument prometheus)
+    private static IEnumerable<string> ListSpecWarnings(MonitoringDocument prometheus)
     {
         var spec = prometheus.Spec;
         foreach (var feature in spec["enableFeatures"].Texts.Where(FeaturesGone.Contains))
@@ -128,7 +128,7 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> OfRule(MonitoringDocument rule)
+    private static IEnumerable<string> ListRuleWarnings(MonitoringDocument rule)
     {
         foreach (var (group, groupIndex) in rule.Spec["groups"].Items.Select((group, index) => (group, index)))
         {
@@ -183,7 +183,7 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> OfTargets(PrometheusDesired desired)
+    private static IEnumerable<string> ListTargetWarnings(PrometheusDesired desired)
     {
         if (!desired.Spec["scrapeClasses"].Items.Any(one => one["default"].Boolean == true && one["fallbackScrapeProtocol"].Exists))
         {

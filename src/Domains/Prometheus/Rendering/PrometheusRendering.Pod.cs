@@ -143,7 +143,7 @@ public static partial class PrometheusRendering
     private static V1Probe Probe(PrometheusDesired desired, string path, int period, int failures) =>
         new()
         {
-            Exec = desired.ListensLocally ? PrometheusServer.Local.Ask(PathOf(desired, path)) : null,
+            Exec = desired.ListensLocally ? PrometheusServer.Local.CreateProbe(PathOf(desired, path)) : null,
             HttpGet = desired.ListensLocally
                 ? null
                 : new V1HTTPGetAction

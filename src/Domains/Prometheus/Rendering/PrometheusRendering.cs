@@ -200,7 +200,7 @@ public static partial class PrometheusRendering
         data[FollowedDocument.Entry] = FollowedDocument.Create(desired.Kind, desired.Document, desired.Spec, desired.Commit).Write();
         if (live.Suspects.Write() is { } suspects)
         {
-            data[SuspectParts.Entry] = suspects;
+            data[SuspectResources.Entry] = suspects;
         }
 
         return new()

@@ -29,7 +29,7 @@ public static class PrometheusReport
             Cluster = live.Cluster,
             Revision = desired.Commit,
             Path = desired.Document.Entry.Path,
-            Desired = PrometheusForecast.InWords(desired),
+            Desired = PrometheusForecast.DescribeDesired(desired),
             Spec = Shown(desired).ToJsonString(),
             Phase = phase,
             Summary = string.Create(
@@ -38,7 +38,7 @@ public static class PrometheusReport
             ),
             Conditions = [.. PrometheusConditions.Create(situation, decision)],
             Members = members,
-            Parts = [.. SelectedParts.Report(desired, live)],
+            Parts = [.. SelectedResourceReports.Report(desired, live)],
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
             Remaining = DecisionReport.Remaining(decision, () => PrometheusForecast.Unfold(desired, live)),
             Blocker = decision.Blocker,

@@ -17,12 +17,12 @@ internal static class LogFiles
     public const string Volume = "query-log-file";
 
     private const string DataFolder = "/prometheus";
-    private const string OfQueries = "queryLogFile";
+    private const string QueryLogField = "queryLogFile";
 
     /// <summary>The log file fields, each with the first version that supports it. The field is not rendered for older versions.</summary>
     private static readonly (string Name, PrometheusVersion Since)[] Files =
     [
-        (OfQueries, PrometheusVersion.Parse("2.16.0")),
+        (QueryLogField, PrometheusVersion.Parse("2.16.0")),
         ("scrapeFailureLogFile", PrometheusVersion.Parse("2.55.0")),
     ];
 
@@ -69,12 +69,12 @@ internal static class LogFiles
             }
 
             var fault =
-                $"Prometheus cannot write to {Shown.Quoted(file)} and would reject the configuration. Specify a file name without a "
+                $"Prometheus cannot write to {DisplayText.Quoted(file)} and would reject the configuration. Specify a file name without a "
                 + "directory, such as query.log, or mount a volume at that path with spec.volumes and spec.volumeMounts";
 
             // Report an error only if Prometheus will definitely fail to open the file. Otherwise, only warn. A custom image may declare a
             // writable volume, and Prometheus does not open the scrape failure log if no jobs exist.
-            if (field == OfQueries && read["image"].NonEmptyText is null)
+            if (field == QueryLogField && read["image"].NonEmptyText is null)
             {
                 spec.Error(field, fault, PrometheusRules.RefusedByPrometheus);
             }

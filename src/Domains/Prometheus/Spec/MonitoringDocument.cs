@@ -27,7 +27,7 @@ public sealed record MonitoringDocument(
     public SourceLocation? NamesClassAt { get; init; }
 
     /// <summary>The locations of a PrometheusRule's expressions.</summary>
-    public RulePlaces RulesAt { get; init; } = RulePlaces.None;
+    public RuleLocations RulesAt { get; init; } = RuleLocations.None;
 
     /// <summary>True for a Prometheus or PrometheusAgent, and false for the resources that they select.</summary>
     public bool DefinesCluster => Kind == MonitoringKind.Prometheus.Name || Kind == MonitoringKind.PrometheusAgent.Name;
@@ -79,7 +79,7 @@ public sealed record MonitoringDocument(
             return
             [
                 .. PodPrivileges.Find(Spec, "spec"),
-                .. PodPrivileges.OfAnnotations(Spec["podMetadata"]["annotations"], "spec.podMetadata.annotations"),
+                .. PodPrivileges.FindInAnnotations(Spec["podMetadata"]["annotations"], "spec.podMetadata.annotations"),
             ];
         }
     }

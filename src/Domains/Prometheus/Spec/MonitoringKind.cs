@@ -14,7 +14,7 @@ public sealed class MonitoringKind : DocumentKind
     /// The validation rules for the metadata of a Prometheus. The name check assumes a single shard. <see cref="ShardNames"/> validates the
     /// name for multiple shards.
     /// </summary>
-    private static readonly MetadataStyle OfPrometheus = MetadataStyle.Cluster with
+    private static readonly MetadataStyle PrometheusMetadataStyle = MetadataStyle.Cluster with
     {
         Noun = "Prometheus",
         OwnAnnotations = ImmutableSortedDictionary.CreateRange<string, ImmutableArray<string>>([
@@ -151,7 +151,7 @@ public sealed class MonitoringKind : DocumentKind
     /// </summary>
     public override ImmutableArray<Rule> Rules => this == Prometheus ? PrometheusRules.All : [];
 
-    public override MetadataStyle MetadataStyle => DefinesCluster ? OfPrometheus : MetadataStyle.Object;
+    public override MetadataStyle MetadataStyle => DefinesCluster ? PrometheusMetadataStyle : MetadataStyle.Object;
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
@@ -162,24 +162,24 @@ public sealed class MonitoringKind : DocumentKind
             DefinesCluster ? FindingSeverity.Warning : UnknownFields
         )
         {
-            WordsOfOthers = this == PrometheusAgent ? AgentFaults.WordsOfServers : null,
+            WordsOfOthers = this == PrometheusAgent ? AgentValidator.GetServerOnlyFieldError : null,
         }.Read(spec.Mapping, $"{Name}Spec");
         if (Name == PrometheusRule.Name)
         {
-            new RuleFaults(spec.Findings).Find(spec.Mapping);
+            new PrometheusRuleValidator(spec.Findings).Find(spec.Mapping);
         }
         else
         {
-            new MonitorFaults(spec.Findings).Find(spec.Mapping, "spec");
+            new MonitorValidator(spec.Findings).Find(spec.Mapping, "spec");
         }
 
         if (DefinesCluster)
         {
-            PrometheusFaults.Check(metadata, spec, read, isAgent: this == PrometheusAgent);
+            PrometheusValidator.Check(metadata, spec, read, isAgent: this == PrometheusAgent);
         }
         else if (Name == Probe.Name)
         {
-            new MonitorFaults(spec.Findings).FindProber(spec.Mapping);
+            new MonitorValidator(spec.Findings).FindProber(spec.Mapping);
         }
 
         if (metadata is null)
@@ -190,7 +190,7 @@ public sealed class MonitoringKind : DocumentKind
         return new MonitoringDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, Name, read)
         {
             NamesClassAt = spec.Has("scrapeClass") ? spec.LocationOf("scrapeClass") : null,
-            RulesAt = Name == PrometheusRule.Name ? RulePlaces.Read(spec.Mapping) : RulePlaces.None,
+            RulesAt = Name == PrometheusRule.Name ? RuleLocations.Read(spec.Mapping) : RuleLocations.None,
         };
     }
 
@@ -221,7 +221,7 @@ public sealed class MonitoringKind : DocumentKind
                     at,
                     "spec.scrapeClass",
                     $"{prometheus.Kind} {prometheus.Key.Namespace}/{prometheus.Key.Name} does not define scrape class "
-                        + $"{Shown.Quoted(name)}, so it will skip this monitor. Add the class to spec.scrapeClasses or use another class",
+                        + $"{DisplayText.Quoted(name)}, so it will skip this monitor. Add the class to spec.scrapeClasses or use another class",
                     PrometheusRules.RefusedByPrometheus.Id,
                     monitor.Key
                 );

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// </summary>
 internal static class PrometheusFlags
 {
-    private static readonly string[] OfServers = ["alertmanager.", "query.", "rules.", "storage.remote.read-", "storage.tsdb."];
+    private static readonly string[] ServerOnlyPrefixes = ["alertmanager.", "query.", "rules.", "storage.remote.read-", "storage.tsdb."];
 
     public static readonly ProgramFlags Prometheus = new("Prometheus", typeof(PrometheusFlags), "prometheus-flags.txt");
     public static readonly ProgramFlags Sidecar = new("Thanos", typeof(PrometheusFlags), "thanos-flags.txt");
@@ -16,8 +16,8 @@ internal static class PrometheusFlags
     /// <summary>
     /// Returns true if a flag is valid only in server mode, according to <c>--help</c>. An agent fails to start if the flag is set.
     /// </summary>
-    public static bool IsOfServers(string name) => OfServers.Any(start => name.StartsWith(start, StringComparison.Ordinal));
+    public static bool IsServerOnly(string name) => ServerOnlyPrefixes.Any(start => name.StartsWith(start, StringComparison.Ordinal));
 
     /// <summary>Returns true if a flag is valid only in agent mode. A server fails to start if the flag is set.</summary>
-    public static bool IsOfAgents(string name) => Prometheus.TypeOf(name) == "agent";
+    public static bool IsAgentOnly(string name) => Prometheus.TypeOf(name) == "agent";
 }

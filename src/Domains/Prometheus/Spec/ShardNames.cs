@@ -23,7 +23,7 @@ internal static partial class ShardNames
     public static void Check(Fields spec, SpecNode read, ClusterKey cluster)
     {
         var last = (int)Math.Clamp(read["shards"].WholeNumber ?? 1, 1, 1000) - 1;
-        if (StatefulSetName.Fault(StatefulSet(cluster, last), cluster.Name) is { } fault)
+        if (StatefulSetName.FindError(StatefulSet(cluster, last), cluster.Name) is { } fault)
         {
             spec.Warn("shards", $"{fault}, or use fewer shards", DocumentRules.Name);
         }

@@ -74,7 +74,7 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
 
         return new(
             PrometheusRules.UnsupportedField,
-            ImageParts.Advise(path) ?? "this operator ignores this prometheus-operator field. Remove the field if possible"
+            DeprecatedImageFields.Advise(path) ?? "this operator ignores this prometheus-operator field. Remove the field if possible"
         );
     }
 

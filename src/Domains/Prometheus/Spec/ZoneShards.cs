@@ -39,7 +39,7 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     /// <summary>
     /// Returns an error message if some targets would be scraped by no shard or by several shards. Returns null if the settings are valid.
     /// </summary>
-    public static string? Fault(SpecNode spec)
+    public static string? FindError(SpecNode spec)
     {
         var zones = ZonesOf(spec);
         var shards = ShardsOf(spec);
@@ -72,7 +72,7 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     public string ZoneOf(int shard) => Zones[shard % Zones.Length];
 
     /// <summary>Returns the index of a shard within its zone.</summary>
-    public int PlaceOf(int shard) => shard / Zones.Length;
+    public int GetIndexInZone(int shard) => shard / Zones.Length;
 
     private static ImmutableArray<string> ZonesOf(SpecNode spec) => [.. spec["shardingStrategy"]["topology"]["values"].Texts];
 

@@ -143,7 +143,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public override int ShardsIn(ServerFiles files) => ((PrometheusFiles)files).Shards.Length;
 
     /// <inheritdoc/>
-    public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.GetDigests((PrometheusFiles)files);
+    public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) => ResourceDigests.GetDigests((PrometheusFiles)files);
 
     /// <inheritdoc/>
     public override bool CanRead(FileLayout layout, ServerFiles files) => layout.Covers((PrometheusFiles)files);
@@ -153,7 +153,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
         TargetShares.CanLoad(this, shard, replica, (PrometheusFiles)files);
 
     /// <inheritdoc/>
-    public override bool IsSomebodyToCome(ServerFiles files)
+    public override bool HasPendingReplica(ServerFiles files)
     {
         var scraping = ((PrometheusFiles)files).Shards.Select((text, index) => (text, index)).Where(entry => entry.text.ScrapingShards > 0);
         return Desired.Replicas > 0
@@ -171,7 +171,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
         && known.Digest != shows.Digest;
 
     /// <inheritdoc/>
-    public override Decision<ServerStep>? JudgeFirst(ShardLive shard) => FirstReplica.Judge(this, shard);
+    public override Decision<ServerStep>? JudgeFirst(ShardLive shard) => CanaryComparison.Judge(this, shard);
 
     /// <inheritdoc/>
     public override Decision<ServerStep>? JudgeWait() => StuckUpgrade.Find(this);
@@ -208,7 +208,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     /// The digest of the configuration and rules that each replica reports, keyed by pod name. A replica is included only if it has loaded
     /// the files that the operator last wrote.
     /// </summary>
-    private ImmutableSortedDictionary<string, ShownByReplica> Shown =>
+    private ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown =>
         Current
             .Select(entry => (Name: Replica(entry.Shard, entry.Replica), Shows: ShownBy(entry.Shard, entry.Replica)))
             .Where(entry => entry.Shows is not null)
@@ -230,7 +230,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
             return null;
         }
 
-        var waits = WaitsForShards || keepsHistory || live.VersionLeftServing is not null || !Active.All(IsTemplateAsAsked);
+        var waits = WaitsForShards || keepsHistory || live.VersionLeftServing is not null || !Active.All(IsTemplateAsDesired);
         var files = waits || DesiredFiles is null ? live.Rendered.ForWhatRuns ?? DesiredFiles : DesiredFiles;
         return files is null || Active.All(shard => shard.Set!.IsOthers || shard.Set.Layout.Covers(files)) ? files : null;
     }
@@ -238,7 +238,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     private bool HasRead(ShardLive shard, PrometheusProcess server) =>
         shard.ConfigurationMark() is { } published && server.ConfigurationMark == published && server.RuleMarks.SetEquals(live.RuleMarks);
 
-    private ShownByReplica? ShownBy(ShardLive shard, ReplicaLive replica) =>
+    private ReplicaReportedDigest? ShownBy(ShardLive shard, ReplicaLive replica) =>
         replica.Process() is { Shown: { } shown } server && RunsPublished(shard, replica)
             ? new(Digests.Combine([shard.ConfigurationMark()!, .. live.RuleMarks, replica.TemplateHash ?? "", server.Version]), shown)
             : null;

@@ -85,7 +85,7 @@ internal static class PrometheusLosses
             return told;
         }
 
-        var known = Live.Retention.OfArguments(shard.Set?.Arguments ?? []) ?? WrittenDown(s, shard)?.Retention;
+        var known = Live.Retention.FromArguments(shard.Set?.Arguments ?? []) ?? WrittenDown(s, shard)?.Retention;
         return known is null ? [] : [(s.Names.Shard(shard.Index), known, null)];
     }
 

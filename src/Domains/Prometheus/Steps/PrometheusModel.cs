@@ -47,7 +47,7 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
         RevertedObject.InGeneration((PrometheusLive)live, target, NextGeneration);
 
     /// <inheritdoc/>
-    protected override PrometheusProcess Answer(ServersLive live, ShardLive shard, ReplicaLive replica) =>
+    protected override PrometheusProcess SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         new(
             PrometheusRendering.VersionOf(desired).ToString(),
             Ready: true,
@@ -68,14 +68,14 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     /// Predicts the status of a process after a configuration reload. A reload never changes the Prometheus version. The retention changes
     /// only if that version reads retention from the configuration.
     /// </summary>
-    protected override PrometheusProcess AnswerAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica)
+    protected override PrometheusProcess SimulateStatusAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica)
     {
         var before = replica.Process()!;
         var readsRetention =
             PrometheusVersion.TryParse(before.Version, out var version)
             && VersionGates.Storage.Retention.Admits(version)
             && Compare(live).FilesToLoad?.Digest == ((PrometheusLive)live).Rendered.Files?.Digest;
-        return Answer(live, shard, replica) with
+        return SimulateStatus(live, shard, replica) with
         {
             Version = before.Version,
             Retention = readsRetention ? desired.Retention : before.Retention,
@@ -100,7 +100,7 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
                                     shard.FurtherFiles.ElementAtOrDefault(part) is { } published
                                     && !step.Writes(published.Digest, jobs.Digest)
                                         ? published
-                                        : new FurtherFilesLive(jobs.Digest, GenerationAfter(live))
+                                        : new AdditionalFilesLive(jobs.Digest, GenerationAfter(live))
                             ),
                     ],
                     Replicas = [.. shard.Replicas.Select(replica => replica with { MadeAfterFiles = false })],

@@ -22,7 +22,7 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
 
     /// <inheritdoc/>
     public override IEnumerable<V1Secret> Remembered(ServersLive live, Func<string, V1Secret?> find) =>
-        DividedSecret.Divide(PrometheusRendering.Confirmed(desired, (PrometheusLive)live), ConfirmedFiles.FilesKey, find);
+        ChunkedSecret.Divide(PrometheusRendering.Confirmed(desired, (PrometheusLive)live), ConfirmedFiles.FilesKey, find);
 
     /// <inheritdoc/>
     public override IKubernetesObject<V1ObjectMeta>? Reverted(string target, string? generation) =>

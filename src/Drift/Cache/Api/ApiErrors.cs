@@ -12,7 +12,7 @@ public static class ApiErrors
     /// </summary>
     public static bool IsTransient(Exception error) =>
         error
-            is ApiAnswerException
+            is ApiResponseException
                 or HttpRequestException
                 or IOException
                 or OperationCanceledException
@@ -21,5 +21,5 @@ public static class ApiErrors
                 or TimeoutException;
 
     /// <summary>Returns whether a resource version or continue token has expired (410 Gone).</summary>
-    public static bool IsExpired(Exception error) => error is ApiAnswerException { Code: HttpStatusCode.Gone };
+    public static bool IsExpired(Exception error) => error is ApiResponseException { Code: HttpStatusCode.Gone };
 }

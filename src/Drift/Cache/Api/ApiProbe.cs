@@ -21,14 +21,14 @@ public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan ma
                 continue;
             }
 
-            if (!await AskAsync(cancellationToken))
+            if (!await QueryAsync(cancellationToken))
             {
                 await Task.Delay(maxAge / 10, time, cancellationToken);
             }
         }
     }
 
-    private async Task<bool> AskAsync(CancellationToken cancellationToken)
+    private async Task<bool> QueryAsync(CancellationToken cancellationToken)
     {
         using var deadline = new CancellationTokenSource(maxAge / 2, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
@@ -36,7 +36,7 @@ public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan ma
         {
             await reader.ProbeAsync(either.Token);
         }
-        catch (ApiAnswerException refused) when ((int)refused.Code < 500)
+        catch (ApiResponseException refused) when ((int)refused.Code < 500)
         {
             // A client error (4xx) still proves that the server is alive.
         }

@@ -47,7 +47,7 @@ public sealed class ApiReader(Kubernetes client, ApiLiveness liveness)
             using var item = await JsonDocument.ParseAsync(body, default, cancellationToken);
             return ObjectReading.Read<T>(item.RootElement);
         }
-        catch (ApiAnswerException missing) when (missing.Code == HttpStatusCode.NotFound)
+        catch (ApiResponseException missing) when (missing.Code == HttpStatusCode.NotFound)
         {
             return null;
         }
@@ -55,7 +55,7 @@ public sealed class ApiReader(Kubernetes client, ApiLiveness liveness)
 
     /// <param name="timeout">How long the server keeps the watch open.</param>
     /// <param name="opened">Called when the response headers arrive.</param>
-    /// <exception cref="ApiAnswerException">The server rejected the watch or sent an error event.</exception>
+    /// <exception cref="ApiResponseException">The server rejected the watch or sent an error event.</exception>
     public async IAsyncEnumerable<WatchLine<T>> WatchAsync<T>(
         ApiCollection collection,
         string version,
@@ -96,14 +96,14 @@ public sealed class ApiReader(Kubernetes client, ApiLiveness liveness)
         var answer = await client.HttpClient.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         try
         {
-            liveness.Heard(answer.StatusCode);
+            liveness.RecordResponse(answer.StatusCode);
             if (answer.IsSuccessStatusCode)
             {
                 return answer;
             }
 
             var reason = await ReasonAsync(answer, cancellationToken);
-            throw new ApiAnswerException(answer.StatusCode, $"{path.Split('?')[0]}: {(int)answer.StatusCode}: {reason}");
+            throw new ApiResponseException(answer.StatusCode, $"{path.Split('?')[0]}: {(int)answer.StatusCode}: {reason}");
         }
         catch
         {

@@ -32,7 +32,7 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
         {
             answer = await base.SendAsync(request, stop.Token);
             await answer.Content.LoadIntoBufferAsync(MaxBytes, stop.Token);
-            liveness.Heard(answer.StatusCode);
+            liveness.RecordResponse(answer.StatusCode);
             return answer;
         }
         catch (Exception error)

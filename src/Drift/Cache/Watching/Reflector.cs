@@ -89,7 +89,7 @@ public sealed partial class Reflector<T>(
                 // Avoid a tight loop if the server closes every watch immediately.
                 await PauseAsync(_heard ? 0 : 1, cancellationToken);
             }
-            catch (ApiAnswerException absent)
+            catch (ApiResponseException absent)
                 when (absent.Code == HttpStatusCode.NotFound && collection.Resource.MayBeMissing && _resumeAt is null)
             {
                 // A list returns 404 only if the kind is not served. An empty collection returns an empty list, even in a namespace that
@@ -114,7 +114,7 @@ public sealed partial class Reflector<T>(
             {
                 failures = _heard ? 1 : failures + 1;
                 _freshness.Closed(e.Message);
-                if (e is ApiAnswerException { Code: HttpStatusCode.Forbidden })
+                if (e is ApiResponseException { Code: HttpStatusCode.Forbidden })
                 {
                     LogForbidden(collection, e.Message);
                 }
@@ -168,7 +168,7 @@ public sealed partial class Reflector<T>(
 
         _resumeAt =
             version
-            ?? throw new ApiAnswerException(HttpStatusCode.OK, $"Cannot watch {collection}: the list response has no resourceVersion");
+            ?? throw new ApiResponseException(HttpStatusCode.OK, $"Cannot watch {collection}: the list response has no resourceVersion");
         missing.ReportServed(collection.Resource);
         _served = true;
         _freshness.Listed();
@@ -207,8 +207,8 @@ public sealed partial class Reflector<T>(
         {
             await foreach (var line in reader.WatchAsync<T>(collection, _resumeAt!, _timeouts.Length(pinged), Opened, either.Token))
             {
-                silence.CancelAfter(_timeouts.Silence(pinged));
-                _freshness.Heard();
+                silence.CancelAfter(_timeouts.GetIdleTimeout(pinged));
+                _freshness.RecordResponse();
                 Take(line);
             }
         }
@@ -221,7 +221,7 @@ public sealed partial class Reflector<T>(
         {
             _freshness.Opened(protocol);
             pinged = _freshness.IsPinged;
-            silence.CancelAfter(_timeouts.Silence(pinged));
+            silence.CancelAfter(_timeouts.GetIdleTimeout(pinged));
         }
     }
 

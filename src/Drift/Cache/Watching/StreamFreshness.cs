@@ -48,7 +48,7 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
         }
     }
 
-    public void Heard()
+    public void RecordResponse()
     {
         lock (_lock)
         {

@@ -10,7 +10,7 @@ public sealed record WatchLine<T>(WatchEventType Type, T Item)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
     /// <exception cref="JsonException">The line is malformed. The caller must not skip the line.</exception>
-    /// <exception cref="ApiAnswerException">
+    /// <exception cref="ApiResponseException">
     /// The line is an error event. Status 410 means that the resource version is too old to resume the watch.
     /// </exception>
     internal static WatchLine<T> Parse(string line)
@@ -37,7 +37,7 @@ public sealed record WatchLine<T>(WatchEventType Type, T Item)
         };
     }
 
-    private static ApiAnswerException Failure(V1Status? status) =>
+    private static ApiResponseException Failure(V1Status? status) =>
         new(
             (HttpStatusCode)(status?.Code ?? (int)HttpStatusCode.InternalServerError),
             status?.Message ?? "the watch failed without an error message"

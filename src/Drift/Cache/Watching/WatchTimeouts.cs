@@ -14,7 +14,7 @@ public readonly record struct WatchTimeouts(TimeSpan MaxAge)
     /// Bounds how long a stalled watch can go unnoticed while the server still responds to other requests. In that case, the cache can be
     /// 150 seconds old although it is reported as fresh.
     /// </summary>
-    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(150);
+    private static readonly TimeSpan MaxIdleTime = TimeSpan.FromSeconds(150);
 
     private static readonly TimeSpan MinLength = TimeSpan.FromSeconds(1);
 
@@ -34,5 +34,5 @@ public readonly record struct WatchTimeouts(TimeSpan MaxAge)
     }
 
     /// <summary>How long the watch may be idle before the operator aborts it.</summary>
-    public TimeSpan Silence(bool pinged) => pinged ? MaxSilence : Length(pinged) + (MaxAge / 4);
+    public TimeSpan GetIdleTimeout(bool pinged) => pinged ? MaxIdleTime : Length(pinged) + (MaxAge / 4);
 }

@@ -29,9 +29,9 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
         );
 
     /// <exception cref="HttpOperationException">The API server rejected an access review.</exception>
-    public async Task<IReadOnlySet<Right>> FindDeniedAsync(IEnumerable<Right> rights, CancellationToken cancellationToken)
+    public async Task<IReadOnlySet<RbacPermission>> FindDeniedAsync(IEnumerable<RbacPermission> rights, CancellationToken cancellationToken)
     {
-        var denied = new ConcurrentBag<Right>();
+        var denied = new ConcurrentBag<RbacPermission>();
         await Parallel.ForEachAsync(
             rights.Distinct(),
             new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken },
@@ -47,10 +47,10 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
     }
 
     /// <summary>Formats the permissions for one resource, such as <c>create, get secrets</c>.</summary>
-    public static string Format(IEnumerable<Right> rights, string resource) =>
+    public static string Format(IEnumerable<RbacPermission> rights, string resource) =>
         $"{string.Join(", ", rights.Select(right => right.Verb).Order(StringComparer.Ordinal))} {resource}";
 
-    private async Task<bool> IsAllowedAsync(Right right, CancellationToken cancellationToken)
+    private async Task<bool> IsAllowedAsync(RbacPermission right, CancellationToken cancellationToken)
     {
         var attributes = new V1ResourceAttributes
         {
@@ -63,13 +63,13 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
         };
         if (account?.Split('/') is not [var @namespace, var name])
         {
-            return await AskOwnAsync(attributes, headers: null, cancellationToken);
+            return await ReviewOwnAccessAsync(attributes, headers: null, cancellationToken);
         }
 
         var user = $"system:serviceaccount:{@namespace}:{name}";
         if (isImpersonated)
         {
-            return await AskOwnAsync(attributes, new() { ["Impersonate-User"] = [user] }, cancellationToken);
+            return await ReviewOwnAccessAsync(attributes, new() { ["Impersonate-User"] = [user] }, cancellationToken);
         }
 
         var review = new V1SubjectAccessReview
@@ -84,7 +84,7 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
         return (await client.AuthorizationV1.CreateSubjectAccessReviewAsync(review, cancellationToken: cancellationToken)).Status.Allowed;
     }
 
-    private async Task<bool> AskOwnAsync(
+    private async Task<bool> ReviewOwnAccessAsync(
         V1ResourceAttributes attributes,
         Dictionary<string, IReadOnlyList<string>>? headers,
         CancellationToken cancellationToken

@@ -149,7 +149,7 @@ internal static class CheckCommand
 
         if (server.Severity != CheckSeverity.Error)
         {
-            yield return await AskOperatorAsync(configuration, cancellationToken);
+            yield return await CheckOperatorAsync(configuration, cancellationToken);
         }
     }
 
@@ -176,10 +176,10 @@ internal static class CheckCommand
         }
     }
 
-    private static async Task<CheckResult> AskOperatorAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
+    private static async Task<CheckResult> CheckOperatorAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {
         const string Check = "operator";
-        using var running = RunningOperator.FromConfiguration(configuration);
+        using var running = OperatorClient.FromConfiguration(configuration);
         try
         {
             var status = await running.ReadAsync(cancellationToken);

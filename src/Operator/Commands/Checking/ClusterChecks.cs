@@ -21,7 +21,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
     {
         try
         {
-            return await ApiServerProbe.AskAsync(client, TimeProvider.System, cancellationToken) is { Length: > 0 } version
+            return await ApiServerProbe.QueryAsync(client, TimeProvider.System, cancellationToken) is { Length: > 0 } version
                 ? CheckResult.Ok(Server, $"{client.BaseUri} runs Kubernetes {version}")
                 : CheckResult.Warning(Server, $"cannot read the version from {client.BaseUri}", "Check the kubeconfig credentials");
         }
@@ -33,9 +33,9 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
 
     public async IAsyncEnumerable<CheckResult> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var running = RunningOperator.FromConfiguration(configuration);
+        using var running = OperatorClient.FromConfiguration(configuration);
         var home = (running.Lease.Namespace, running.Lease.Name);
-        foreach (var result in await new RightsCheck(new(client, account), configuration, home).RunAsync(cancellationToken))
+        foreach (var result in await new PermissionsCheck(new(client, account), configuration, home).RunAsync(cancellationToken))
         {
             yield return result;
         }
@@ -54,7 +54,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
             yield return await CheckNamespaceAsync(@namespace, @namespace == home.Namespace, cancellationToken);
         }
 
-        yield return await CheckDefinitionsAsync(cancellationToken);
+        yield return await CheckCrdsAsync(cancellationToken);
         yield return await new MemberCheck(client, configuration).RunAsync(cancellationToken);
     }
 
@@ -81,7 +81,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
     /// <summary>
     /// Checks that the CRDs are installed. The operator works without them, but <c>kubectl get</c> cannot show the clusters.
     /// </summary>
-    private async Task<CheckResult> CheckDefinitionsAsync(CancellationToken cancellationToken)
+    private async Task<CheckResult> CheckCrdsAsync(CancellationToken cancellationToken)
     {
         const string Check = "definitions";
         try

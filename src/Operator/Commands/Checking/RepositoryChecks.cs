@@ -47,7 +47,7 @@ internal static class RepositoryChecks
 
             if (repository.PullRequests is { } pulls && PullRequestValidation.Options(repository, pulls) is { } forge)
             {
-                yield return await AskForgeAsync(repository, forge, cancellationToken);
+                yield return await CheckForgeAsync(repository, forge, cancellationToken);
             }
         }
     }
@@ -145,7 +145,7 @@ internal static class RepositoryChecks
     /// Checks that the API token can list pull requests. Permission to comment is not checked, because the only way to test that permission
     /// is to post a comment.
     /// </summary>
-    private static async Task<CheckResult> AskForgeAsync(
+    private static async Task<CheckResult> CheckForgeAsync(
         RepositoryConfiguration repository,
         ForgeOptions options,
         CancellationToken cancellationToken

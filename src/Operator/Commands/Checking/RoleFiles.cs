@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Commands.Checking;
 /// <summary>An RBAC permission for one verb on one resource.</summary>
 /// <param name="Resource">The resource, including any subresource, such as <c>pods/eviction</c>.</param>
 /// <param name="Name">The name of the object, or null for any object.</param>
-internal sealed record Right(string Group, string Resource, string Verb, string? Name)
+internal sealed record RbacPermission(string Group, string Resource, string Verb, string? Name)
 {
     /// <summary>The namespace, or null for all namespaces.</summary>
     public string? Namespace { get; init; }
@@ -36,12 +36,12 @@ internal static class RoleFiles
         ];
 
     /// <summary>Returns the permissions that a file's ClusterRoles grant.</summary>
-    public static IEnumerable<Right> ReadClusterRoles(string file) =>
-        Read(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules).SelectMany(ListRights);
+    public static IEnumerable<RbacPermission> ReadClusterRoles(string file) =>
+        Read(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules).SelectMany(ListPermissions);
 
     /// <summary>Returns the permissions that a file's Roles grant.</summary>
-    public static IEnumerable<Right> ReadRoles(string file) =>
-        Read(file).OfType<V1Role>().SelectMany(role => role.Rules).SelectMany(ListRights);
+    public static IEnumerable<RbacPermission> ReadRoles(string file) =>
+        Read(file).OfType<V1Role>().SelectMany(role => role.Rules).SelectMany(ListPermissions);
 
     /// <summary>Returns the name of the file's first ClusterRole.</summary>
     public static string ReadName(string file) => Read(file).OfType<V1ClusterRole>().First().Metadata.Name;
@@ -52,10 +52,10 @@ internal static class RoleFiles
         return KubernetesYaml.LoadAllFromString(reader.ReadToEnd());
     }
 
-    private static IEnumerable<Right> ListRights(V1PolicyRule rule) =>
+    private static IEnumerable<RbacPermission> ListPermissions(V1PolicyRule rule) =>
         from @group in rule.ApiGroups
         from resource in rule.Resources
         from verb in rule.Verbs
         from name in (rule.ResourceNames ?? []).DefaultIfEmpty()
-        select new Right(@group, resource, verb, name);
+        select new RbacPermission(@group, resource, verb, name);
 }

@@ -31,7 +31,7 @@ internal sealed class TeamAccountCheck(
     {
         try
         {
-            var impersonate = new Right("", "serviceaccounts", "impersonate", _name) { Namespace = _home };
+            var impersonate = new RbacPermission("", "serviceaccounts", "impersonate", _name) { Namespace = _home };
             var mayImpersonate = (await _operator.FindDeniedAsync([impersonate], cancellationToken)).Count == 0;
             var namespaces = await ListNamespacesAsync(cancellationToken);
             var results = await FindMissingAsync(namespaces, cancellationToken);
@@ -46,7 +46,7 @@ internal sealed class TeamAccountCheck(
                 return results;
             }
 
-            results.AddRange(await CheckRightsAsync(namespaces, cancellationToken));
+            results.AddRange(await CheckPermissionsAsync(namespaces, cancellationToken));
             if (results.Count == 0)
             {
                 results.Add(AllIsGiven(namespaces));
@@ -137,7 +137,7 @@ internal sealed class TeamAccountCheck(
             "Add the team's namespaces to allow.namespaces, or create the namespaces and rerun as a user who can list them"
         );
 
-    private async Task<IReadOnlyList<CheckResult>> CheckRightsAsync(List<string> namespaces, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<CheckResult>> CheckPermissionsAsync(List<string> namespaces, CancellationToken cancellationToken)
     {
         if (namespaces.Count == 0)
         {
@@ -153,14 +153,14 @@ internal sealed class TeamAccountCheck(
                 )
             )
             from right in RoleFiles.ReadClusterRoles(file).Where(IsUsedByClusters)
-            select (File: file, Right: right with { Namespace = space })
+            select (File: file, RbacPermission: right with { Namespace = space })
         ).ToList();
-        var denied = await _team.FindDeniedAsync(asked.Select(one => one.Right), cancellationToken);
+        var denied = await _team.FindDeniedAsync(asked.Select(one => one.RbacPermission), cancellationToken);
         return
         [
             .. asked
-                .Where(one => denied.Contains(one.Right))
-                .GroupBy(one => (one.Right.Namespace, one.File), one => one.Right)
+                .Where(one => denied.Contains(one.RbacPermission))
+                .GroupBy(one => (one.RbacPermission.Namespace, one.File), one => one.RbacPermission)
                 .Select(group => Report(group.Key.Namespace!, group.Key.File, group)),
         ];
     }
@@ -169,7 +169,7 @@ internal sealed class TeamAccountCheck(
     /// Reports missing permissions. A permission that only one workload type needs, such as Prometheus, produces only a warning, because
     /// the team might not use that workload type.
     /// </summary>
-    private CheckResult Report(string space, string file, IEnumerable<Right> denied)
+    private CheckResult Report(string space, string file, IEnumerable<RbacPermission> denied)
     {
         var role = RoleFiles.ReadName(file);
         var rights = denied.GroupBy(right => right.FullResource).Select(same => AccessReviews.Format(same, same.Key));
@@ -186,7 +186,7 @@ internal sealed class TeamAccountCheck(
     /// Returns whether the team's account needs a permission. The operator uses its own account for watches and for writing Events, custom
     /// resources and statuses.
     /// </summary>
-    private static bool IsUsedByClusters(Right right) =>
+    private static bool IsUsedByClusters(RbacPermission right) =>
         right switch
         {
             { Resource: "events" } => right.Verb == "list",

@@ -18,7 +18,7 @@ internal static class ColoredText
     }
 
     /// <summary>Colors the first line of a drift report, which states whether the cluster has drifted.</summary>
-    public static string OfDrift(string text, bool differs, TerminalColors colors)
+    public static string ColorDrift(string text, bool differs, TerminalColors colors)
     {
         var end = text.IndexOf('\n', StringComparison.Ordinal);
         return colors.Write(text[..end], differs ? TextColor.Yellow : TextColor.Green) + text[end..];

@@ -29,5 +29,5 @@ internal static class StateColor
             _ => TextColor.Yellow,
         };
 
-    public static TextColor OfHealth(bool isHealthy) => isHealthy ? TextColor.Green : TextColor.Red;
+    public static TextColor FromHealth(bool isHealthy) => isHealthy ? TextColor.Green : TextColor.Red;
 }

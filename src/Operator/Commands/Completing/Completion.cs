@@ -15,7 +15,7 @@ internal static class Completion
     public const string Command = "__complete";
 
     /// <summary>The timeout for fetching cluster names. It is short because the user is waiting at the prompt.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2);
 
     public static async Task<int> WriteAsync(
         RootCommand root,
@@ -75,7 +75,7 @@ internal static class Completion
         return command.Arguments.ElementAtOrDefault(position) switch
         {
             null => [],
-            { Name: ClusterArgument.Name } => (await AskAsync(given, cancellationToken)).Clusters,
+            { Name: ClusterArgument.Name } => (await QueryAsync(given, cancellationToken)).Clusters,
             { Name: ReconcileCommand.Target } => await TargetsAsync(given, cancellationToken),
             var argument => Values(argument),
         };
@@ -90,7 +90,7 @@ internal static class Completion
 
     private static async Task<IEnumerable<string>> TargetsAsync(string[] given, CancellationToken cancellationToken)
     {
-        var (clusters, repositories) = await AskAsync(given, cancellationToken);
+        var (clusters, repositories) = await QueryAsync(given, cancellationToken);
         return repositories.Concat(clusters);
     }
 
@@ -98,7 +98,7 @@ internal static class Completion
     /// Returns the cluster and repository names from the running operator. Returns empty lists on an error or timeout, because shell
     /// completion cannot display errors.
     /// </summary>
-    private static async Task<(IEnumerable<string> Clusters, IEnumerable<string> Repositories)> AskAsync(
+    private static async Task<(IEnumerable<string> Clusters, IEnumerable<string> Repositories)> QueryAsync(
         string[] given,
         CancellationToken cancellationToken
     )
@@ -107,7 +107,7 @@ internal static class Completion
         var command = new Command("operator") { TreatUnmatchedTokensAsErrors = false };
         options.AddTo(command);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(ResponseTimeout);
         try
         {
             using var running = options.Find(command.Parse(given));

@@ -34,7 +34,7 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
             where owner is not null && defined.Contains((entry.Cluster.ToString(), owner))
             // Skip the cluster if its owner is another entry for this Git repository. The same commit may remove the owner's manifest.
             where !place.Repositories.Any(repository => repository.Name == owner)
-            select RepositoryRules.OfAnother(entry.Document, ClusterOwners.BelongsTo(entry.Cluster, owner)),
+            select RepositoryRules.CreateOwnershipConflict(entry.Document, ClusterOwners.BelongsTo(entry.Cluster, owner)),
         ];
     }
 
@@ -67,7 +67,7 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
     private static bool IsDefined(ClusterReportDto cluster) =>
         cluster.Phase != nameof(ClusterPhase.Orphaned) && cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id;
 
-    private bool IsOwn(FolderPlace? place, SourcedDocument entry) =>
+    private bool IsOwn(FolderLocation? place, SourcedDocument entry) =>
         place is { IsGuessed: false } && place.FindRepository(entry.Document.Entry.Path)?.Name == FindOwner(entry.Cluster);
 
     private string? FindOwner(ClusterKey cluster) =>

@@ -23,7 +23,7 @@ internal sealed record FolderDocuments(
     );
 
     /// <summary>The folder's location in a configured repository, or null if the folder is not in a configured repository.</summary>
-    public FolderPlace? Place { get; init; }
+    public FolderLocation? Place { get; init; }
 
     /// <summary>The files that the operator would read.</summary>
     public ImmutableArray<SourceFile> Files { get; init; } = [];
@@ -44,12 +44,12 @@ internal sealed record FolderDocuments(
             .Union(configuration.Kinds)
             .ToImmutableArray();
         var defined = folder.Read(configuration, place: null).Interpret(new(kinds)).Documents;
-        var place = FolderPlace.Find(folder.Path, configuration.Repositories, defined, known);
+        var place = FolderLocation.Find(folder.Path, configuration.Repositories, defined, known);
         if (place is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
         {
             // Retry without Kustomize. A build can rename clusters, so its names may not match clusters that were created from plain files.
             var plain = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain).Read().Interpret(new(kinds)).Documents;
-            place = FolderPlace.Find(folder.Path, configuration.Repositories, plain, known);
+            place = FolderLocation.Find(folder.Path, configuration.Repositories, plain, known);
         }
 
         var (followed, outside) = Divide(folder.Read(configuration, place), place, kinds);
@@ -72,7 +72,7 @@ internal sealed record FolderDocuments(
     /// <param name="place">The folder's location in the repository. If the location is unknown (null), no file is filtered out.</param>
     public static (LocalDocuments Followed, ImmutableArray<Finding> Outside) Divide(
         LocalDocuments read,
-        FolderPlace? place,
+        FolderLocation? place,
         ImmutableArray<DocumentKind> kinds
     )
     {
@@ -102,7 +102,7 @@ internal sealed record FolderDocuments(
         );
     }
 
-    private static IEnumerable<ClusterKey> FindGone(FolderPlace place, DesiredState state, IEnumerable<ClusterReportDto> known) =>
+    private static IEnumerable<ClusterKey> FindGone(FolderLocation place, DesiredState state, IEnumerable<ClusterReportDto> known) =>
         from cluster in known
         where cluster.Revision is not null && cluster.Phase != nameof(ClusterPhase.Orphaned) && place.Has(cluster)
         let key = ClusterKey.TryParse(cluster.Cluster, out var parsed) ? parsed : (ClusterKey?)null

@@ -17,7 +17,7 @@ namespace GitOpsOperator.Operator.Commands;
 internal static class FolderPlan
 {
     /// <summary>Plans each manifest in a folder, using the settings of the operator that manages its cluster.</summary>
-    public static async Task<ClusterAnswers> RunAsync(
+    public static async Task<ClusterResults> RunAsync(
         PlanningOptions options,
         ParseResult parsed,
         ImmutableArray<IDomainModule> modules,
@@ -27,7 +27,7 @@ internal static class FolderPlan
     )
     {
         var path = local.Path;
-        var answers = new List<CommandAnswer>();
+        var answers = new List<CommandResponse>();
         var findings = new List<Finding>();
         var unknown = new List<string>();
         var notChecked = new List<string>();
@@ -38,7 +38,7 @@ internal static class FolderPlan
         {
             using var asked = running;
             var configuration = await options.ReadAsync(parsed, running, cancellationToken);
-            var statuses = await running.ReadIfAnsweredAsync(cancellationToken);
+            var statuses = await running.ReadIfAllRespondAsync(cancellationToken);
             var known = OperatorShards.ListClusters(statuses);
             AdoptPlainReadings(configuration, statuses);
             var folder = FolderDocuments.Interpret(local, configuration, known);
@@ -112,7 +112,7 @@ internal static class FolderPlan
         }
     }
 
-    private static CommandAnswer Unmanaged(ClusterKey cluster) =>
+    private static CommandResponse Unmanaged(ClusterKey cluster) =>
         new(PlanVerdict.Changes, UnmanagedText.Write(cluster), UnmanagedText.WriteMarkdown(cluster), PlanJson.WriteUnmanaged(cluster))
         {
             IsUnmanaged = true,

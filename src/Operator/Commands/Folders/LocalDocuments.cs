@@ -25,7 +25,7 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
     /// <param name="place">
     /// The folder's location in the repository. If the location is unknown (null), the repository that produces the fewest errors is used.
     /// </param>
-    public DesiredState Interpret(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration, FolderPlace? place)
+    public DesiredState Interpret(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration, FolderLocation? place)
     {
         if (place is null)
         {

@@ -33,7 +33,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     /// </summary>
     /// <param name="place">The folder's location, or null if the folder is not in a configured repository.</param>
     /// <exception cref="IOException">The path does not exist or cannot be read.</exception>
-    public LocalDocuments Read(OperatorConfiguration configuration, FolderPlace? place)
+    public LocalDocuments Read(OperatorConfiguration configuration, FolderLocation? place)
     {
         var followed =
             place is { IsGuessed: false } && Directory.Exists(path)

@@ -19,7 +19,7 @@ internal static class StaleCheckout
     public static IEnumerable<string> FindWarnings(
         string path,
         IEnumerable<SourceFile> files,
-        FolderPlace? place,
+        FolderLocation? place,
         IEnumerable<OperatorStatusDto> statuses
     )
     {

@@ -31,7 +31,7 @@ internal static class ExitRule
     public static ExitCode CodeFor(IEnumerable<Finding> findings) =>
         findings.Any(finding => finding.Severity == FindingSeverity.Error) ? ExitCode.Blocked : ExitCode.Success;
 
-    public static ExitCode CodeFor(CommandAnswer answer) =>
+    public static ExitCode CodeFor(CommandResponse answer) =>
         answer switch
         {
             { IsUnmanaged: true } => ExitCode.Unmanaged,

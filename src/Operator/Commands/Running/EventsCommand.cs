@@ -17,7 +17,7 @@ internal static class EventsCommand
         var cluster = new ClusterArgument("Defaults to all clusters");
         var output = new Option<string>("--output", "-o") { Description = "Output format: text, json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
-        var timeout = TimeoutOption.CreateForAnswer();
+        var timeout = TimeoutOption.CreateForQuery();
         var color = new ColorOption();
         var command = new OperatorCommand(
             "events",

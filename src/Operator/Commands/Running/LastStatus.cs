@@ -19,7 +19,7 @@ internal static class LastStatus
 {
     /// <summary>Prints a line for each selected cluster that has a custom resource, with the age of its status.</summary>
     public static async Task PrintAsync(
-        RunningOperator running,
+        OperatorClient running,
         ClusterSelection selection,
         TerminalColors colors,
         CancellationToken cancellationToken
@@ -81,7 +81,7 @@ internal static class LastStatus
     /// <summary>Lists the operator's custom resources of one kind. Returns an empty list if the CRD is not installed.</summary>
     /// <param name="namespace">The namespace to list, or null for all namespaces.</param>
     private static async Task<IList<CustomObject>> ListAsync(
-        RunningOperator running,
+        OperatorClient running,
         ProjectedKind kind,
         string? @namespace,
         CancellationToken cancellationToken

@@ -133,7 +133,7 @@ internal static class LogsCommand
 
     private static async Task<IReadOnlyList<V1Pod>> PodsOfAsync(IKubernetes client, ClusterKey cluster, CancellationToken cancellationToken)
     {
-        var named = await KubernetesQuestion.AskAsync(
+        var named = await KubernetesRequest.QueryAsync(
             $"list the pods for {cluster}",
             () =>
                 client.CoreV1.ListNamespacedPodAsync(

@@ -30,7 +30,7 @@ internal sealed class OperatorConnection(
     /// <summary>The URL of the active replica, or null if it has not been discovered yet.</summary>
     public Uri? Address { get; private set; }
 
-    /// <exception cref="UnansweredException">The operator does not respond. The message includes its last known state.</exception>
+    /// <exception cref="OperatorUnresponsiveException">The operator does not respond. The message includes its last known state.</exception>
     /// <exception cref="CommandException">The operator does not exist or requires a token.</exception>
     public async Task<T> SendAsync<T>(
         HttpMethod method,
@@ -59,7 +59,7 @@ internal sealed class OperatorConnection(
             var at = Address is null ? "" : $" at {Address}";
             var renewal = server is null ? lease().LastRenewal : "";
             Forget();
-            throw new UnansweredException($"The operator{at} does not respond: {why}{(renewal.Length == 0 ? "" : $".{renewal}")}");
+            throw new OperatorUnresponsiveException($"The operator{at} does not respond: {why}{(renewal.Length == 0 ? "" : $".{renewal}")}");
         }
     }
 

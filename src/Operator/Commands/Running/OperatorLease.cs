@@ -59,14 +59,14 @@ internal sealed class OperatorLease(
     }
 
     /// <summary>Returns the Lease and its holder identity.</summary>
-    /// <exception cref="UnansweredException">The Lease has no holder.</exception>
+    /// <exception cref="OperatorUnresponsiveException">The Lease has no holder.</exception>
     /// <exception cref="CommandException">The Lease does not exist, or the user lacks permission to read it.</exception>
     public async Task<(V1Lease Lease, string Holder)> ReadLeaseAndHolderAsync(CancellationToken cancellationToken)
     {
         var lease = await ReadAsync(cancellationToken);
         return lease.Spec?.HolderIdentity is { Length: > 0 } holder
             ? (lease, holder)
-            : throw new UnansweredException($"The operator {named} is not running: Lease {@namespace}/{Name} has no holder.{LastRenewal}");
+            : throw new OperatorUnresponsiveException($"The operator {named} is not running: Lease {@namespace}/{Name} has no holder.{LastRenewal}");
     }
 
     private string DescribeRenewal(V1LeaseSpec? lease)

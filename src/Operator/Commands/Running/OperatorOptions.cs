@@ -39,7 +39,7 @@ internal sealed class OperatorOptions
 
     public void AddTo(Command command)
     {
-        AddPlaceTo(command);
+        AddIdentityFlagsTo(command);
         command.Options.Add(_kubeconfig);
         command.Options.Add(_context);
     }
@@ -47,7 +47,7 @@ internal sealed class OperatorOptions
     /// <summary>
     /// Adds only the flags that identify the operator. Use this for commands that already have the kubeconfig and context flags.
     /// </summary>
-    public void AddPlaceTo(Command command)
+    public void AddIdentityFlagsTo(Command command)
     {
         command.Options.Add(_operator);
         command.Options.Add(_server);
@@ -71,7 +71,7 @@ internal sealed class OperatorOptions
     /// The kubeconfig from a configuration file. It applies only if no flag or environment variable sets a kubeconfig.
     /// </param>
     /// <param name="timeout">The timeout for each request, or null for the default.</param>
-    public RunningOperator Find(ParseResult parsed, string? id = null, string? kubeconfig = null, TimeSpan? timeout = null) =>
+    public OperatorClient Find(ParseResult parsed, string? id = null, string? kubeconfig = null, TimeSpan? timeout = null) =>
         new(
             id is null ? parsed.GetRequiredValue(_operator) : $"{Namespace}/{id}",
             parsed.GetValue(_server) ?? (EnvironmentSetting.Read(ServerVariable) is { } server ? new Uri(server) : null),

@@ -6,9 +6,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>A client for all shards of a running operator. An unsharded operator is treated as a single shard.</summary>
-internal sealed class OperatorShards(RunningOperator named) : IDisposable
+internal sealed class OperatorShards(OperatorClient named) : IDisposable
 {
-    private IReadOnlyList<(Shard Shard, RunningOperator Operator)>? _all;
+    private IReadOnlyList<(Shard Shard, OperatorClient Operator)>? _all;
 
     /// <summary>The operator's name as the user specified it, in the form <c>NAMESPACE/ID</c>.</summary>
     public string Name => named.Name;
@@ -27,9 +27,9 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
 
     /// <summary>Returns the status of each shard.</summary>
     /// <exception cref="CommandException">A shard does not respond. The message includes its last known state.</exception>
-    public async Task<IReadOnlyList<(RunningOperator Operator, OperatorStatusDto Status)>> ReadAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<(OperatorClient Operator, OperatorStatusDto Status)>> ReadAsync(CancellationToken cancellationToken)
     {
-        var known = new List<(RunningOperator, OperatorStatusDto)>();
+        var known = new List<(OperatorClient, OperatorStatusDto)>();
         foreach (var one in await FindAllAsync(cancellationToken))
         {
             known.Add((one, await one.ReadAsync(cancellationToken)));
@@ -40,13 +40,13 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
 
     /// <summary>Returns the operator's cluster reports on a best-effort basis. The list is empty if any shard does not respond.</summary>
     public async Task<IReadOnlyCollection<ClusterReportDto>> ReadClustersAsync(CancellationToken cancellationToken) =>
-        ListClusters(await ReadIfAnsweredAsync(cancellationToken));
+        ListClusters(await ReadIfAllRespondAsync(cancellationToken));
 
     public static IReadOnlyCollection<ClusterReportDto> ListClusters(IEnumerable<OperatorStatusDto> statuses) =>
         [.. statuses.SelectMany(status => status.Clusters ?? [])];
 
     /// <summary>Returns the status of each shard, or an empty list if any shard does not respond.</summary>
-    public async Task<IReadOnlyCollection<OperatorStatusDto>> ReadIfAnsweredAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyCollection<OperatorStatusDto>> ReadIfAllRespondAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -86,14 +86,14 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
 
     /// <summary>Returns the shard that manages a cluster.</summary>
     /// <exception cref="CommandException">The operator has never run, or the user lacks permission to read its Lease.</exception>
-    public async Task<RunningOperator> FindAsync(ClusterKey cluster, CancellationToken cancellationToken)
+    public async Task<OperatorClient> FindAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
         await FindAllAsync(cancellationToken);
         return _all!.First(one => one.Shard.Has(cluster)).Operator;
     }
 
     /// <exception cref="CommandException">The operator has never run, or the user lacks permission to read its Lease.</exception>
-    public async Task<IReadOnlyList<RunningOperator>> FindAllAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<OperatorClient>> FindAllAsync(CancellationToken cancellationToken)
     {
         _all ??= await named.FindShardsAsync(cancellationToken);
         return [.. _all.Select(one => one.Operator)];

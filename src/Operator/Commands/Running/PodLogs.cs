@@ -37,7 +37,7 @@ internal sealed class PodLogs(IKubernetes client, TextWriter output)
 
     private async Task WriteAsync(V1Pod pod, bool isOnly, CancellationToken cancellationToken)
     {
-        await using var stream = await KubernetesQuestion.AskAsync(
+        await using var stream = await KubernetesRequest.QueryAsync(
             $"read logs from pod {pod.Metadata.NamespaceProperty}/{pod.Metadata.Name}",
             () =>
                 client.CoreV1.ReadNamespacedPodLogAsync(

@@ -17,10 +17,10 @@ internal static class ReconcileCommand
     public const string Target = "target";
 
     /// <summary>How long to wait for the result. This exceeds the operator's own 30-second limit for a request.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(45);
 
     /// <summary>How long to wait for the operator to observe the clusters after it has polled Git.</summary>
-    private static readonly TimeSpan TimeToLook = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ObservationTimeout = TimeSpan.FromSeconds(10);
 
     public static Command Create()
     {
@@ -71,17 +71,17 @@ internal static class ReconcileCommand
     }
 
     /// <param name="target">The name of a repository or cluster, or null for all repositories.</param>
-    public static async Task<ExitCode> RunAsync(RunningOperator running, string? target, CancellationToken cancellationToken)
+    public static async Task<ExitCode> RunAsync(OperatorClient running, string? target, CancellationToken cancellationToken)
     {
         var status = await running.ReadAsync(cancellationToken);
         var map = running.ConfigMapOf(status);
         await ApiServerProbe.PrintApiAddressAsync(running.Client);
         var request = ReconcileRequest.At(TimeProvider.System.GetUtcNow(), target);
         await map.AnnotateAsync(ReconcileRequest.Annotation, request.Value, cancellationToken);
-        if (!await running.WaitAsync(now => (status = now).Operator?.Request?.Value == request.Value, Patience, cancellationToken))
+        if (!await running.WaitAsync(now => (status = now).Operator?.Request?.Value == request.Value, ResponseTimeout, cancellationToken))
         {
             await Console.Error.WriteLineAsync(
-                $"The request was saved in ConfigMap {map}, but the operator did not complete it within {Patience.TotalSeconds:0} s. "
+                $"The request was saved in ConfigMap {map}, but the operator did not complete it within {ResponseTimeout.TotalSeconds:0} s. "
                     + "The operator may be busy with an earlier request, or a newer request may have replaced yours"
             );
             return ExitCode.Progressing;
@@ -94,7 +94,7 @@ internal static class ReconcileCommand
         }
 
         var names = outcome.Repositories ?? [];
-        await running.WaitAsync(now => !ClustersOf(status = now, names).Exists(one => one.Pending == true), TimeToLook, cancellationToken);
+        await running.WaitAsync(now => !ClustersOf(status = now, names).Exists(one => one.Pending == true), ObservationTimeout, cancellationToken);
         return await PrintAsync(status, names, target, outcome);
     }
 

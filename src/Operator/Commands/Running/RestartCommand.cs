@@ -39,7 +39,7 @@ internal static class RestartCommand
         return command;
     }
 
-    private static async Task<ExitCode> RunAsync(RunningOperator running, ClusterKey cluster, CancellationToken cancellationToken)
+    private static async Task<ExitCode> RunAsync(OperatorClient running, ClusterKey cluster, CancellationToken cancellationToken)
     {
         var status = await running.ReadAsync(cancellationToken);
         var known =

@@ -28,7 +28,7 @@ internal static class StatusCommand
         output.AcceptOnlyFromAmong("text", "json", "yaml");
         var watch = new Option<bool>("--watch", "-w") { Description = "Keep watching and print a line for each change" };
         var warnings = new Option<bool>("--warnings") { Description = "Print each warning in full instead of a count" };
-        var timeout = TimeoutOption.CreateForAnswer();
+        var timeout = TimeoutOption.CreateForQuery();
         var color = new ColorOption();
         var command = new OperatorCommand(
             "status",
@@ -67,7 +67,7 @@ internal static class StatusCommand
                 {
                     status = await running.ReadTogetherAsync(cancellationToken);
                 }
-                catch (UnansweredException e)
+                catch (OperatorUnresponsiveException e)
                     when (e is not NoOperatorException && found.IsFoundByLease && parsed.GetValue(output) == "text")
                 {
                     await LastStatus.PrintAsync(found, named, colors, cancellationToken);
@@ -144,7 +144,7 @@ internal static class StatusCommand
                 status = await running.ReadTogetherAsync(cancellationToken);
                 isAnswered = true;
             }
-            catch (UnansweredException silent)
+            catch (OperatorUnresponsiveException silent)
             {
                 // The operator does not respond while another replica takes over, so keep watching.
                 await Console.Error.WriteAsync(isAnswered ? $"{silent.Message}\n" : "");

@@ -125,7 +125,7 @@ internal static class StatusText
                                         .. figures.Select(name =>
                                             member.Figures.FirstOrDefault(figure => figure.Name == name)?.Text ?? "-"
                                         ),
-                                        new(member.Detail, StateColor.OfHealth(member.Healthy)),
+                                        new(member.Detail, StateColor.FromHealth(member.Healthy)),
                                     ]
                             ),
                         ],

@@ -16,7 +16,7 @@ internal static class SuspendCommands
     /// How long to wait for the operator to acknowledge the request. The operator watches the ConfigMap and normally sees the annotation in
     /// less than a second.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
     public static Command Suspend()
     {
@@ -75,7 +75,7 @@ internal static class SuspendCommands
     {
         var all = await running.FindAllAsync(cancellationToken);
         await ApiServerProbe.PrintApiAddressAsync(all[0].Client);
-        var asking = all.Select(one => AskAsync(one, cancellationToken)).ToList();
+        var asking = all.Select(one => QueryAsync(one, cancellationToken)).ToList();
 
         // Only the resume command must know the previous state first. The suspend command must not wait for an unresponsive shard.
         if (reason is null)
@@ -123,7 +123,7 @@ internal static class SuspendCommands
     }
 
     private static async Task<(ExitCode Code, string Text)> SetAsync(
-        RunningOperator running,
+        OperatorClient running,
         Task<(OperatorStatusDto? Status, string? Unanswered)> asking,
         string? reason,
         CancellationToken cancellationToken
@@ -158,13 +158,13 @@ internal static class SuspendCommands
     /// <summary>
     /// Waits for the operator to acknowledge the request. Returns null on success, and otherwise the reason for the failure.
     /// </summary>
-    private static async Task<string?> WaitAsync(RunningOperator running, string? expected, CancellationToken cancellationToken)
+    private static async Task<string?> WaitAsync(OperatorClient running, string? expected, CancellationToken cancellationToken)
     {
         try
         {
-            return await running.WaitAsync(status => status.Operator?.Stopped == expected, Patience, cancellationToken)
+            return await running.WaitAsync(status => status.Operator?.Stopped == expected, ResponseTimeout, cancellationToken)
                 ? null
-                : $"The operator did not acknowledge the request within {Patience.TotalSeconds:0} s";
+                : $"The operator did not acknowledge the request within {ResponseTimeout.TotalSeconds:0} s";
         }
         catch (CommandException silent)
         {
@@ -176,8 +176,8 @@ internal static class SuspendCommands
     /// Returns the operator's status or an error message. The error is not thrown, because users must be able to suspend an unresponsive
     /// operator.
     /// </summary>
-    private static async Task<(OperatorStatusDto? Status, string? Unanswered)> AskAsync(
-        RunningOperator running,
+    private static async Task<(OperatorStatusDto? Status, string? Unanswered)> QueryAsync(
+        OperatorClient running,
         CancellationToken cancellationToken
     )
     {

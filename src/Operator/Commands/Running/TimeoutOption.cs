@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 internal static class TimeoutOption
 {
     /// <summary>Creates the option for a command that only queries the operator.</summary>
-    public static Option<TimeSpan> CreateForAnswer() => Create(KubernetesAccess.Timeout, "How long to wait for a response");
+    public static Option<TimeSpan> CreateForQuery() => Create(KubernetesAccess.Timeout, "How long to wait for a response");
 
     public static Option<TimeSpan> Create(TimeSpan otherwise, string meaning = "How long to wait") =>
         new("--timeout")

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 internal static class WaitCommand
 {
     /// <summary>How long to wait for the first response from an operator that may still be starting.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
 
     public static Command Create()
     {
@@ -69,7 +69,7 @@ internal static class WaitCommand
     }
 
     private static async Task<ExitCode> RunAsync(
-        RunningOperator running,
+        OperatorClient running,
         ClusterSelection cluster,
         string? revision,
         TimeSpan timeout,
@@ -93,10 +93,10 @@ internal static class WaitCommand
                 await running.WaitAsync(Judge, left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken, revision);
             }
         }
-        catch (UnansweredException silent) when (lastAnswer is { } last)
+        catch (OperatorUnresponsiveException silent) when (lastAnswer is { } last)
         {
             var age = AgeText.Format(TimeProvider.System.GetElapsedTime(last.At));
-            throw new UnansweredException(
+            throw new OperatorUnresponsiveException(
                 $"{silent.Message.TrimEnd('.')}. Last reported status ({age} ago): {MarkdownText.Printable(last.Text)}"
             );
         }
@@ -172,7 +172,7 @@ internal static class WaitCommand
                     Note(status);
                     return revision is not null || WaitProgress.IsCertain(status, cluster.Cluster!.Value);
                 },
-                timeout < Patience ? timeout : Patience,
+                timeout < ResponseTimeout ? timeout : ResponseTimeout,
                 cancellationToken,
                 revision,
                 () => line.Show(WaitProgress.Unanswered.Text)

@@ -127,7 +127,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
 
         if (report.Phase == ClusterPhase.Converged)
         {
-            return new(true, ExitCode.Success, text + FaultOf(report));
+            return new(true, ExitCode.Success, text + DescribeDegradation(report));
         }
 
         var needsCommit = report.Blocker is { } blocker && (blocker.NeedsApproval() || EndedByCommit.Contains(blocker.Kind));
@@ -142,7 +142,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     }
 
     /// <summary>Returns a message suffix if a converged cluster is degraded, for example because a replica is unavailable.</summary>
-    private static string FaultOf(ClusterReport report) =>
+    private static string DescribeDegradation(ClusterReport report) =>
         report.Conditions.FirstOrDefault(condition => condition is { Type: "Degraded", Status: true }) is { Message: var fault }
             ? $"; {fault}"
             : "";

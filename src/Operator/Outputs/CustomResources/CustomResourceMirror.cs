@@ -25,7 +25,7 @@ internal sealed partial class CustomResourceMirror
     private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(10);
 
     private readonly ProjectedKind _kind;
-    private readonly HandMadeObjects _handMade;
+    private readonly UserCreatedObjects _handMade;
     private readonly OwnerId _owner;
     private readonly OperatorState _state;
     private readonly Action<ClusterEvent> _notify;
@@ -48,7 +48,7 @@ internal sealed partial class CustomResourceMirror
         IKubernetes client,
         KubernetesCache cache,
         ProjectedKind kind,
-        HandMadeObjects handMade,
+        UserCreatedObjects handMade,
         OperatorState state,
         Action<ClusterEvent> notify,
         TimeProvider time,
@@ -213,7 +213,7 @@ internal sealed partial class CustomResourceMirror
         {
             _unmanaged.Remove(cluster);
         }
-        else if (HandMadeObjects.IsHandMade(live, _owner))
+        else if (UserCreatedObjects.IsHandMade(live, _owner))
         {
             await RejectAsync(cluster, live, cancellationToken);
         }

@@ -25,8 +25,8 @@ internal sealed class MirroredObject(
 )
 {
     private readonly DriftLedger _ledger = new(new(), time);
-    private Asked? _spec;
-    private Asked? _status;
+    private AppliedValue? _spec;
+    private AppliedValue? _status;
 
     /// <summary>
     /// The cluster report that was last written to the custom resource, and a copy of the resource from before that write.
@@ -104,7 +104,7 @@ internal sealed class MirroredObject(
 
         // If a user created the resource before the manifest existed in Git, the operator adopts the resource. Its differences from Git are
         // not reported as manual edits.
-        var isHandMade = live is not null && HandMadeObjects.IsHandMade(live, owner);
+        var isHandMade = live is not null && UserCreatedObjects.IsHandMade(live, owner);
         var ours = isHandMade ? null : live;
         var facts = ours is null ? [] : _ledger.Take(CustomResourceRenderer.HandEdits(desired, ours, _spec?.AsKept));
         if (ours is not null && _spec is null && SameMetadata(desired, ours) && JsonNode.DeepEquals(desired.Spec, ours.Spec))
@@ -175,5 +175,5 @@ internal sealed class MirroredObject(
     /// The value that the operator applied and the value that the API server stored. The values differ if an outdated CRD causes the API
     /// server to drop fields.
     /// </summary>
-    private sealed record Asked(string Desired, JsonObject? AsKept);
+    private sealed record AppliedValue(string Desired, JsonObject? AsKept);
 }

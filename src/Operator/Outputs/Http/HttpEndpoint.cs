@@ -21,7 +21,7 @@ internal sealed class HttpEndpoint(
     OperatorState state,
     IEnumerable<IClusterDomain> domains,
     KubernetesCache cache,
-    IEnumerable<IFurtherRoutes> others,
+    IEnumerable<IAdditionalRoutes> others,
     ILogger<ViewerFilter> logger,
     TimeProvider time
 ) : IHostedService, IAsyncDisposable

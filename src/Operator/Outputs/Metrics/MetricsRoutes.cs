@@ -30,12 +30,12 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int>
     public void Map(WebApplication web)
     {
         _current = Create(web, AtFirst);
-        web.MapGet("/metrics", context => AnswerAsync(web, context));
+        web.MapGet("/metrics", context => HandleRequestAsync(web, context));
     }
 
     public void Dispose() => _current?.Provider.Dispose();
 
-    private async Task AnswerAsync(IApplicationBuilder web, HttpContext context)
+    private async Task HandleRequestAsync(IApplicationBuilder web, HttpContext context)
     {
         var exporter = Enter(web);
         try

@@ -90,9 +90,9 @@ public sealed record OverviewFilter(string Text, ClusterPhase? Phase)
         (Phase is null || cluster.Report.Phase == Phase)
         && Array.TrueForAll(
             Text.Split(' ', StringSplitOptions.RemoveEmptyEntries),
-            word => Words(cluster.Report).Append(cluster.Repository).Any(said => said.Contains(word, StringComparison.OrdinalIgnoreCase))
+            word => GetSearchTexts(cluster.Report).Append(cluster.Repository).Any(said => said.Contains(word, StringComparison.OrdinalIgnoreCase))
         );
 
-    private static IEnumerable<string> Words(ClusterReport report) =>
+    private static IEnumerable<string> GetSearchTexts(ClusterReport report) =>
         [$"{report.Cluster}", $"{report.Phase}", report.Summary, report.Desired, report.Doing, report.Path ?? ""];
 }

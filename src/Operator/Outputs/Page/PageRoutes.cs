@@ -48,7 +48,7 @@ internal sealed class PageRoutes(
     private readonly FigureHistory _figures = new();
     private readonly LeaderClient _leader = new(time);
     private readonly ReportRoutes _reports = new(operatorId, Version, configMap, state, time);
-    private readonly AnswerRoutes _answers = new(state, domains, settings);
+    private readonly CommandRoutes _answers = new(state, domains, settings);
     private ITimer? _sampling;
 
     public static void Add(IServiceCollection services) => services.AddScoped<HtmlRenderer>();
@@ -59,7 +59,7 @@ internal sealed class PageRoutes(
         var pages = routes.MapGroup("").AddEndpointFilter(HardenAsync);
         pages.MapGet(PageLinks.Style, () => Results.Bytes(Style.Value, "text/css; charset=utf-8"));
         pages.MapGet(PageLinks.Script, () => Results.Bytes(Script.Value, "text/javascript; charset=utf-8"));
-        var known = pages.MapGroup("").AddEndpointFilter(viewers).AddEndpointFilter(AskLeaderAsync);
+        var known = pages.MapGroup("").AddEndpointFilter(viewers).AddEndpointFilter(ForwardToLeaderAsync);
         _reports.Map(known);
         _answers.Map(known);
         known.MapGet(
@@ -141,10 +141,10 @@ internal sealed class PageRoutes(
         });
 
     /// <summary>Forwards the request if this replica is a standby, because only the active replica has the current state.</summary>
-    private async ValueTask<object?> AskLeaderAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
+    private async ValueTask<object?> ForwardToLeaderAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
     {
         var context = invocation.HttpContext;
-        if (state.Leadership.HolderPage is { } leader && !LeaderClient.IsOfReplica(context.Request))
+        if (state.Leadership.HolderPage is { } leader && !LeaderClient.IsForwardedByReplica(context.Request))
         {
             using var question = new HttpRequestMessage(
                 HttpMethod.Get,
@@ -155,7 +155,7 @@ internal sealed class PageRoutes(
                 question.Headers.TryAddWithoutValidation("Authorization", token);
             }
 
-            switch (await _leader.AskAsync(question, context.RequestAborted))
+            switch (await _leader.QueryAsync(question, context.RequestAborted))
             {
                 case (HttpStatusCode.OK, var page, var type):
                     return Results.Bytes(page, type);

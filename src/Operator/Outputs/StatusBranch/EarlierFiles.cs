@@ -13,7 +13,7 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
     public static readonly EarlierFiles None = new(ImmutableDictionary<string, string>.Empty);
 
     /// <summary>The base path of each cluster's files, as returned by <see cref="StatusFiles.FileOf"/>.</summary>
-    private readonly SortedDictionary<ClusterKey, string> _places = PlacesIn(files);
+    private readonly SortedDictionary<ClusterKey, string> _places = FindStatusPaths(files);
 
     private readonly string[] _statusRows = RowsOf(files, StatusFiles.SummaryPath);
     private readonly string[] _driftRows = RowsOf(files, "drift/README.md");
@@ -32,7 +32,7 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
         string[] paths =
         [
             $"status/{place}.yaml",
-            PartFiles.PathOf(place),
+            SelectedResourceFiles.PathOf(place),
             DriftFiles.PathOf(place, "yaml"),
             DriftFiles.PathOf(place, "md"),
         ];
@@ -45,7 +45,7 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
         );
     }
 
-    private static SortedDictionary<ClusterKey, string> PlacesIn(IReadOnlyDictionary<string, string> files)
+    private static SortedDictionary<ClusterKey, string> FindStatusPaths(IReadOnlyDictionary<string, string> files)
     {
         var places = new SortedDictionary<ClusterKey, string>();
         foreach (var (path, content) in files)

@@ -20,7 +20,7 @@ internal sealed record RenderedCluster(
         new(
             report,
             file,
-            StatusFiles.Render(report, file).AddRange(PartFiles.Render(report, file)).AddRange(DriftFiles.Render(report, file)),
+            StatusFiles.Render(report, file).AddRange(SelectedResourceFiles.Render(report, file)).AddRange(DriftFiles.Render(report, file)),
             StatusFiles.Row(report, file),
             DriftFiles.Row(report, file)
         );

@@ -15,7 +15,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, Func<ICredentialStore, ICon
 #pragma warning restore CA1001
 {
     /// <summary>The lifetime of the JWT. GitHub allows at most ten minutes, and one minute is reserved for clock skew.</summary>
-    private static readonly TimeSpan StatementLife = TimeSpan.FromMinutes(9);
+    private static readonly TimeSpan JwtLifetime = TimeSpan.FromMinutes(9);
 
     private static readonly TimeSpan ClockDifference = TimeSpan.FromMinutes(1);
 
@@ -53,7 +53,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, Func<ICredentialStore, ICon
         }
     }
 
-    private async Task<IConnection> StatedAsync() => connect(new Statement(await StateAsync()));
+    private async Task<IConnection> StatedAsync() => connect(new JwtCredentialStore(await StateAsync()));
 
     /// <summary>Creates a JSON Web Token (RFC 7519) that identifies the App, signed with RS256.</summary>
     private async Task<string> StateAsync()
@@ -63,7 +63,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, Func<ICredentialStore, ICon
         var claims = string.Create(
             CultureInfo.InvariantCulture,
             $$"""{"iat":{{(now - ClockDifference).ToUnixTimeSeconds()}},"exp":"""
-                + $$"""{{(now + StatementLife - ClockDifference).ToUnixTimeSeconds()}},"iss":"{{app.Id}}"}"""
+                + $$"""{{(now + JwtLifetime - ClockDifference).ToUnixTimeSeconds()}},"iss":"{{app.Id}}"}"""
         );
         var stated = $"{Encode("""{"alg":"RS256","typ":"JWT"}""")}.{Encode(claims)}";
         try
@@ -84,7 +84,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, Func<ICredentialStore, ICon
 
     private static string Encode(string text) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));
 
-    private sealed class Statement(string text) : ICredentialStore
+    private sealed class JwtCredentialStore(string text) : ICredentialStore
     {
         public Task<Credentials> GetCredentials() => Task.FromResult(new Credentials(text, AuthenticationType.Bearer));
     }

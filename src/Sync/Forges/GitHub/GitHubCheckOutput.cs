@@ -27,14 +27,14 @@ internal static class GitHubCheckOutput
                     finding.Location.Line,
                     finding.Location.Line,
                     finding.Severity == FindingSeverity.Error ? CheckAnnotationLevel.Failure : CheckAnnotationLevel.Warning,
-                    $"{Shown.Shorten($"{(finding.Field.Length > 0 ? $"{finding.Field}: " : "")}{finding.Message}", MaxMessageLength)} "
+                    $"{DisplayText.Shorten($"{(finding.Field.Length > 0 ? $"{finding.Field}: " : "")}{finding.Message}", MaxMessageLength)} "
                         + $"[{finding.Rule}]"
                 )),
         ];
 
     /// <param name="lines">The annotations to send in this request.</param>
     public static NewCheckRunOutput Create(CommitStatus status, ImmutableArray<NewCheckRunAnnotation> lines) =>
-        new(Shown.Shorten(status.DescriptionWithin(MaxTitleLength), MaxTitleLength), Summary(status)) { Annotations = lines };
+        new(DisplayText.Shorten(status.DescriptionWithin(MaxTitleLength), MaxTitleLength), Summary(status)) { Annotations = lines };
 
     private static string Summary(CommitStatus status)
     {

@@ -12,7 +12,7 @@ internal sealed class GitLabForge : IForge
     /// </summary>
     private const int MaxNotePages = 20;
 
-    private static readonly ForgeApiConventions Manners = new(
+    private static readonly ForgeApiConventions ApiConventions = new(
         "GitLab",
         "PRIVATE-TOKEN",
         "",
@@ -29,7 +29,7 @@ internal sealed class GitLabForge : IForge
     /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public GitLabForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
     {
-        _api = new(options, Manners, time, network);
+        _api = new(options, ApiConventions, time, network);
         _statuses = new(_api, time);
         _path = options.Repository;
         _login = options.Login.Length > 0 ? options.Login : null;
@@ -68,12 +68,12 @@ internal sealed class GitLabForge : IForge
 
     public async Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken)
     {
-        _login ??= (await _api.AskAsync<GitLabUser>(HttpMethod.Get, "user", null, cancellationToken)).Username;
+        _login ??= (await _api.SendRequestAsync<GitLabUser>(HttpMethod.Get, "user", null, cancellationToken)).Username;
         var path = await NotesAsync(number, cancellationToken);
         string? query = $"sort=asc&order_by=created_at&per_page={PageSize}";
         for (var page = 0; query is not null && page < MaxNotePages; page++)
         {
-            var answer = await _api.AskAsync(HttpMethod.Get, $"{path}?{query}", null, cancellationToken);
+            var answer = await _api.SendRequestAsync(HttpMethod.Get, $"{path}?{query}", null, cancellationToken);
             if (_api.Read<List<GitLabNote>>(answer).Find(IsOurs) is { } ours)
             {
                 return Comment(number, ours);
@@ -93,7 +93,7 @@ internal sealed class GitLabForge : IForge
 
     public async Task<ForgeComment> CommentAsync(int number, string body, CancellationToken cancellationToken)
     {
-        var answer = await _api.AskAsync(
+        var answer = await _api.SendRequestAsync(
             HttpMethod.Post,
             await NotesAsync(number, cancellationToken),
             new { body = QuickActions.Disarm(body) },
@@ -115,7 +115,7 @@ internal sealed class GitLabForge : IForge
 
     public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken)
     {
-        var answer = await _api.AskAsync(
+        var answer = await _api.SendRequestAsync(
             HttpMethod.Put,
             $"{await NotesAsync(number, cancellationToken)}/{comment}",
             new { body = QuickActions.Disarm(body) },
@@ -130,7 +130,7 @@ internal sealed class GitLabForge : IForge
         await _statuses.SetAsync((await ProjectAsync(cancellationToken)).Id, pull, status, cancellationToken);
 
     /// <summary>Throws if a 403 response was caused by a locked discussion. GitLab's response does not state this cause.</summary>
-    private async Task<ForgeAnswer> JudgeAsync(int number, ForgeAnswer answer, CancellationToken cancellationToken)
+    private async Task<ForgeResponse> JudgeAsync(int number, ForgeResponse answer, CancellationToken cancellationToken)
     {
         if (answer.Status == System.Net.HttpStatusCode.Forbidden && await FindAsync(number, cancellationToken) is { IsLocked: true })
         {
@@ -154,7 +154,7 @@ internal sealed class GitLabForge : IForge
     private async Task<(List<GitLabMergeRequest> Rows, string? Next)> RowsAsync(string query, CancellationToken cancellationToken)
     {
         var project = await ProjectAsync(cancellationToken);
-        var answer = await _api.AskAsync(HttpMethod.Get, $"projects/{project.Id}/merge_requests?{query}", null, cancellationToken);
+        var answer = await _api.SendRequestAsync(HttpMethod.Get, $"projects/{project.Id}/merge_requests?{query}", null, cancellationToken);
         return (_api.Read<List<GitLabMergeRequest>>(answer), answer.NextQuery);
     }
 
@@ -169,5 +169,5 @@ internal sealed class GitLabForge : IForge
     /// moved. Unlike the project path, the ID contains no escaped slashes, which some proxies decode.
     /// </summary>
     private async Task<GitLabProject> ProjectAsync(CancellationToken cancellationToken) =>
-        _project ??= await _api.AskAsync<GitLabProject>(HttpMethod.Get, $"projects/{Uri.EscapeDataString(_path)}", null, cancellationToken);
+        _project ??= await _api.SendRequestAsync<GitLabProject>(HttpMethod.Get, $"projects/{Uri.EscapeDataString(_path)}", null, cancellationToken);
 }

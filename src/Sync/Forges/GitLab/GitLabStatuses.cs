@@ -39,7 +39,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
 
         var state = StateOf(status.State);
         var description = status.DescriptionWithin(MaxDescriptionLength);
-        if (await IsSaidAsync(source, pull.Head, status.Context, state, description, cancellationToken) is not { } isSaid)
+        if (await IsAlreadySetAsync(source, pull.Head, status.Context, state, description, cancellationToken) is not { } isSaid)
         {
             return false;
         }
@@ -49,7 +49,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return true;
         }
 
-        var pipeline = (await api.AskAsync<List<GitLabPipeline>>(HttpMethod.Get, $"{requestPath}/pipelines", null, cancellationToken))
+        var pipeline = (await api.SendRequestAsync<List<GitLabPipeline>>(HttpMethod.Get, $"{requestPath}/pipelines", null, cancellationToken))
             .Where(pipeline => pipeline.Sha == pull.Head && (pipeline.ProjectId ?? source) == source)
             .MaxBy(pipeline => pipeline.Id);
         var answer = await PostAsync(pipeline?.Id, pipeline?.Ref);
@@ -67,7 +67,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             _ => throw api.Error(answer),
         };
 
-        async Task<ForgeAnswer> PostAsync(long? pipelineId, string? reference)
+        async Task<ForgeResponse> PostAsync(long? pipelineId, string? reference)
         {
             var body = new
             {
@@ -80,7 +80,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             };
             for (var attempt = 1; ; attempt++)
             {
-                var answer = await api.AskAsync(HttpMethod.Post, $"projects/{source}/statuses/{pull.Head}", body, cancellationToken);
+                var answer = await api.SendRequestAsync(HttpMethod.Post, $"projects/{source}/statuses/{pull.Head}", body, cancellationToken);
                 if (answer.Status != HttpStatusCode.Conflict || attempt == MaxTries)
                 {
                     return answer;
@@ -92,7 +92,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
     }
 
     /// <summary>Returns whether the commit already has this status, or null if the token cannot access the project.</summary>
-    private async Task<bool?> IsSaidAsync(
+    private async Task<bool?> IsAlreadySetAsync(
         long project,
         string commit,
         string name,
@@ -102,7 +102,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
     )
     {
         var path = $"projects/{project}/repository/commits/{commit}/statuses?name={Uri.EscapeDataString(name)}&per_page=100";
-        var answer = await api.AskAsync(HttpMethod.Get, path, null, cancellationToken);
+        var answer = await api.SendRequestAsync(HttpMethod.Get, path, null, cancellationToken);
         if (answer.Status is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
         {
             return null;

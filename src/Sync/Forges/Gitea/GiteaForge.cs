@@ -8,7 +8,7 @@ internal sealed class GiteaForge : IForge
 
     private const int RecentlyClosed = 30;
 
-    private static readonly ForgeApiConventions Manners = new(
+    private static readonly ForgeApiConventions ApiConventions = new(
         "Gitea",
         "Authorization",
         "token ",
@@ -23,7 +23,7 @@ internal sealed class GiteaForge : IForge
     /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public GiteaForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
     {
-        _api = new(options, Manners, time, network);
+        _api = new(options, ApiConventions, time, network);
         _repository = $"repos/{string.Join('/', options.Repository.Split('/').Select(Uri.EscapeDataString))}";
         _login = options.Login.Length > 0 ? options.Login : null;
     }
@@ -59,8 +59,8 @@ internal sealed class GiteaForge : IForge
     /// <summary>Searches for the operator's comment. Gitea returns all comments in a single response.</summary>
     public async Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken)
     {
-        _login ??= (await _api.AskAsync<GiteaUser>(HttpMethod.Get, "user", null, cancellationToken)).Login;
-        var comments = await _api.AskAsync<List<GiteaComment>>(HttpMethod.Get, CommentsOf(number), null, cancellationToken);
+        _login ??= (await _api.SendRequestAsync<GiteaUser>(HttpMethod.Get, "user", null, cancellationToken)).Login;
+        var comments = await _api.SendRequestAsync<List<GiteaComment>>(HttpMethod.Get, CommentsOf(number), null, cancellationToken);
         return comments
             .Find(comment =>
                 string.Equals(comment.User?.Login, _login, StringComparison.OrdinalIgnoreCase)
@@ -70,7 +70,7 @@ internal sealed class GiteaForge : IForge
     }
 
     public async Task<ForgeComment> CommentAsync(int number, string body, CancellationToken cancellationToken) =>
-        (await _api.AskAsync<GiteaComment>(HttpMethod.Post, CommentsOf(number), new { body }, cancellationToken)).ToComment();
+        (await _api.SendRequestAsync<GiteaComment>(HttpMethod.Post, CommentsOf(number), new { body }, cancellationToken)).ToComment();
 
     public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken) =>
         (await _api.FindAsync<GiteaComment>(HttpMethod.Get, Comment(comment), null, cancellationToken))?.ToComment();
@@ -86,7 +86,7 @@ internal sealed class GiteaForge : IForge
             CommitState.Failure => "failure",
             _ => "pending",
         };
-        var answer = await _api.AskAsync(
+        var answer = await _api.SendRequestAsync(
             HttpMethod.Post,
             $"{_repository}/statuses/{pull.Head}",
             new
@@ -106,5 +106,5 @@ internal sealed class GiteaForge : IForge
     private string Comment(long id) => $"{_repository}/issues/comments/{id}";
 
     private Task<List<GiteaPull>> RowsAsync(string query, CancellationToken cancellationToken) =>
-        _api.AskAsync<List<GiteaPull>>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);
+        _api.SendRequestAsync<List<GiteaPull>>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);
 }

@@ -173,7 +173,7 @@ internal sealed class BareFolder : IDisposable
         var kept = Path.Combine(objects.FullName, "pack", $"pack-{name}.pack");
         if (!File.Exists(kept))
         {
-            throw new DamagedCopyException($"The local Git mirror in {_path} is corrupt: the new pack file {kept} is missing.");
+            throw new CorruptMirrorException($"The local Git mirror in {_path} is corrupt: the new pack file {kept} is missing.");
         }
 
         // Delete the index files first, because Git ignores a pack that has no index.

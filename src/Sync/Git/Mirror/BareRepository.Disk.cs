@@ -23,7 +23,7 @@ internal sealed partial class BareRepository
     /// Fetching pull requests can use only half of the disk budget, so that untrusted authors cannot exhaust the space that the configured
     /// branches need.
     /// </summary>
-    private const double PartForProposals = 0.5;
+    private const double ProposalBudgetShare = 0.5;
 
     private readonly PackInspection _packs = new();
     private BudgetClaim? _stored;
@@ -97,7 +97,7 @@ internal sealed partial class BareRepository
     )
     {
         using var reserved = disk.Reserve();
-        var room = reserved.GrowUpTo(wanted, request.IsProposal ? PartForProposals : 1);
+        var room = reserved.GrowUpTo(wanted, request.IsProposal ? ProposalBudgetShare : 1);
         var reply = await _network.RunAsync(_options, request with { MaxBytes = room }, cancellationToken);
         if (reply.Error is not null && Directory.Exists(request.Directory))
         {
@@ -130,7 +130,7 @@ internal sealed partial class BareRepository
             // Try to pack with less space than requested, because the reachable objects may be much smaller than the whole mirror.
             return await _network.PackAsync(_directory, _options, room, PackTimeout, cancellationToken);
         }
-        catch (IOException e) when (e is not DamagedCopyException)
+        catch (IOException e) when (e is not CorruptMirrorException)
         {
             throw new IOException($"{_options.Share!.Disk.Describe(room)}. {e.Message}".Trim(), e);
         }

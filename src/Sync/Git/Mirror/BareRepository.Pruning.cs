@@ -54,7 +54,7 @@ internal sealed partial class BareRepository
         {
             await RunAsync(() => PackAsync(cancellationToken), cancellationToken);
         }
-        catch (IOException e) when (e is not DamagedCopyException)
+        catch (IOException e) when (e is not CorruptMirrorException)
         {
             throw new IOException($"Cannot remove unused Git objects from {_directory}: {e.Message}", e);
         }

@@ -16,7 +16,7 @@ internal sealed partial class BareRepository : IDisposable
     private readonly GitNetwork _network;
     private readonly string _purpose;
     private readonly GitNetworkRequest _followed;
-    private readonly RebuildPause _pause;
+    private readonly RebuildBackoff _pause;
     private readonly SemaphoreSlim _lock = new(1, 1);
     private readonly Lock _opening = new();
 
@@ -25,7 +25,7 @@ internal sealed partial class BareRepository : IDisposable
 
     private BareFolder? _folder;
     private bool _prepared;
-    private volatile DamagedCopyException? _damage;
+    private volatile CorruptMirrorException? _damage;
 
     private BareRepository(string directory, RepositoryOptions options, GitNetwork network, string purpose, GitNetworkRequest followed)
     {
@@ -87,9 +87,9 @@ internal sealed partial class BareRepository : IDisposable
         }
         catch (LibGit2SharpException e)
         {
-            throw Noted(DamagedCopyException.FromError(_directory, e));
+            throw Noted(CorruptMirrorException.FromError(_directory, e));
         }
-        catch (DamagedCopyException e)
+        catch (CorruptMirrorException e)
         {
             throw Noted(e);
         }
@@ -119,7 +119,7 @@ internal sealed partial class BareRepository : IDisposable
             {
                 return await work();
             }
-            catch (DamagedCopyException e) when (_pause.IsOver)
+            catch (CorruptMirrorException e) when (_pause.IsOver)
             {
                 damage = e;
             }
@@ -143,7 +143,7 @@ internal sealed partial class BareRepository : IDisposable
         var isEmpty = Read(repository =>
             BareFolder.IsPrepared(repository)
                 ? !repository.Refs.Any()
-                : throw new DamagedCopyException($"The local Git mirror in {_directory} is corrupt: the source URL is missing.")
+                : throw new CorruptMirrorException($"The local Git mirror in {_directory} is corrupt: the source URL is missing.")
         );
         var ended = false;
         try
@@ -151,7 +151,7 @@ internal sealed partial class BareRepository : IDisposable
             var reply = await CallWithinBudgetAsync(request with { Directory = _directory }, cancellationToken);
             ended = reply.Error is null;
             return reply is { Error: not null, MayBeDamage: true } && !isEmpty && _pause.IsOver
-                ? throw new DamagedCopyException(reply.Message)
+                ? throw new CorruptMirrorException(reply.Message)
                 : reply;
         }
         finally
@@ -200,7 +200,7 @@ internal sealed partial class BareRepository : IDisposable
     /// <summary>Remembers a corruption error, so that <c>RunAsync</c> rebuilds the mirror.</summary>
     private IOException Noted(IOException error)
     {
-        _damage = error as DamagedCopyException ?? _damage;
+        _damage = error as CorruptMirrorException ?? _damage;
         return error;
     }
 
@@ -209,7 +209,7 @@ internal sealed partial class BareRepository : IDisposable
     /// also be the remote.
     /// </param>
     /// <returns>True if the mirror was replaced.</returns>
-    private async Task<bool> RebuildAsync(DamagedCopyException damage, CancellationToken cancellationToken)
+    private async Task<bool> RebuildAsync(CorruptMirrorException damage, CancellationToken cancellationToken)
     {
         var isCertain = _damage is not null;
         var fresh = _directory + ".new";
@@ -232,7 +232,7 @@ internal sealed partial class BareRepository : IDisposable
                 Exchange(null);
             }
 
-            throw new DamagedCopyException(
+            throw new CorruptMirrorException(
                 $"{damage.Message.TrimEnd('.')}. The last rebuild failed: {SyncErrors.Reading(kind, reply.Message, _options).Message}",
                 damage,
                 kind

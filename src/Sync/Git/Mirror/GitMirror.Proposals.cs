@@ -48,7 +48,7 @@ public sealed partial class GitMirror
             await _repository.PruneAsync(growth: 0, cancellationToken);
             return await TryFetchAsync(remoteRef, name, cancellationToken);
         }
-        catch (DamagedCopyException e)
+        catch (CorruptMirrorException e)
         {
             return (null, new(e.Kind, e.Message));
         }

@@ -40,11 +40,11 @@ public sealed partial class GitMirror
         }
 
         var keys = new TrustedKeys(Options.KeysFile, Options.OpenPgpKeysFile, _repository.Time);
-        var reason = await keys.FindSignatureFaultAsync(ofCommit, cancellationToken);
+        var reason = await keys.FindSignatureErrorAsync(ofCommit, cancellationToken);
         if (reason is not null && ofTag is not null)
         {
             // A trusted signature on the tag also authenticates the tagged commit.
-            reason = await keys.FindSignatureFaultAsync(ofTag, cancellationToken) is { } reasonOfTag
+            reason = await keys.FindSignatureErrorAsync(ofTag, cancellationToken) is { } reasonOfTag
                 ? $"{reason}. The tag also failed verification: {reasonOfTag}"
                 : null;
         }

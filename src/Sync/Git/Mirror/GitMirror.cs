@@ -103,7 +103,7 @@ public sealed partial class GitMirror : IDisposable
 
             return result;
         }
-        catch (DamagedCopyException e)
+        catch (CorruptMirrorException e)
         {
             return new PollResult.Failed(new(e.Kind, e.Message));
         }
@@ -295,7 +295,7 @@ public sealed partial class GitMirror : IDisposable
                 : new IOException($"Cannot find revision {revision} in the local Git mirror {repository.Info.Path}.")
         );
 
-    private static DamagedCopyException Lost(Repository repository, string revision) =>
+    private static CorruptMirrorException Lost(Repository repository, string revision) =>
         new(
             $"The local Git mirror in {repository.Info.Path} is corrupt: revision {revision} is missing. "
                 + "The operator rebuilds the mirror automatically."

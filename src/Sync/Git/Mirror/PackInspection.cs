@@ -45,11 +45,11 @@ internal sealed class PackInspection
         }
         catch (LibGit2SharpException e)
         {
-            throw DamagedCopyException.FromError(directory, e);
+            throw CorruptMirrorException.FromError(directory, e);
         }
         catch (EndOfStreamException e)
         {
-            throw new DamagedCopyException(
+            throw new CorruptMirrorException(
                 $"The local Git mirror in {directory} is corrupt: a pack index is truncated. "
                 + "The operator rebuilds the mirror automatically.",
                 e

@@ -18,7 +18,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
     private readonly GitProgram _program = new(git);
     private readonly HttpListing _listing = new();
-    private readonly ServerPauses _pauses = new(time);
+    private readonly GitServerBackoffs _pauses = new(time);
     private readonly GitServerCallLimiter _turns = new();
 
     internal TimeProvider Time => time;
@@ -76,7 +76,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             }
 
             var reason = answer.Excess ?? GitNetworkErrors.Reason(answer.Errors);
-            throw GitNetworkErrors.MayBeDamage(answer.Errors) ? new DamagedCopyException(reason) : new IOException(reason);
+            throw GitNetworkErrors.MayBeDamage(answer.Errors) ? new CorruptMirrorException(reason) : new IOException(reason);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -96,7 +96,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             return new() { Error = error!.Kind, Message = error.Message };
         }
 
-        if (_pauses.AnswerOf(options, login.Id, request.Operation) is { } paused)
+        if (_pauses.GetBackoffError(options, login.Id, request.Operation) is { } paused)
         {
             return paused;
         }
@@ -124,26 +124,26 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         using var any = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, silence.Token, whole.Token);
         try
         {
-            var call = new Call(options, request, login, Heard);
+            var call = new Call(options, request, login, ReportProgress);
             var reply =
                 request.Operation == GitNetworkOperation.Push ? await PushAsync(call, any.Token) : await FetchAsync(call, any.Token);
             reply = reply with { Message = login.Redact(reply.Message) };
-            _pauses.Answered(options, login.Id, request.Operation, reply);
+            _pauses.RecordReply(options, login.Id, request.Operation, reply);
             return reply;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             var message = whole.IsCancellationRequested
                 ? $"the operation timed out after {longest.TotalSeconds:0.###} s (last progress: \"{progress}\")"
-                : Silence(options.NetworkTimeout, progress);
+                : DescribeTimeout(options.NetworkTimeout, progress);
             return new() { Error = SyncErrorKind.TimedOut, Message = login.Redact(message) };
         }
-        catch (IOException e) when (e is not DamagedCopyException)
+        catch (IOException e) when (e is not CorruptMirrorException)
         {
             return new() { Error = SyncErrorKind.Local, Message = Redaction.Printable(e.Message) };
         }
 
-        void Heard(string said)
+        void ReportProgress(string said)
         {
             silence.CancelAfter(options.NetworkTimeout);
             progress = GitNetworkErrors.LastLine(said) ?? progress;
@@ -158,7 +158,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var refs = request.RemoteRefs;
         if (IsHttp(options))
         {
-            var listed = await _listing.FindAsync(options, refs, call.Login.Header, call.Heard, cancellationToken);
+            var listed = await _listing.FindAsync(options, refs, call.Login.Header, call.ReportProgress, cancellationToken);
             if (listed.Error is not null || (refs.Count > 0 && LocalId(request) == listed.RemoteId))
             {
                 return listed;
@@ -226,9 +226,9 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var request = call.Request;
 
         // A failed call clears the cached URL of the repository. In that case, resolve the URL again.
-        if (IsHttp(options) && _listing.PlaceOf(options.Url) is null)
+        if (IsHttp(options) && _listing.GetLocation(options.Url) is null)
         {
-            var listed = await _listing.FindAsync(options, [], call.Login.Header, call.Heard, cancellationToken);
+            var listed = await _listing.FindAsync(options, [], call.Login.Header, call.ReportProgress, cancellationToken);
             if (listed.Error is not null)
             {
                 return listed;
@@ -248,7 +248,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             : Failure(call, answer);
     }
 
-    private Task<GitAnswer> RunAsync(
+    private Task<GitResult> RunAsync(
         Call call,
         string[] command,
         string[] refspecs,
@@ -258,7 +258,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     )
     {
         var options = call.Options;
-        var place = _listing.PlaceOf(options.Url);
+        var place = _listing.GetLocation(options.Url);
         var address = RemoteAddress.Create(options, place?.Url ?? options.Url);
 
         // A push always sends the token. A fetch over plain HTTP sends it only if the server has requested authentication.
@@ -277,14 +277,14 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                 Share = options.Share,
                 MaxFileBytes = maxFileBytes,
             },
-            call.Heard,
+            call.ReportProgress,
             cancellationToken
         );
     }
 
     private static bool IsHttp(RepositoryOptions options) => !RepositoryUrl.IsSsh(options.Url) && !RepositoryUrl.IsLocal(options.Url);
 
-    private static GitNetworkReply Failure(Call call, GitAnswer answer) =>
+    private static GitNetworkReply Failure(Call call, GitResult answer) =>
         answer.Excess is { } excess
             ? new() { Error = SyncErrorKind.TooLarge, Message = excess }
             : GitNetworkErrors.From(answer.Errors, RepositoryUrl.IsSsh(call.Options.Url), call.Options.Limits);
@@ -303,16 +303,16 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
         catch (LibGit2SharpException e)
         {
-            throw DamagedCopyException.FromError(request.Directory, e);
+            throw CorruptMirrorException.FromError(request.Directory, e);
         }
     }
 
     /// <param name="progress">The most recent progress message, or an empty string if no message was received.</param>
-    private static string Silence(TimeSpan timeout, string progress) =>
+    private static string DescribeTimeout(TimeSpan timeout, string progress) =>
         progress.Length > 0
             ? $"the server sent no data for {timeout.TotalSeconds:0.###} s (last progress: \"{progress}\")"
             : $"the server did not respond within {timeout.TotalSeconds:0.###} s";
 
-    /// <param name="Heard">A callback that receives a progress message whenever data arrives from the server.</param>
-    private sealed record Call(RepositoryOptions Options, GitNetworkRequest Request, GitLogin Login, Action<string> Heard);
+    /// <param name="ReportProgress">A callback that receives a progress message whenever data arrives from the server.</param>
+    private sealed record Call(RepositoryOptions Options, GitNetworkRequest Request, GitLogin Login, Action<string> ReportProgress);
 }

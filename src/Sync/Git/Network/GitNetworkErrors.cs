@@ -80,8 +80,8 @@ internal static partial class GitNetworkErrors
     /// <param name="limits">The limits that applied to the process.</param>
     public static GitNetworkReply From(string said, bool isSsh, RepositoryLimits limits)
     {
-        var own = OwnWords(said);
-        if (Says(own, "out of memory") || Says(own, "cannot allocate memory"))
+        var own = RemoveUntrustedText(said);
+        if (ContainsText(own, "out of memory") || ContainsText(own, "cannot allocate memory"))
         {
             return new()
             {
@@ -90,7 +90,7 @@ internal static partial class GitNetworkErrors
             };
         }
 
-        if (Array.Exists(MissingPrograms, text => Says(own, text)))
+        if (Array.Exists(MissingPrograms, text => ContainsText(own, text)))
         {
             return new() { Error = SyncErrorKind.Local, Message = $"{Reason(said)}. {GitProgram.Requirement}" };
         }
@@ -100,7 +100,7 @@ internal static partial class GitNetworkErrors
             return new() { Error = SyncErrorKind.Local, Message = $"{Reason(said)}. {UnknownUser.Remedy}" };
         }
 
-        if (Says(own, "mismatched algorithms") || Says(own, "unknown object format"))
+        if (ContainsText(own, "mismatched algorithms") || ContainsText(own, "unknown object format"))
         {
             return new() { Error = SyncErrorKind.Unsupported, Message = OtherObjectFormat };
         }
@@ -131,8 +131,8 @@ internal static partial class GitNetworkErrors
     /// </summary>
     public static bool MayBeDamage(string said)
     {
-        var own = OwnWords(said);
-        return !LibGit2.IsOfTheDisk(own) && Array.Exists(Damages, text => Says(own, text));
+        var own = RemoveUntrustedText(said);
+        return !LibGit2.IsResourceError(own) && Array.Exists(Damages, text => ContainsText(own, text));
     }
 
     /// <summary>
@@ -145,12 +145,12 @@ internal static partial class GitNetworkErrors
             return ofSsh;
         }
 
-        if (LibGit2.IsOfTheDisk(said))
+        if (LibGit2.IsResourceError(said))
         {
             return SyncErrorKind.Local;
         }
 
-        if (Array.Find(Kinds, kind => Says(said, kind.Text)) is { Text: not null } known)
+        if (Array.Find(Kinds, kind => ContainsText(said, kind.Text)) is { Text: not null } known)
         {
             return known.Kind;
         }
@@ -191,7 +191,7 @@ internal static partial class GitNetworkErrors
     }
 
     /// <summary>Removes server messages, URLs and quoted names from the output, because they can contain arbitrary text.</summary>
-    private static string OwnWords(string said)
+    private static string RemoveUntrustedText(string said)
     {
         var lines = said.Split(['\n', '\r']).Where(line => !line.StartsWith("remote:", StringComparison.Ordinal));
         return Names().Replace(string.Join('\n', lines), "");
@@ -206,5 +206,5 @@ internal static partial class GitNetworkErrors
     [GeneratedRegex(@"(?<=returned error: )\d{3}\b")]
     private static partial Regex Status();
 
-    private static bool Says(string said, string text) => said.Contains(text, StringComparison.OrdinalIgnoreCase);
+    private static bool ContainsText(string said, string text) => said.Contains(text, StringComparison.OrdinalIgnoreCase);
 }

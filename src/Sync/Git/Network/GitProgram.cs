@@ -34,7 +34,7 @@ internal sealed partial class GitProgram(string file)
     /// A callback that receives the error output. With <c>--progress</c>, Git writes at least once a second while it receives data.
     /// </param>
     /// <exception cref="IOException">Git cannot be started or is too old.</exception>
-    public async Task<GitAnswer> RunAsync(GitCall call, Action<string> heard, CancellationToken cancellationToken)
+    public async Task<GitResult> RunAsync(GitCall call, Action<string> heard, CancellationToken cancellationToken)
     {
         if (!_isVersionChecked)
         {
@@ -60,7 +60,7 @@ internal sealed partial class GitProgram(string file)
         }
     }
 
-    private static async Task<GitAnswer> FinishAsync(
+    private static async Task<GitResult> FinishAsync(
         Process process,
         GitCall call,
         Action<string> heard,
@@ -124,7 +124,7 @@ internal sealed partial class GitProgram(string file)
         }
         catch (Win32Exception e) when (!Directory.Exists(call.Directory))
         {
-            throw new DamagedCopyException(
+            throw new CorruptMirrorException(
                 $"The local Git mirror in {call.Directory} is missing. The operator rebuilds the mirror automatically.",
                 e
             );
@@ -209,7 +209,7 @@ internal sealed record GitCall
 
 /// <param name="Output">The standard output, truncated to the size limit.</param>
 /// <param name="Errors">The last part of the standard error output.</param>
-internal sealed record GitAnswer(int ExitCode, string Output, string Errors)
+internal sealed record GitResult(int ExitCode, string Output, string Errors)
 {
     /// <summary>The reason that the process was terminated for excessive memory use, or null if it was not terminated.</summary>
     public string? Excess { get; init; }

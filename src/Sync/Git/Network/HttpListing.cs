@@ -16,7 +16,7 @@ internal sealed class HttpListing : IDisposable
     private const string Service = "/info/refs?service=git-upload-pack";
     private const string Advertisement = "application/x-git-upload-pack-advertisement";
     private const int MaxRedirects = 5;
-    private const int MaxWords = 1000;
+    private const int MaxErrorTextLength = 1000;
 
     private readonly GitHttpClients _clients = new();
 
@@ -24,13 +24,13 @@ internal sealed class HttpListing : IDisposable
     /// The resolved location of each repository, keyed by the configured URL. The location differs from that URL if the server redirects
     /// requests for a renamed repository.
     /// </summary>
-    private readonly ConcurrentDictionary<string, HttpPlace> _places = [];
+    private readonly ConcurrentDictionary<string, HttpRepositoryLocation> _places = [];
 
     /// <summary>
     /// Returns the repository's location after redirects. Returns null if the repository's refs have not been listed yet, or the last
     /// attempt failed.
     /// </summary>
-    public HttpPlace? PlaceOf(string url) => _places.GetValueOrDefault(url);
+    public HttpRepositoryLocation? GetLocation(string url) => _places.GetValueOrDefault(url);
 
     /// <summary>Returns the first of the given refs that exists, together with its object ID.</summary>
     /// <param name="refs">The refs in order of preference. If the list is empty, the call only checks that the server responds.</param>
@@ -44,7 +44,7 @@ internal sealed class HttpListing : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var call = new Call(options, login, heard) { Place = PlaceOf(options.Url) ?? HttpPlace.From(options.Url) };
+        var call = new Call(options, login, heard) { Place = GetLocation(options.Url) ?? HttpRepositoryLocation.From(options.Url) };
         var isFound = false;
         try
         {
@@ -77,14 +77,14 @@ internal sealed class HttpListing : IDisposable
     {
         if (refs.Count > 0 && call.Place.HasProtocol2)
         {
-            var reply = await AskAsync(call, refs, cancellationToken);
+            var reply = await QueryAsync(call, refs, cancellationToken);
             if (reply.Error is not (SyncErrorKind.NotFound or SyncErrorKind.Unreachable))
             {
                 return reply;
             }
         }
 
-        call.Place = HttpPlace.From(call.Options.Url);
+        call.Place = HttpRepositoryLocation.From(call.Options.Url);
         for (var redirects = 0; redirects <= MaxRedirects; redirects++)
         {
             using var response = await SendAsync(call, Service, question: null, cancellationToken);
@@ -134,7 +134,7 @@ internal sealed class HttpListing : IDisposable
         call.Place = call.Place with { HasProtocol2 = first == "version 2" };
         if (!call.Place.HasProtocol2)
         {
-            return Choose(refs, await ReadListAsync(lines, first, refs, call.Heard, cancellationToken));
+            return Choose(refs, await ReadListAsync(lines, first, refs, call.ReportProgress, cancellationToken));
         }
 
         while (await lines.ReadAsync(cancellationToken) is { } capability)
@@ -145,10 +145,10 @@ internal sealed class HttpListing : IDisposable
             }
         }
 
-        return refs.Count == 0 ? new() : await AskAsync(call, refs, cancellationToken);
+        return refs.Count == 0 ? new() : await QueryAsync(call, refs, cancellationToken);
     }
 
-    private async Task<GitNetworkReply> AskAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
+    private async Task<GitNetworkReply> QueryAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
     {
         var question = new StringBuilder(PacketLines.Write("command=ls-refs\n")).Append(PacketLines.Delimiter);
         foreach (var name in refs)
@@ -165,7 +165,7 @@ internal sealed class HttpListing : IDisposable
 
         var lines = new PacketLines(await response.Content.ReadAsStreamAsync(cancellationToken));
         var first = await lines.ReadAsync(cancellationToken);
-        return Choose(refs, await ReadListAsync(lines, first, refs, call.Heard, cancellationToken));
+        return Choose(refs, await ReadListAsync(lines, first, refs, call.ReportProgress, cancellationToken));
     }
 
     /// <summary>
@@ -274,7 +274,7 @@ internal sealed class HttpListing : IDisposable
             401 when !hasLogin => "HTTP 401, no credentials were sent",
             _ => $"HTTP {status}",
         };
-        var words = await WordsAsync(response, cancellationToken);
+        var words = await ReadErrorTextAsync(response, cancellationToken);
         return Failed(GitNetworkErrors.Kind(status), words.Length > 0 ? $"{reason}: {words}" : reason) with
         {
             IsRateLimit = status == 429,
@@ -286,14 +286,14 @@ internal sealed class HttpListing : IDisposable
     /// Returns the server's plain-text error message, which may report an archived repository or a token that is not authorized for single
     /// sign-on.
     /// </summary>
-    private static async Task<string> WordsAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    private static async Task<string> ReadErrorTextAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         if (response.Content.Headers.ContentType?.MediaType != "text/plain")
         {
             return "";
         }
 
-        var buffer = new byte[MaxWords];
+        var buffer = new byte[MaxErrorTextLength];
         await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
         var length = await body.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);
         return Redaction.Printable(Encoding.UTF8.GetString(buffer, 0, length));
@@ -302,10 +302,10 @@ internal sealed class HttpListing : IDisposable
     private static GitNetworkReply Failed(SyncErrorKind kind, string message) => new() { Error = kind, Message = message };
 
     /// <summary>Holds the state that the requests of one listing share.</summary>
-    private sealed record Call(RepositoryOptions Options, string? Login, Action<string> Heard)
+    private sealed record Call(RepositoryOptions Options, string? Login, Action<string> ReportProgress)
     {
         /// <summary>The repository's location and the server's capabilities, as learned from the responses received so far.</summary>
-        public required HttpPlace Place { get; set; }
+        public required HttpRepositoryLocation Place { get; set; }
 
         // The generated ToString method would print the credentials.
         public override string ToString() => $"listing of {Options.Url}";

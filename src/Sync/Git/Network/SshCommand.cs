@@ -55,30 +55,30 @@ internal static partial class SshCommand
     /// <summary>Classifies an SSH error message. Returns null if the output contains no known SSH error.</summary>
     public static SyncErrorKind? Kind(string said)
     {
-        bool Says(string text) => said.Contains(text, StringComparison.OrdinalIgnoreCase);
+        bool OutputContains(string text) => said.Contains(text, StringComparison.OrdinalIgnoreCase);
         if (
-            Says("permission denied")
-            || Says("host key verification failed")
-            || Says("UNPROTECTED PRIVATE KEY")
-            || Says("invalid format")
-            || Says("error in libcrypto")
+            OutputContains("permission denied")
+            || OutputContains("host key verification failed")
+            || OutputContains("UNPROTECTED PRIVATE KEY")
+            || OutputContains("invalid format")
+            || OutputContains("error in libcrypto")
         )
         {
             return SyncErrorKind.Auth;
         }
 
-        if (Says("does not appear to be a git repository") || Says("repository not found") || Says("no such file or directory"))
+        if (OutputContains("does not appear to be a git repository") || OutputContains("repository not found") || OutputContains("no such file or directory"))
         {
             return SyncErrorKind.NotFound;
         }
 
         if (
-            Says("connection refused")
-            || Says("timed out")
-            || Says("could not resolve")
-            || Says("no route")
-            || Says("connection closed")
-            || Says("connection reset")
+            OutputContains("connection refused")
+            || OutputContains("timed out")
+            || OutputContains("could not resolve")
+            || OutputContains("no route")
+            || OutputContains("connection closed")
+            || OutputContains("connection reset")
         )
         {
             return SyncErrorKind.Unreachable;

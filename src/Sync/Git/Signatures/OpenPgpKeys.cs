@@ -44,14 +44,14 @@ internal sealed class OpenPgpKeys
     }
 
     /// <returns>The reason that the signature is rejected, or null if it is valid.</returns>
-    public string? FindSignatureFault(GitSignature signature)
+    public string? FindSignatureError(GitSignature signature)
     {
         try
         {
             using var armor = new ArmoredInputStream(AsStream(signature.Text));
             var packets = new PgpObjectFactory(armor);
             return packets.NextPgpObject() is PgpSignatureList { Count: 1 } made && packets.NextPgpObject() is null
-                ? FindSignatureFault(made[0], signature.Signed)
+                ? FindSignatureError(made[0], signature.Signed)
                 : TrustedKeys.Bad;
         }
 #pragma warning disable CA1031 // The signature is untrusted input, so any parser exception means that it is invalid.
@@ -62,7 +62,7 @@ internal sealed class OpenPgpKeys
         }
     }
 
-    private string? FindSignatureFault(PgpSignature signature, string signed)
+    private string? FindSignatureError(PgpSignature signature, string signed)
     {
         var ring = _keys.FirstOrDefault(ring => ring.GetPublicKey(signature.KeyId) is not null);
         if (ring is null)
@@ -72,7 +72,7 @@ internal sealed class OpenPgpKeys
 
         var key = ring.GetPublicKey(signature.KeyId);
         var primary = ring.GetPublicKey();
-        if ((FindSignatureFault(primary, null) ?? (key.IsMasterKey ? null : FindSignatureFault(key, primary))) is { } reason)
+        if ((FindSignatureError(primary, null) ?? (key.IsMasterKey ? null : FindSignatureError(key, primary))) is { } reason)
         {
             return $"the OpenPGP signing key {signature.KeyId:X16} {reason}";
         }
@@ -98,7 +98,7 @@ internal sealed class OpenPgpKeys
 
     /// <param name="primary">The primary key if <c>key</c> is a subkey, otherwise null.</param>
     /// <returns>The reason for rejecting the key, worded as the end of a sentence. Null if the key is valid.</returns>
-    private string? FindSignatureFault(PgpPublicKey key, PgpPublicKey? primary)
+    private string? FindSignatureError(PgpPublicKey key, PgpPublicKey? primary)
     {
         if (key.HasRevocation())
         {

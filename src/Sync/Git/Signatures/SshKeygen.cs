@@ -14,7 +14,7 @@ internal static class SshKeygen
     /// <param name="arguments">The arguments that follow <c>-Y</c>.</param>
     /// <param name="input">The text to sign or verify.</param>
     /// <exception cref="IOException">The program failed to start or timed out.</exception>
-    public static async Task<SshKeygenAnswer> RunAsync(string[] arguments, string input, CancellationToken cancellationToken)
+    public static async Task<SshKeygenResult> RunAsync(string[] arguments, string input, CancellationToken cancellationToken)
     {
         using var process = Start(["-Y", .. arguments]);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -76,7 +76,7 @@ internal static class SshKeygen
     }
 }
 
-internal sealed record SshKeygenAnswer(bool IsGood, string Output, string Errors)
+internal sealed record SshKeygenResult(bool IsGood, string Output, string Errors)
 {
     /// <summary>
     /// The last line of the error output. If the cause is a user ID that is missing from <c>/etc/passwd</c>, the text also suggests a fix.

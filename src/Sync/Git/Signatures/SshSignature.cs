@@ -12,10 +12,10 @@ internal sealed class SshSignature(string file, string signed)
     public async Task<bool> IsByAnyAsync(string keysFile, CancellationToken cancellationToken)
     {
         // The verify command requires a principal, so first look up the principals that match the signature's key.
-        var names = await AskAsync(["find-principals", "-f", keysFile], cancellationToken);
+        var names = await RunKeygenAsync(["find-principals", "-f", keysFile], cancellationToken);
         foreach (var name in names.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            if ((await AskAsync(["verify", "-n", SshKeygen.Purpose, "-f", keysFile, "-I", name], cancellationToken)).IsGood)
+            if ((await RunKeygenAsync(["verify", "-n", SshKeygen.Purpose, "-f", keysFile, "-I", name], cancellationToken)).IsGood)
             {
                 return true;
             }
@@ -31,7 +31,7 @@ internal sealed class SshSignature(string file, string signed)
     /// <exception cref="IOException">ssh-keygen failed without checking the signature.</exception>
     public async Task<string?> FindKeyAsync(CancellationToken cancellationToken)
     {
-        var answer = await AskAsync(["check-novalidate", "-n", SshKeygen.Purpose], cancellationToken);
+        var answer = await RunKeygenAsync(["check-novalidate", "-n", SshKeygen.Purpose], cancellationToken);
         if (answer.IsGood)
         {
             return answer.Output.Split(" with ")[^1].Trim();
@@ -43,6 +43,6 @@ internal sealed class SshSignature(string file, string signed)
             : throw new IOException($"cannot verify a signature with ssh-keygen: {answer.Reason}");
     }
 
-    private Task<SshKeygenAnswer> AskAsync(string[] question, CancellationToken cancellationToken) =>
+    private Task<SshKeygenResult> RunKeygenAsync(string[] question, CancellationToken cancellationToken) =>
         SshKeygen.RunAsync([.. question, "-s", file], signed, cancellationToken);
 }

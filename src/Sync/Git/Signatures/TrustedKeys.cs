@@ -12,7 +12,7 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
 
     /// <returns>The reason to reject the commit or tag, or null if the signature is valid and trusted.</returns>
     /// <exception cref="IOException">The verification could not be performed.</exception>
-    public async Task<string?> FindSignatureFaultAsync(GitSignature? signature, CancellationToken cancellationToken) =>
+    public async Task<string?> FindSignatureErrorAsync(GitSignature? signature, CancellationToken cancellationToken) =>
         signature switch
         {
             null => "the signature is missing",
@@ -22,7 +22,7 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
                 : await WhyNotOfSshAsync(sshFile, signature, cancellationToken),
             { IsOfOpenPgp: true } => openPgpFile is null
                 ? "the signature uses an OpenPGP key, but verify.openPgpKeys is not set"
-                : (await OpenPgpKeys.ReadAsync(openPgpFile, time.GetUtcNow(), cancellationToken)).FindSignatureFault(signature),
+                : (await OpenPgpKeys.ReadAsync(openPgpFile, time.GetUtcNow(), cancellationToken)).FindSignatureError(signature),
             _ => "only SSH and OpenPGP signatures are supported",
         };
 

@@ -35,7 +35,7 @@ public sealed partial class StatusBranch
                     {
                         return new StatusFolderReader(repository, spend).Read(Tip(repository)?[folder]);
                     }
-                    catch (LibGit2SharpException e) when (IsOfRemote(e, repository))
+                    catch (LibGit2SharpException e) when (IsRemoteCorrupt(e, repository))
                     {
                         throw new UnreadableTipException($"Cannot read the tip of branch {Name}: {Redaction.Printable(e.Message)}", e);
                     }
@@ -49,9 +49,9 @@ public sealed partial class StatusBranch
     /// Returns true if the status branch is corrupt on the remote. This is assumed if the branch tip is still unreadable after the local
     /// copy was rebuilt.
     /// </summary>
-    private bool IsOfRemote(LibGit2SharpException e, Repository repository)
+    private bool IsRemoteCorrupt(LibGit2SharpException e, Repository repository)
     {
-        if (LibGit2.IsOfTheDisk(e.Message))
+        if (LibGit2.IsResourceError(e.Message))
         {
             return false;
         }
@@ -69,5 +69,5 @@ public sealed partial class StatusBranch
         repository.Refs[FetchedRef]?.TargetIdentifier is not { } tip
             ? null
             : repository.Lookup<Commit>(tip)
-                ?? throw new DamagedCopyException($"The local Git mirror in {repository.Info.Path} is corrupt: commit {tip} is missing.");
+                ?? throw new CorruptMirrorException($"The local Git mirror in {repository.Info.Path} is corrupt: commit {tip} is missing.");
 }

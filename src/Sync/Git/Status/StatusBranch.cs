@@ -120,7 +120,7 @@ public sealed partial class StatusBranch : IDisposable
         {
             return new StatusWriteResult.Failed(
                 new(
-                    (e as DamagedCopyException)?.Kind ?? SyncErrorKind.Local,
+                    (e as CorruptMirrorException)?.Kind ?? SyncErrorKind.Local,
                     $"Cannot write the status to branch {Name} of {_repository.Options.Url}: {e.Message}"
                 )
             );
@@ -264,7 +264,7 @@ public sealed partial class StatusBranch : IDisposable
         {
             return BuildOnTip(repository, status);
         }
-        catch (LibGit2SharpException e) when (IsOfRemote(e, repository))
+        catch (LibGit2SharpException e) when (IsRemoteCorrupt(e, repository))
         {
             var why = $"{_unusableTip}: {Redaction.Printable(e.Message)}";
             var anew = status with { Body = $"Recreated the branch because its tip was unreadable ({why}).\n{status.Body}" };

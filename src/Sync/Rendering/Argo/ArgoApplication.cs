@@ -34,7 +34,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         var destination = application.Text("spec", "destination", "server") + application.Text("spec", "destination", "name");
         if (!IsThisCluster(destination))
         {
-            return $"the destination is {Shown.Quoted(destination)}. If that is the Kubernetes cluster where the operator runs, "
+            return $"the destination is {DisplayText.Quoted(destination)}. If that is the Kubernetes cluster where the operator runs, "
             + "set this repository's argoDestination to that value";
         }
 
@@ -112,7 +112,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         {
             matcher.Warn(
                 application,
-                $"is rendered without {Shown.Quoted(unsupported)}, because Jsonnet and parameter override files are not supported"
+                $"is rendered without {DisplayText.Quoted(unsupported)}, because Jsonnet and parameter override files are not supported"
             );
         }
     }

@@ -88,7 +88,7 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         var kind = manifest.Text("spec", "sourceRef", "kind");
         return kind == "GitRepository"
             ? null
-            : $"the source kind is {Shown.Quoted(kind)}, not GitRepository. If the folder is in this Git repository and the operator "
+            : $"the source kind is {DisplayText.Quoted(kind)}, not GitRepository. If the folder is in this Git repository and the operator "
             + "should read it, add the folder under repositories in the operator's configuration";
     }
 
@@ -105,7 +105,7 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
             .Where(key => AppliedFields.Any(field => NearestName.Distance(key.Text, field) <= 2));
         if (misindented.Concat(misspelled).FirstOrDefault() is { } field)
         {
-            throw new BuildException(field.Location, $"unknown field {Shown.Quoted(field.Text)}. Check its spelling and indentation");
+            throw new BuildException(field.Location, $"unknown field {DisplayText.Quoted(field.Text)}. Check its spelling and indentation");
         }
     }
 

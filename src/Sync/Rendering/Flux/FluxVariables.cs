@@ -20,7 +20,7 @@ internal static class FluxVariables
             var definitions = catalog.Find(reference.Text("kind"), kustomization.Namespace, reference.Text("name"));
             if (definitions.Count == 0)
             {
-                missing.Add(Shown.Shorten($"{reference.Text("kind")} {reference.Text("name")}", 100));
+                missing.Add(DisplayText.Shorten($"{reference.Text("kind")} {reference.Text("name")}", 100));
             }
 
             // In substituteFrom, each entry overrides the entries before it. If a required ConfigMap is not in the repository, it could
@@ -80,7 +80,7 @@ internal static class FluxVariables
     private static (FindingSeverity Severity, string Message)? Explain(VariableProblem problem, VariableSet variables)
     {
         const string Fix = "Define the variable in postBuild.substitute or in a ConfigMap in this repository";
-        var expression = Shown.Shorten(problem.Expression);
+        var expression = DisplayText.Shorten(problem.Expression);
         var missing = string.Join(", ", variables.MissingSources.Take(3));
         return problem.Kind switch
         {

@@ -12,7 +12,7 @@ internal static class HelmCharts
         ?? RenderRules.Warn(
             RenderRules.HelmSkipped,
             location,
-            $"skipped the Helm chart {Shown.Quoted(chart)}: the operator does not run Helm, so the chart's manifests are not read"
+            $"skipped the Helm chart {DisplayText.Quoted(chart)}: the operator does not run Helm, so the chart's manifests are not read"
         );
 
     /// <summary>Returns the migration advice if a HelmRelease or an Application installs a chart that the operator can replace.</summary>

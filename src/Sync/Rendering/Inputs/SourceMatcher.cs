@@ -49,7 +49,7 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         var isOwn = hasOwnUrl || isBootstrapSource;
         if (hasOwnUrl && !identity.HasRevision(revision))
         {
-            obstacle ??= $"the source uses revision {Shown.Quoted(revision)}, but the operator tracks {identity.Ref}";
+            obstacle ??= $"the source uses revision {DisplayText.Quoted(revision)}, but the operator tracks {identity.Ref}";
         }
 
         if (obstacle is not null)
@@ -100,7 +100,7 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         ResolveFromRoot(path)
         ?? throw new BuildException(
             manifest.Location,
-            $"cannot render {Shown.Quoted(path)}: the path is outside the repository. Correct the path"
+            $"cannot render {DisplayText.Quoted(path)}: the path is outside the repository. Correct the path"
         );
 
     /// <summary>
@@ -135,7 +135,7 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         warnings.Add(RenderRules.Warn(RenderRules.SourceDiffers, manifest.Location, $"{Describe(manifest)} {predicate}"));
 
     /// <summary>Formats a URL for display. Removes the credentials and also the query string, which can contain a token.</summary>
-    public static string ShowUrl(string url) => Shown.Shorten(Redaction.WithoutSecret.Apply(url.Split('?')[0]), 250);
+    public static string ShowUrl(string url) => DisplayText.Shorten(Redaction.WithoutSecret.Apply(url.Split('?')[0]), 250);
 
-    private static string Describe(YamlMapping manifest) => $"{manifest.Text("kind")} {Shown.Shorten(manifest.Text("metadata", "name"))}";
+    private static string Describe(YamlMapping manifest) => $"{manifest.Text("kind")} {DisplayText.Shorten(manifest.Text("metadata", "name"))}";
 }

@@ -113,7 +113,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         var entry = Find(path)!;
         if (entry.Size is not { } size)
         {
-            throw new DamagedCopyException($"The local Git mirror is missing the content of {Redaction.Printable(path)}.");
+            throw new CorruptMirrorException($"The local Git mirror is missing the content of {Redaction.Printable(path)}.");
         }
 
         if (size > RepositoryLimits.MaxInspectedFileBytes)

@@ -87,7 +87,7 @@ internal static class KustomizationFile
             if (!Fields.Contains(key.Text))
             {
                 var hint = NearestName.Find(key.Text, Fields) is { } meant ? $"Did you mean \"{meant}\"?" : "Remove it";
-                throw new BuildException(key.Location, $"invalid kustomization: unknown field {Shown.Quoted(key.Text)}. {hint}");
+                throw new BuildException(key.Location, $"invalid kustomization: unknown field {DisplayText.Quoted(key.Text)}. {hint}");
             }
 
             if (ListFields.Contains(key.Text) && value.At() is not (null or YamlSequence))
@@ -112,7 +112,7 @@ internal static class KustomizationFile
             {
                 throw new BuildException(
                     key.Location,
-                    $"invalid kustomization: duplicate or unknown field {Shown.Quoted(key.Text)}. Remove it"
+                    $"invalid kustomization: duplicate or unknown field {DisplayText.Quoted(key.Text)}. Remove it"
                 );
             }
 

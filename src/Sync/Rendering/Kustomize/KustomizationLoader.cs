@@ -24,7 +24,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
             Kustomization.FindFileName(tree.Find(folder)!)
             ?? throw new BuildException(
                 reference,
-                $"cannot build: the folder {Shown.Quoted(tree.Show(folder))} has no kustomization.yaml. "
+                $"cannot build: the folder {DisplayText.Quoted(tree.Show(folder))} has no kustomization.yaml. "
                 + "Add one, or replace this entry with the paths of the individual files"
             );
         var links = new List<string>();
@@ -81,7 +81,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
         {
             throw new BuildException(
                 reference,
-                $"cannot build: {Shown.Quoted(tree.Show(kustomization.Path))} includes itself. Remove this entry"
+                $"cannot build: {DisplayText.Quoted(tree.Show(kustomization.Path))} includes itself. Remove this entry"
             );
         }
 

@@ -156,7 +156,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         var plugins = PluginConfigurations.Read(tree, entry, folder, LocateFile);
         if (plugins.Find(plugin => !PluginConfigurations.IsBuiltIn(plugin)) is { } external)
         {
-            var name = Shown.Quoted(external.Text("kind"));
+            var name = DisplayText.Quoted(external.Text("kind"));
             if (!isGenerator)
             {
                 throw new BuildException(

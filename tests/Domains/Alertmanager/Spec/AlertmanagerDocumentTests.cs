@@ -170,9 +170,9 @@ public sealed class AlertmanagerDocumentTests
             .ToHashSet();
 
         // Those may be repeated, or the operator gives way.
-        Assert.Equal(["cluster.peer", "dispatch.start-delay"], given.Except(OwnArguments.Names).Order(StringComparer.Ordinal));
-        Assert.Empty(OwnArguments.Names.Except(given));
-        Assert.All(given, name => Assert.NotNull(OwnArguments.Flags.TypeOf(name)));
+        Assert.Equal(["cluster.peer", "dispatch.start-delay"], given.Except(AdditionalArgsValidator.Names).Order(StringComparer.Ordinal));
+        Assert.Empty(AdditionalArgsValidator.Names.Except(given));
+        Assert.All(given, name => Assert.NotNull(AdditionalArgsValidator.Flags.TypeOf(name)));
     }
 
     [Theory]

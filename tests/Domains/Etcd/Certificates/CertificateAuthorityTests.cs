@@ -37,18 +37,18 @@ public sealed class CertificateAuthorityTests
         Assert.Equal((Now.AddMinutes(-1), Now.AddDays(10)), (member.NotBefore.ToUniversalTime(), member.NotAfter.ToUniversalTime()));
         Assert.True(IsTrusted(member, authority.Certificate, Now));
         using var opened = Open(authority);
-        Assert.Null(CertificateAuthority.FaultOf(opened));
+        Assert.Null(CertificateAuthority.FindError(opened));
     }
 
     [Fact]
     public void A_short_key_and_what_is_no_authority_are_refused()
     {
         using var weak = Open(Own(1024, Now, Now.AddDays(1)));
-        Assert.Matches("1024.*2048", CertificateAuthority.FaultOf(weak));
+        Assert.Matches("1024.*2048", CertificateAuthority.FindError(weak));
 
         var authority = CertificateAuthority.Create("orders", Now);
         using var leaf = Open(CertificateAuthority.Issue(authority, Member, TimeSpan.FromDays(1), Now));
-        Assert.Contains("self-signed CA", CertificateAuthority.FaultOf(leaf), StringComparison.Ordinal);
+        Assert.Contains("self-signed CA", CertificateAuthority.FindError(leaf), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -75,7 +75,7 @@ public sealed class GivenCertificateTests
         CertificateAuthority.Issue(authority, new("", [name]), TimeSpan.FromDays(1), Now);
 
     private static (string? Authority, string? Fault) Check(KeyPair pair, string trust, DateTimeOffset? at = null) =>
-        GivenCertificate.Check(
+        ExternalCertificateValidator.Check(
             new V1Secret
             {
                 Metadata = new() { Name = "given" },

@@ -53,7 +53,7 @@ internal sealed class TrustedCluster : IDisposable
     }
 
     /// <summary>Puts certificates of another authority into two Secrets.</summary>
-    public void PutCertificates(GivenCertificates given)
+    public void PutCertificates(ExternalCertificates given)
     {
         var authority = Company();
         var peers = $"*.{Run.Names.PeerService}.default.svc";
@@ -109,7 +109,7 @@ internal sealed class TrustedCluster : IDisposable
     {
         var secret = Run.Secret(tls.Outside ?? Run.Names.Authority)!;
         return tls.Certificates is null
-            ? OpenedAuthority.Open(secret, Run.Now).KeyId
+            ? LoadedAuthority.Open(secret, Run.Now).KeyId
             : TrustBundle.Read(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey))[0].KeyId;
     }
 

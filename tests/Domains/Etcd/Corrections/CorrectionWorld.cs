@@ -124,7 +124,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
     private MemberLive Marred(MemberLive member)
     {
         if (
-            !MemberHealth.IsSilent(member)
+            !MemberHealth.IsUnresponsive(member)
             || (member.Pod?.SpecHash ?? member.StatefulSet?.SpecHash) is not { } hash
             || member.Pod is { Terminating: true }
             || member.StatefulSet is { Terminating: true }

@@ -32,7 +32,7 @@ public sealed class FirstStartTests
         pod.Status = new() { Phase = "Pending", PodIP = "192.0.2.1" };
         await world.Client.CoreV1.ReplaceNamespacedPodStatusAsync(pod, pod.Name(), "default", cancellationToken: Token);
         Assert.False(await StartsAsync(world, executor));
-        _time.Advance(NewPodNames.TimeToPublish);
+        _time.Advance(PodDnsDelay.TimeToPublish);
         Assert.True(await StartsAsync(world, executor));
     }
 

@@ -53,5 +53,5 @@ public sealed class AnswersByReleaseTests
         "invalid value \"not-yet\" for flag -v2-deprecation: invalid value \"not-yet\""
     )]
     public void The_line_that_says_why_etcd_has_ended_is_found(string log, string said) =>
-        Assert.Equal(said, MemberCircumstances.FatalLine(log));
+        Assert.Equal(said, MemberDiagnostics.FatalLine(log));
 }

@@ -36,7 +36,7 @@ public sealed class EtcdAuthoritiesTests
         Assert.Equal(List(Second), Read(alone, Tls, [Second, First], issuers: [Second]).Bundle);
 
         // An authority of the company's was replaced a moment ago.
-        var issuer = new OutsideSecrets((Secret(Other), null));
+        var issuer = new ExternalSecrets((Secret(Other), null));
         Assert.Equal(List(Other, Company), Read(null, new() { Issuer = "ca" }, [Company], [Company], outside: issuer).Bundle);
         Assert.Equal(List(Other), Read(null, new() { Issuer = "ca" }, [Other, Company], [Other], outside: issuer).Bundle);
     }
@@ -45,7 +45,7 @@ public sealed class EtcdAuthoritiesTests
     [Fact]
     public void Others_that_an_issuers_Secret_lists_are_given_up_after_an_overlap()
     {
-        var issuer = new OutsideSecrets((Secret(Company, trust: First.Certificate), null));
+        var issuer = new ExternalSecrets((Secret(Company, trust: First.Certificate), null));
         var tls = new EtcdTls { Issuer = "ca" };
 
         var authority = Read(null, tls, [Company, First], [Company], outside: issuer);
@@ -116,7 +116,7 @@ public sealed class EtcdAuthoritiesTests
         KeyPair[] members,
         KeyPair[] issuers,
         TrustHistory? history = null,
-        OutsideSecrets? outside = null
+        ExternalSecrets? outside = null
     ) =>
         new EtcdAuthorities(new(Scene.Orders), own, tls, outside, Now).Read(
             new(TrustBundle.Read(List(members)), [.. issuers.Select(KeyOf)], AreTakenUp: true, history)

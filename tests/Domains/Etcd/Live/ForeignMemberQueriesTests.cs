@@ -43,8 +43,8 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     {
         var record = Record(Victim, (0xb0, Victim));
 
-        var other = await AskAsync(record, Asked(Shop, Open));
-        var none = await AskAsync(record, asked: null);
+        var other = await QueryAsync(record, Asked(Shop, Open));
+        var none = await QueryAsync(record, asked: null);
 
         Assert.Empty(_called);
         Assert.All([other, none], import => Assert.Contains("does not request", import!.Fault, StringComparison.Ordinal));
@@ -53,7 +53,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     [Fact]
     public async Task Members_that_the_record_adds_to_an_import_of_git_are_not_called()
     {
-        var import = await AskAsync(Record(Shop, (0xf0, Victim), (0xb0, Victim)), Asked(Shop, Open));
+        var import = await QueryAsync(Record(Shop, (0xf0, Victim), (0xb0, Victim)), Asked(Shop, Open));
 
         Assert.Equal([Shop, ShopMember], _called);
         Assert.Equal([true, false], import!.Members.Select(member => member.IsHealthy));
@@ -64,7 +64,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     {
         _lists.Remove(Shop);
 
-        var import = await AskAsync(Record(Shop, (0xf0, ShopMember)), Asked(Shop, Open), own: _lists[ShopMember]);
+        var import = await QueryAsync(Record(Shop, (0xf0, ShopMember)), Asked(Shop, Open), own: _lists[ShopMember]);
 
         Assert.True(Assert.Single(import!.Members).IsHealthy);
         Assert.Equal([ShopMember], _called);
@@ -75,7 +75,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     {
         _lists[Shop] = List((0xf0, ShopMember), (0xb0, Victim), (0xc0, "unix://nowhere"));
 
-        var import = await AskAsync(record: null, Asked(Shop, new() { ImportFrom = ["shop.default.svc", "shop-*.shop:2379"] }));
+        var import = await QueryAsync(record: null, Asked(Shop, new() { ImportFrom = ["shop.default.svc", "shop-*.shop:2379"] }));
 
         Assert.Equal([Shop, ShopMember], _called);
         Assert.Contains(Victim, import!.Fault, StringComparison.Ordinal);
@@ -87,7 +87,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     {
         _lists[Shop] = List((0xf0, $"http://node-7:2379,{ShopMember}"));
 
-        var import = await AskAsync(record: null, Asked(Shop, new() { ImportFrom = ["shop.default.svc", "shop-*.shop"] }));
+        var import = await QueryAsync(record: null, Asked(Shop, new() { ImportFrom = ["shop.default.svc", "shop-*.shop"] }));
 
         Assert.Equal([Shop, ShopMember], _called);
         Assert.True(Assert.Single(import!.Members).IsHealthy);
@@ -103,7 +103,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     {
         var policy = new DocumentPolicy { ImportFrom = allowed is null ? null : [allowed] };
 
-        var import = await AskAsync(record: null, new(new(Shop, null), url => policy.MayCall(url, isMerged)));
+        var import = await QueryAsync(record: null, new(new(Shop, null), url => policy.MayCall(url, isMerged)));
 
         Assert.Equal(isCalled, _called.Count > 0);
         Assert.Equal(!isCalled, import!.IsAskedAfterMerge);
@@ -138,14 +138,14 @@ public sealed class ForeignMemberQueriesTests : IDisposable
 
     public void Dispose() => _endpoints.Dispose();
 
-    private static AskedImport Asked(string endpoint, DocumentPolicy policy) =>
+    private static RequestedImport Asked(string endpoint, DocumentPolicy policy) =>
         new(new(endpoint, null), url => policy.MayCall(url, isMerged: true));
 
-    private async Task<ImportLive?> AskAsync(EtcdRecord? record, AskedImport? asked, MembershipLive? own = null)
+    private async Task<ImportLive?> QueryAsync(EtcdRecord? record, RequestedImport? asked, MembershipLive? own = null)
     {
         var questions = new MemberQueries(_endpoints, new(Scene.Orders));
         var foreign = new ForeignMemberQueries(_endpoints, questions, new SecretReader(null!, role: "tls"), _addresses, "default");
-        return (await foreign.AskAsync(record, asked, isNew: true, own, Token)).Import;
+        return (await foreign.QueryAsync(record, asked, isNew: true, own, Token)).Import;
     }
 
     private static EtcdRecord Record(string from, params (ulong Id, string Url)[] members) =>

@@ -30,7 +30,7 @@ public sealed class ServedSnapshotProcessTests
             await keys.PutAsync(new() { Key = ByteString.CopyFromUtf8(key) }, cancellationToken: Token);
         }
 
-        var served = await AskAsync();
+        var served = await QueryAsync();
 
         Assert.True(EtcdVersion.TryParse(version, out var by));
         Assert.Equal(new(by, 4, 2), served.Content);
@@ -40,10 +40,10 @@ public sealed class ServedSnapshotProcessTests
         await users.UserGrantRoleAsync(new() { User = "root", Role = "root" }, cancellationToken: Token);
         await users.AuthEnableAsync(new(), cancellationToken: Token);
 
-        Assert.Null((await AskAsync()).Content);
+        Assert.Null((await QueryAsync()).Content);
 
-        Task<ServedSnapshot> AskAsync() =>
-            ProveSnapshotCommand.AskAsync(etcd.ClientUrl, TimeSpan.FromSeconds(30), TimeProvider.System, Token);
+        Task<TestRestoreResult> QueryAsync() =>
+            VerifySnapshotCommand.QueryAsync(etcd.ClientUrl, TimeSpan.FromSeconds(30), TimeProvider.System, Token);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class ServedSnapshotProcessTests
             "did not serve",
             (
                 await Assert.ThrowsAsync<CommandException>(() =>
-                    ProveSnapshotCommand.AskAsync(LoopbackPorts.RefusingUrl, TimeSpan.FromSeconds(1), TimeProvider.System, Token)
+                    VerifySnapshotCommand.QueryAsync(LoopbackPorts.RefusingUrl, TimeSpan.FromSeconds(1), TimeProvider.System, Token)
                 )
             ).Message,
             StringComparison.Ordinal

@@ -101,7 +101,7 @@ public sealed class OtherDocumentsTests
     {
         var theirs = Read(text);
 
-        var ours = Assert.IsType<EtcdClusterDocument>(Assert.Single(Documents.Read(OwnDocument.Write(theirs)).Documents));
+        var ours = Assert.IsType<EtcdClusterDocument>(Assert.Single(Documents.Read(NativeDocumentWriter.Write(theirs)).Documents));
 
         Assert.Null(ours.WrittenFor);
         Assert.Equal((theirs.Key, theirs.Spec), (ours.Key, ours.Spec));
@@ -112,7 +112,7 @@ public sealed class OtherDocumentsTests
     [Fact]
     public void A_cluster_has_one_document_whoever_it_was_written_for()
     {
-        var state = Others().Read([Documents.File("a.yaml", CoreOs), Documents.File("b.yaml", OwnDocument.Write(Read(CoreOs)))]);
+        var state = Others().Read([Documents.File("a.yaml", CoreOs), Documents.File("b.yaml", NativeDocumentWriter.Write(Read(CoreOs)))]);
 
         Assert.Empty(state.Documents);
         Assert.Equal(2, state.Findings.Count(finding => finding.Rule == DocumentRules.DefinedTwice.Id));

@@ -191,7 +191,7 @@ public sealed class AlarmTests
     {
         var usual = Scene
             .Desired(3)
-            .Changed(spec => spec with { Storage = new EtcdStorage.Persistent(Specs.Quantity.OfMebibytes(16384), null) });
+            .Changed(spec => spec with { Storage = new EtcdStorage.Persistent(Specs.Quantity.FromMebibytes(16384), null) });
         var raised = usual.Changed(spec => spec with { Options = new() { QuotaBackendBytes = 8L << 30 } });
         var live = Scene.AtRest(raised, Scene.Nothing).With(1, m => Answering(m, status => status with { DbSizeBytes = mebibytes << 20 }));
 

@@ -249,7 +249,7 @@ public sealed class AskedSnapshotTests
         var model = new EtcdModel(desired, Scene.Hashes);
         for (var round = 0; round < 20; round++)
         {
-            if (!AskedSnapshotRules.IsAsked(EtcdPlanner.Context(desired, live)))
+            if (!RequestedSnapshotRules.IsRequested(EtcdPlanner.Context(desired, live)))
             {
                 return live;
             }

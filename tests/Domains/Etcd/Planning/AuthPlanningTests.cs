@@ -158,10 +158,10 @@ public sealed class AuthPlanningTests
     [InlineData(false, false)]
     public void A_cluster_that_begins_with_a_snapshot_asks_etcd_unless_it_is_known(bool? wasOn, bool asks)
     {
-        var content = new ServedContent(new(3, 5, 33), 7, 5);
+        var content = new TestRestoreContent(new(3, 5, 33), 7, 5);
         var kept = new KeptSnapshot("snapshot-1.db", new(3, 5, 33))
         {
-            Served = wasOn is null ? null : new ServedSnapshot(1) { Content = wasOn.Value ? null : content },
+            Served = wasOn is null ? null : new TestRestoreResult(1) { Content = wasOn.Value ? null : content },
         };
         var desired = Desired(null);
         desired = desired with { Source = desired.Source with { Spec = desired.Spec with { Restore = new(null, kept.File) } } };

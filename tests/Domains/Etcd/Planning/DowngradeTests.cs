@@ -148,7 +148,7 @@ public sealed class DowngradeTests
         var failed = last with
         {
             Settled = true,
-            Members = [.. last.Members.Select(m => MemberHealth.IsSilent(m) ? m.Silent(beyondGrace: true) : m)],
+            Members = [.. last.Members.Select(m => MemberHealth.IsUnresponsive(m) ? m.Silent(beyondGrace: true) : m)],
         };
 
         var steps = StepsTo(Older, failed, out var end);

@@ -101,7 +101,7 @@ public sealed class MaintenanceWindowTests
             var decision = Scene.Next(desired, live);
             if (decision is Decision<EtcdStep>.Act { Step: var disruptive } && !MayRun(disruptive))
             {
-                decision = EtcdPlanner.DecideMeanwhile(desired, live, Scene.Hashes, MayRun)?.Decision;
+                decision = EtcdPlanner.DecideWhilePostponed(desired, live, Scene.Hashes, MayRun)?.Decision;
                 if (decision is null)
                 {
                     return live;

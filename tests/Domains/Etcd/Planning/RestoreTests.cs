@@ -472,7 +472,7 @@ public sealed partial class RestoreTests
     public void The_plan_of_an_approved_way_on_is_the_same_after_one_look()
     {
         var justSeen = WithoutMajority(Scene.Running(3)).With(1, member => member.Wiped()).With(2, member => member.Wiped());
-        var lost = justSeen.With(1, SilentMember.ForLong).With(2, SilentMember.ForLong);
+        var lost = justSeen.With(1, UnresponsiveMember.ForLong).With(2, UnresponsiveMember.ForLong);
         var approved = Scene.Desired(3) with { Approvals = [Digest(Reason(Scene.Desired(3), lost))], NewIncarnation = "incarnation-2" };
 
         var plan = EtcdForecast.Unfold(approved, justSeen, Scene.Hashes);
@@ -646,7 +646,7 @@ public sealed partial class RestoreTests
             var decision = Scene.Next(approved, live);
             if (decision is Decision<EtcdStep>.Act { Step: var first } && !MayRun(first))
             {
-                decision = EtcdPlanner.DecideMeanwhile(approved, live, Scene.Hashes, MayRun)?.Decision;
+                decision = EtcdPlanner.DecideWhilePostponed(approved, live, Scene.Hashes, MayRun)?.Decision;
             }
 
             live = decision is Decision<EtcdStep>.Act { Step: var step } ? model.ApplyTo(live, step) : model.Advance(live);
@@ -656,7 +656,7 @@ public sealed partial class RestoreTests
         Assert.False(live.Record!.Successor!.IsRestored);
         Assert.Empty(UpkeepRules.Changing.Except(EtcdPlanner.RuleIds));
 
-        bool MayRun(EtcdStep step) => !step.Describe(live).IsDisruptive || BegunChange.IsContinuedBy(live, step);
+        bool MayRun(EtcdStep step) => !step.Describe(live).IsDisruptive || StartedChange.IsContinuedBy(live, step);
     }
 
     [Theory]
@@ -671,8 +671,8 @@ public sealed partial class RestoreTests
         var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(approved, live)).Step;
 
         Assert.True(step.Describe(live).IsDisruptive);
-        Assert.False(BegunChange.IsContinuedBy(live, step));
-        Assert.True(BegunChange.IsContinuedBy(live, new EtcdStep.RemoveFromClientService(0)));
+        Assert.False(StartedChange.IsContinuedBy(live, step));
+        Assert.True(StartedChange.IsContinuedBy(live, new EtcdStep.RemoveFromClientService(0)));
     }
 
     [Theory]

@@ -70,7 +70,7 @@ internal static class Scene
         Until(desired, live, at => at.Record!.Accepted == desired.Source, hashes);
 
     /// <summary>What <see cref="Foreign"/> is found at.</summary>
-    public static readonly OtherEtcd Shop = new("http://shop.default.svc:2379", null);
+    public static readonly ExternalEtcd Shop = new("http://shop.default.svc:2379", null);
 
     /// <summary>The same for a new cluster that takes over <see cref="Foreign"/>.</summary>
     public static EtcdDesired Importing(this EtcdDesired desired) =>

@@ -68,7 +68,7 @@ internal static class EtcdPlans
     private static bool EndsBackgroundSnapshot(EtcdStep step, EtcdFacts facts) =>
         step is EtcdStep.EndSnapshot
         && facts.Live is { Snapshot.File: { } file, Record: { } record }
-        && AskedSnapshotRules.IsAnswered(record, file);
+        && RequestedSnapshotRules.HasResult(record, file);
 
     /// <summary>
     /// A change with several rounds, such as enabling TLS, restarts a member twice in a row. Plans assume that the member starts promptly.

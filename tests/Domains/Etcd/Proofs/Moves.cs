@@ -43,7 +43,7 @@ internal static class Moves
                         ):
                     yield return (
                         $"{member.Index} is silent for long",
-                        world.With(member.Index, SilentMember.ForLong) with
+                        world.With(member.Index, UnresponsiveMember.ForLong) with
                         {
                             Wrong = Math.Max(1, world.Wrong),
                         }
@@ -69,7 +69,7 @@ internal static class Moves
 
         foreach (var (at, silent) in world.Truth.ForeignVoters.Index().Where(one => !World.IsUp(one.Item)))
         {
-            if (!silent.IsSilentForLong)
+            if (!silent.IsUnresponsiveForLong)
             {
                 yield return (
                     $"{silent.Member.Name} is silent for long",
@@ -222,9 +222,9 @@ internal static class Moves
         member is { Pod: not null, Entry.Started: true, StatefulSet: not null } ? [("is evicted and finds no node", OnNoNode)] : [];
 
     private static MemberLive OnNoNode(MemberLive member) =>
-        SilentMember.Silence(member) with
+        UnresponsiveMember.MakeUnresponsive(member) with
         {
-            Pod = SilentMember.Silence(member).Pod! with
+            Pod = UnresponsiveMember.MakeUnresponsive(member).Pod! with
             {
                 Phase = PodPhase.Pending,
                 Node = null,
@@ -443,7 +443,7 @@ internal static class Moves
     /// <remarks>Members of somebody else's are silent where the others are; where they answer, no list is believed.</remarks>
     public static EtcdLive SeenBy(EtcdLive truth, int index, Func<MemberLive, MemberLive> others) =>
         truth.ForeignVoters.Any(m => m.IsHealthy) && others(truth.Members[0]) == truth.Members[0]
-            ? EtcdLists.Believe(truth, list: null)
+            ? MemberListComparison.WithAuthoritativeList(truth, list: null)
             : SeenAlone(truth, index, others);
 
     private static EtcdLive SeenAlone(EtcdLive truth, int index, Func<MemberLive, MemberLive> others) =>
@@ -467,7 +467,7 @@ internal static class Moves
 
     /// <summary>A step whose first half only was done.</summary>
     public static IEnumerable<World> HalfDone(World world, EtcdStep step) =>
-        HalfStep.Enumerate(world.Truth, step, Carried(world, step).First().Truth).Select(truth => world with { Truth = truth });
+        InterruptedStep.Enumerate(world.Truth, step, Carried(world, step).First().Truth).Select(truth => world with { Truth = truth });
 
     /// <summary>The worlds that a step may lead to: etcd takes no change without a majority, and any voter may lead after it.</summary>
     public static IEnumerable<World> Carried(World world, EtcdStep step)
@@ -514,12 +514,12 @@ internal static class Moves
                         Members =
                         [
                             .. import.Members.Select(m =>
-                                m.IsSilentForLong ? m with { Endpoint = new EndpointLive.Unreachable(false) } : m
+                                m.IsUnresponsiveForLong ? m with { Endpoint = new EndpointLive.Unreachable(false) } : m
                             ),
                         ],
                     }
                     : null,
-                Members = [.. world.Truth.Members.Select(m => MemberHealth.IsSilentForLong(m) ? m.Silent() : m)],
+                Members = [.. world.Truth.Members.Select(m => MemberHealth.IsUnresponsiveForLong(m) ? m.Silent() : m)],
             },
         };
 

@@ -69,7 +69,7 @@ internal static class Mutants
 
     /// <summary>Takes whom it cannot reach for dead, whatever the kubelet says.</summary>
     public static Decision<EtcdStep> BelievesItsOwnEyesAlone(EtcdDesired desired, EtcdLive live) =>
-        Seeing(desired, live, m => MemberHealth.IsSilent(m) && m.Pod is { } pod ? m with { Pod = pod with { Ready = false } } : m);
+        Seeing(desired, live, m => MemberHealth.IsUnresponsive(m) && m.Pod is { } pod ? m with { Pod = pod with { Ready = false } } : m);
 
     /// <summary>Takes a member for dead whose node does not run it.</summary>
     public static Decision<EtcdStep> ForgetsNodes(EtcdDesired desired, EtcdLive live) =>
@@ -132,7 +132,7 @@ internal static class Mutants
         Scene.Next(desired, live with { Members = [.. live.Members.Select(otherwise)] });
 
     private static EndpointLive BeyondGrace(MemberLive member) =>
-        MemberHealth.IsSilentForLong(member) ? new EndpointLive.Unreachable(true) : member.Endpoint;
+        MemberHealth.IsUnresponsiveForLong(member) ? new EndpointLive.Unreachable(true) : member.Endpoint;
 
     /// <summary>Starts a member with its first boot again when its objects are lost, instead of a sealed one.</summary>
     public static Decision<EtcdStep> StartsUnsealedAgain(EtcdDesired desired, EtcdLive live) =>

@@ -46,7 +46,7 @@ internal static class Properties
             && seen.Members.Any(m =>
                 m.Index != removal.Index
                 && m.Entry is { IsLearner: false }
-                && (MemberHealth.IsWiped(m) || MemberHealth.IsSilentBeyondGrace(m))
+                && (MemberHealth.IsWiped(m) || MemberHealth.IsUnresponsiveBeyondGrace(m))
             )
         )
         {

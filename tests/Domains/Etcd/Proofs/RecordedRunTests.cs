@@ -31,7 +31,7 @@ public sealed class RecordedRunTests
     {
         var blocker = new Blocker(new("write-forbidden"), "services is forbidden", "Grant the permission")
         {
-            Cures = [new Cure.DeletePod("default", "orders-0-0")],
+            Cures = [new BlockerFix.DeletePod("default", "orders-0-0")],
         };
         var pass = Decided(Scene.Desired(3), Scene.Running(3) with { RefusedClientService = new("hash", blocker) });
 

@@ -139,7 +139,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
             return live;
         }
 
-        var from = MemberHealth.IsSilent(live.Members.First(member => member.Index == index)) ? before : lost;
+        var from = MemberHealth.IsUnresponsive(live.Members.First(member => member.Index == index)) ? before : lost;
         live = live.With(index, _ => from.Members.First(member => member.Index == index));
         var up = live.Members.Count(member => member.Index < 3 && MemberHealth.IsUp(member));
         return EtcdModel.Elect(live) with { Membership = up >= 2 ? before.Membership : null };
@@ -149,7 +149,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
     {
         // Members of the old life that are silent stay so, until they come back.
         var member = live.Members.First(one => one.Index == index);
-        return MemberHealth.IsSilentForLong(member) && member.Pod is { Terminating: false } && member.StatefulSet is { Terminating: false }
+        return MemberHealth.IsUnresponsiveForLong(member) && member.Pod is { Terminating: false } && member.StatefulSet is { Terminating: false }
             ? live
             : model.AdvanceMember(live, index);
     }

@@ -278,7 +278,7 @@ internal sealed record World(
     }
 
     public bool IsReplacementApproved(MemberLive member) =>
-        member.Entry is not null && HinderedMember.IsReplacementApproved(EtcdPlanner.Context(Desired, Truth), member);
+        member.Entry is not null && UnrunnableMemberRules.IsReplacementApproved(EtcdPlanner.Context(Desired, Truth), member);
 
     public override string ToString() => $"desired {Desired.Spec.Size}, {Key()}";
 

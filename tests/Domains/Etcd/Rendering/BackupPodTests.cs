@@ -12,7 +12,7 @@ public sealed class BackupPodTests
         var desired = Scene
             .Desired(3)
             .Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) { Store = new("backups") { Secret = "store" } } });
-        var prover = new SnapshotProver("operator", desired.Spec.Image, "incarnation-1");
+        var prover = new SnapshotVerifierSettings("operator", desired.Spec.Image, "incarnation-1");
 
         var pod = EtcdRendering.SnapshotPod(desired, "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image, prover: prover);
 

@@ -79,7 +79,7 @@ public sealed class PodTemplateTests
     public void The_trial_before_an_upgrade_has_the_flags_of_the_document(bool isTrial)
     {
         var desired = Desired("options: {extraFlags: {max-txn-ops: 4096, auth-token: 'jwt,pub-key=/keys/pub,sign-method=RS256'}}");
-        var prover = new SnapshotProver("operator", "etcd:new", "one") { IsTrial = isTrial };
+        var prover = new SnapshotVerifierSettings("operator", "etcd:new", "one") { IsTrial = isTrial };
 
         var pod = EtcdRendering.SnapshotPod(desired, "why", "snapshot-1.db", 0, new(3, 5, 16), "etcd:old", prover: prover).Spec;
 

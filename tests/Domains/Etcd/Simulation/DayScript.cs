@@ -183,17 +183,17 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 throw new FormatException($"'{verb}' is nothing that can happen in a day");
         }
 
-        void Follow(Cure? cure)
+        void Follow(BlockerFix? cure)
         {
             switch (cure)
             {
-                case Cure.Approve approve:
+                case BlockerFix.Approve approve:
                     Commit(Annotated(texts.Peek(), ClusterDocument.ApprovalAnnotation, approve.Digest));
                     break;
-                case Cure.DeleteCluster deletion:
+                case BlockerFix.DeleteCluster deletion:
                     Commit(Annotated(texts.Peek(), ClusterDocument.TombstoneAnnotation, deletion.Uid));
                     break;
-                case Cure.DeletePod pod:
+                case BlockerFix.DeletePod pod:
                     day.Happen(pod.Text, () => day.Kubernetes.Delete(Kinds.Pod, pod.Name, isForced: pod.IsForced));
                     break;
                 default:

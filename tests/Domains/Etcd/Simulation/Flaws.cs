@@ -23,7 +23,7 @@ internal static class Flaws
             Send = DeleteInsteadOfEvicting,
         },
         ["takes whoever is silent towards it for dead, whatever Kubernetes says"] = Seeing(member =>
-            MemberHealth.IsSilentForLong(member)
+            MemberHealth.IsUnresponsiveForLong(member)
                 ? member with
                 {
                     Endpoint = new EndpointLive.Unreachable(true),

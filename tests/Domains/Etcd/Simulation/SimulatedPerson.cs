@@ -34,12 +34,12 @@ internal sealed class SimulatedPerson(Simulation run)
         {
             switch (cure)
             {
-                case Cure.Approve { Digest: var digest, Members: { Length: > 0 } members }
+                case BlockerFix.Approve { Digest: var digest, Members: { Length: > 0 } members }
                     when !digest.Split(", ").All(run.Approvals.Contains) && members.All(IsOfNoUse):
                     run.Tell($"somebody approves that what {string.Join(", ", members)} stored goes");
                     run.Approve(digest);
                     return;
-                case Cure.DeletePod { Name: var pod }:
+                case BlockerFix.DeletePod { Name: var pod }:
                     run.Kubernetes.Delete(Kinds.Pod, pod);
                     break;
             }

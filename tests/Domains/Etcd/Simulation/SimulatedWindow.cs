@@ -25,7 +25,7 @@ internal sealed class SimulatedWindow : IAdmission
     /// <summary>The operator has ended, and with it what it remembers of changes under way.</summary>
     public void Forget() => _isChanging = false;
 
-    public Denied? Ask(StepRequest step)
+    public Denied? Admit(StepRequest step)
     {
         if (!step.Disruptive || step.Urgent)
         {

@@ -70,7 +70,7 @@ public sealed class PrometheusAssemblyTests
         Assert.DoesNotContain("hunter2", rendered.Files.Shown, StringComparison.Ordinal);
 
         // It is kept whole, to be put back whole, and so is what replicas showed of it.
-        var shown = ImmutableSortedDictionary<string, ShownByReplica>.Empty.Add("prometheus-main-0", new("files", "words"));
+        var shown = ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty.Add("prometheus-main-0", new("files", "words"));
         var secret = new V1Secret { Data = ConfirmedFiles.Data(rendered.Files, null, shown) };
         var kept = ConfirmedFiles.Read(secret, _ => null);
         Assert.Equal(shown, ConfirmedFiles.Shown(secret));

@@ -96,7 +96,7 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
             "Probe" => input with { Probes = monitors },
             _ => input with { ScrapeConfigs = monitors },
         };
-        var (rendering, fault) = await SoundRendering.RenderAsync(
+        var (rendering, fault) = await ValidatedRendering.RenderAsync(
             input,
             new Store(root.GetProperty("store")),
             new(new("prometheus", input.Namespace, input.Name), AtWork: null, new(TimeProvider.System)),

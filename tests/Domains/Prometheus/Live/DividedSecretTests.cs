@@ -86,7 +86,7 @@ public sealed class DividedSecretTests
     }
 
     private IReadOnlyList<V1Secret> Divide(byte[] content) =>
-        DividedSecret.Divide(
+        ChunkedSecret.Divide(
             new()
             {
                 Metadata = new()
@@ -102,7 +102,7 @@ public sealed class DividedSecretTests
 
     private void Put(V1Secret secret) => _cluster[secret.Metadata.Name] = secret;
 
-    private byte[]? Read() => DividedSecret.Read(_cluster["kept"], Key, _cluster.GetValueOrDefault);
+    private byte[]? Read() => ChunkedSecret.Read(_cluster["kept"], Key, _cluster.GetValueOrDefault);
 
     private static byte[] Content(int length)
     {

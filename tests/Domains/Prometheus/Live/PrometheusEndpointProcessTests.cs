@@ -132,12 +132,12 @@ public sealed class PrometheusEndpointProcessTests
                         { "job_name", "itself" },
                         {
                             "params",
-                            new ConfigMapping { { "copied", ConfigSequence.OfTexts([Copied]) } }
+                            new ConfigMapping { { "copied", ConfigSequence.FromTexts([Copied]) } }
                         },
                         {
                             "static_configs",
                             new ConfigSequence([
-                                new ConfigMapping { { "targets", ConfigSequence.OfTexts([$"127.0.0.1:{port}", "127.0.0.1:1"]) } },
+                                new ConfigMapping { { "targets", ConfigSequence.FromTexts([$"127.0.0.1:{port}", "127.0.0.1:1"]) } },
                             ])
                         },
                     },

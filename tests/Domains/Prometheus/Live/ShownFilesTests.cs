@@ -15,17 +15,17 @@ public sealed class ShownFilesTests(ITestOutputHelper output)
     [Fact]
     public void Only_what_a_rule_file_says_makes_a_difference()
     {
-        var digest = ShownFiles.DigestOf(Configuration, Groups("up == 0", "2026-01-01"));
+        var digest = ReportedFilesDigest.DigestOf(Configuration, Groups("up == 0", "2026-01-01"));
 
-        Assert.Equal(digest, ShownFiles.DigestOf(Configuration, Groups("up == 0", "2026-01-02")));
-        Assert.NotEqual(digest, ShownFiles.DigestOf(Configuration, Groups("up == 1", "2026-01-01")));
-        Assert.NotEqual(digest, ShownFiles.DigestOf(Json(new { yaml = "" }), Groups("up == 0", "2026-01-01")));
+        Assert.Equal(digest, ReportedFilesDigest.DigestOf(Configuration, Groups("up == 0", "2026-01-02")));
+        Assert.NotEqual(digest, ReportedFilesDigest.DigestOf(Configuration, Groups("up == 1", "2026-01-01")));
+        Assert.NotEqual(digest, ReportedFilesDigest.DigestOf(Json(new { yaml = "" }), Groups("up == 0", "2026-01-01")));
 
         var groups = Groups("up == 0", "2026-01-01");
         var begun = Stopwatch.GetTimestamp();
         for (var turn = 0; turn < 20; turn++)
         {
-            ShownFiles.DigestOf(Configuration, groups);
+            ReportedFilesDigest.DigestOf(Configuration, groups);
         }
 
         output.WriteLine(

@@ -75,7 +75,7 @@ public sealed class RefusedPartTests
         AssertAtWork(live, bad, later);
         Assert.False(IsRefused(live.Confirmed!));
         Assert.All(
-            SelectedParts.Report(Team(own, bad, later), live),
+            SelectedResourceReports.Report(Team(own, bad, later), live),
             part => Assert.Equal(!bad.Split(' ').Contains(part.Name.Split('/')[^1]), part.State == "active")
         );
 

@@ -204,7 +204,7 @@ public sealed class TakeoverTests
         var server = AssumedServer.Infer(pod, replica, new("new", null, [], null), DateTimeOffset.UnixEpoch.AddHours(1));
 
         Assert.Null(replica.Address);
-        Assert.False(PrometheusServer.Container.CanBeAsked(pod));
+        Assert.False(PrometheusServer.Container.CanBeQueried(pod));
         Assert.Equal((true, true, null), (server?.Ready, server?.HasSettled, server?.ConfigurationDigest));
     }
 

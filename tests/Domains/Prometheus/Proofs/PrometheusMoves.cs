@@ -17,7 +17,7 @@ internal sealed class PrometheusMoves(ImmutableArray<PrometheusWish> wishes) : S
             PrometheusStep.ApplyShard apply => (apply.Shard, ((PrometheusDesired)world.Wish.Desired).Retention),
             PrometheusStep.RestartReplica restart => (
                 restart.Shard,
-                Retention.OfArguments(world.Live.Shard(restart.Shard)!.Set!.Arguments)
+                Retention.FromArguments(world.Live.Shard(restart.Shard)!.Set!.Arguments)
             ),
             _ => (-1, null),
         };

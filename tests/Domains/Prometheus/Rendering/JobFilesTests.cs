@@ -76,7 +76,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         var desired = Desired(4000);
         var files = await FilesAsync(desired);
 
-        var kept = ConfirmedFiles.Data(files, null, ImmutableSortedDictionary<string, ShownByReplica>.Empty);
+        var kept = ConfirmedFiles.Data(files, null, ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty);
 
         output.WriteLine(
             $"{files.Jobs.Sum(jobs => jobs.Text.Length) >> 10} KiB of jobs are kept in {kept[ConfirmedFiles.FilesKey].Length >> 10} KiB"

@@ -21,9 +21,9 @@ public sealed class ZoneShardsTests
                 Assert.Equal(perZone, shards.PerZone);
                 Assert.Equal(
                     zones * perZone,
-                    Enumerable.Range(0, zones * perZone).Select(shard => (shards.ZoneOf(shard), shards.PlaceOf(shard))).Distinct().Count()
+                    Enumerable.Range(0, zones * perZone).Select(shard => (shards.ZoneOf(shard), shards.GetIndexInZone(shard))).Distinct().Count()
                 );
-                Assert.All(Enumerable.Range(0, zones * perZone), shard => Assert.InRange(shards.PlaceOf(shard), 0, perZone - 1));
+                Assert.All(Enumerable.Range(0, zones * perZone), shard => Assert.InRange(shards.GetIndexInZone(shard), 0, perZone - 1));
             }
         }
     }
@@ -36,7 +36,7 @@ public sealed class ZoneShardsTests
     [InlineData(0, 1, "topology.values is empty")]
     public void What_would_leave_targets_out_is_told(int zones, int shards, string? fault)
     {
-        var told = ZoneShards.Fault(Spec(zones, shards));
+        var told = ZoneShards.FindError(Spec(zones, shards));
 
         Assert.Equal(fault is null, told is null);
         Assert.Contains(fault ?? "", told ?? "", StringComparison.Ordinal);

@@ -27,10 +27,10 @@ public sealed class SelectedPartsTests
         Assert.Equal(
             [
                 new("PrometheusRule monitoring/pay", "objects.yaml:11", true, "active since 0123abcd"),
-                new PartReport("ServiceMonitor monitoring/api", "objects.yaml:1", true, "active since 0123abcd"),
+                new SelectedResourceReport("ServiceMonitor monitoring/api", "objects.yaml:1", true, "active since 0123abcd"),
                 new("ServiceMonitor monitoring/web", "objects.yaml:6", true, "active since 0123abcd"),
             ],
-            SelectedParts.Report(Before, live)
+            SelectedResourceReports.Report(Before, live)
         );
     }
 
@@ -48,7 +48,7 @@ public sealed class SelectedPartsTests
                 "not loaded yet",
                 "active since 0123abcd",
             ],
-            SelectedParts.Report(after, seen).Select(part => part.State)
+            SelectedResourceReports.Report(after, seen).Select(part => part.State)
         );
     }
 
@@ -59,7 +59,7 @@ public sealed class SelectedPartsTests
         var fault = live.Rendered.Selection[0] with { Reason = "using the last known good version: a slip", Fault = "a slip" };
         live = live with { Rendered = live.Rendered with { Selection = live.Rendered.Selection.SetItem(0, fault) } };
 
-        Assert.Equal("using the last known good version: a slip", SelectedParts.Report(Before, live).First().State);
+        Assert.Equal("using the last known good version: a slip", SelectedResourceReports.Report(Before, live).First().State);
         var report = PrometheusReport.Create(Before, live, PrometheusPlanner.Next(Before, live), null);
         foreach (var (type, status) in (ImmutableArray<(string, bool)>)[("Selected", false), ("Degraded", true), ("Ready", true)])
         {

@@ -144,8 +144,8 @@ public sealed class AdditionalArgumentTests
             .Select(argument => PrometheusFlags.Prometheus.NameOf(argument.Split('=')[0][2..]))
             .ToHashSet();
 
-        Assert.Empty(given.Except(OwnArguments.Names));
-        Assert.Empty(OwnArguments.Names.Except(given));
+        Assert.Empty(given.Except(AdditionalArgsValidator.Names));
+        Assert.Empty(AdditionalArgsValidator.Names.Except(given));
     }
 
     [Fact]
@@ -166,8 +166,8 @@ public sealed class AdditionalArgumentTests
             .Select(argument => argument.Split('=')[0][2..])
             .ToHashSet();
 
-        Assert.Empty(given.Except(OwnArguments.SidecarNames));
-        Assert.Equal(["prometheus.http-client-file"], OwnArguments.SidecarNames.Except(given));
+        Assert.Empty(given.Except(AdditionalArgsValidator.SidecarNames));
+        Assert.Equal(["prometheus.http-client-file"], AdditionalArgsValidator.SidecarNames.Except(given));
         Assert.All(given, name => Assert.NotNull(PrometheusFlags.Sidecar.TypeOf(name)));
     }
 

@@ -18,13 +18,13 @@ public sealed class PartFilesTests
     {
         var parts = Enumerable
             .Range(0, 5000)
-            .Select(number => new PartReport(
+            .Select(number => new SelectedResourceReport(
                 $"ServiceMonitor a/{number:0000}",
                 $"m.yaml:{number}",
                 number != 4321,
                 number != 4321 ? "at work" : "left out: a|b"
             ));
-        var (path, text) = Assert.Single(PartFiles.Render(Report with { Parts = [.. parts] }, "monitoring/prometheus-main"));
+        var (path, text) = Assert.Single(SelectedResourceFiles.Render(Report with { Parts = [.. parts] }, "monitoring/prometheus-main"));
 
         Assert.Equal("status/monitoring/prometheus-main-parts.md", path);
         Assert.Equal(1000, text.Split('\n').Count(line => line.StartsWith("| ServiceMonitor", StringComparison.Ordinal)));
@@ -33,5 +33,5 @@ public sealed class PartFilesTests
     }
 
     [Fact]
-    public void A_cluster_without_parts_has_no_file() => Assert.Empty(PartFiles.Render(Report, "monitoring/prometheus-main"));
+    public void A_cluster_without_parts_has_no_file() => Assert.Empty(SelectedResourceFiles.Render(Report, "monitoring/prometheus-main"));
 }

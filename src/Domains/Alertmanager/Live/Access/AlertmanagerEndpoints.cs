@@ -16,7 +16,7 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
 
     /// <summary>Returns the status that the process reports, or null if the process does not respond.</summary>
     public Task<AlertmanagerProcess?> StatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.AskAsync<AlertmanagerProcess>(server, StatusAsync, cancellationToken);
+        _client.QueryAsync<AlertmanagerProcess>(server, StatusAsync, cancellationToken);
 
     /// <inheritdoc cref="ServerClient.ReloadAsync"/>
     public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken) =>

@@ -133,7 +133,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
 
     /// <inheritdoc/>
     public Task<string?> MostKeysAsync(CancellationToken cancellationToken) =>
-        new KeyCensus(this, new(_channel)).ReadAsync(cancellationToken);
+        new KeyPrefixCounter(this, new(_channel)).ReadAsync(cancellationToken);
 
     public void Dispose() => _channel.Dispose();
 

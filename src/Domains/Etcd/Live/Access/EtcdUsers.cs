@@ -12,7 +12,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 {
     public async Task<AuthLive> ReadAsync(AuthLive? known, CancellationToken cancellationToken)
     {
-        var status = await AskAsync("AuthStatus", options => client.AuthStatusAsync(new(), options), cancellationToken);
+        var status = await SendAsync("AuthStatus", options => client.AuthStatusAsync(new(), options), cancellationToken);
         if (known is not null && known.Revision == status.AuthRevision && known.IsOn == status.Enabled)
         {
             return known;
@@ -45,7 +45,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
                 Key = ByteString.CopyFrom(KeyRange.Bytes(permission.Keys.Key)),
                 RangeEnd = ByteString.CopyFrom(KeyRange.Bytes(permission.Keys.End)),
             };
-            await AskAsync(
+            await SendAsync(
                 "RoleGrantPermission",
                 options => client.RoleGrantPermissionAsync(new() { Name = role.Name, Perm = granted }, options),
                 cancellationToken
@@ -61,7 +61,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
                 Key = ByteString.CopyFrom(KeyRange.Bytes(keys.Key)),
                 RangeEnd = ByteString.CopyFrom(KeyRange.Bytes(keys.End)),
             };
-            await AskAsync("RoleRevokePermission", options => client.RoleRevokePermissionAsync(revoked, options), cancellationToken);
+            await SendAsync("RoleRevokePermission", options => client.RoleRevokePermissionAsync(revoked, options), cancellationToken);
         }
     }
 
@@ -74,13 +74,13 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
                 Name = user.Name,
                 Options = new() { NoPassword = true },
             };
-            await AskAsync("UserAdd", options => client.UserAddAsync(added, options), cancellationToken);
+            await SendAsync("UserAdd", options => client.UserAddAsync(added, options), cancellationToken);
         }
 
         var has = await RolesOfAsync(user.Name, cancellationToken);
         foreach (var role in user.Roles.Except(has))
         {
-            await AskAsync(
+            await SendAsync(
                 "UserGrantRole",
                 options => client.UserGrantRoleAsync(new() { User = user.Name, Role = role }, options),
                 cancellationToken
@@ -89,7 +89,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
         foreach (var role in has.Except(user.Roles))
         {
-            await AskAsync(
+            await SendAsync(
                 "UserRevokeRole",
                 options => client.UserRevokeRoleAsync(new() { Name = user.Name, Role = role }, options),
                 cancellationToken
@@ -101,7 +101,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     {
         if ((await UsersAsync(cancellationToken)).Contains(name))
         {
-            await AskAsync("UserDelete", options => client.UserDeleteAsync(new() { Name = name }, options), cancellationToken);
+            await SendAsync("UserDelete", options => client.UserDeleteAsync(new() { Name = name }, options), cancellationToken);
         }
     }
 
@@ -109,7 +109,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     {
         if ((await RolesAsync(cancellationToken)).Contains(name))
         {
-            await AskAsync("RoleDelete", options => client.RoleDeleteAsync(new() { Role = name }, options), cancellationToken);
+            await SendAsync("RoleDelete", options => client.RoleDeleteAsync(new() { Role = name }, options), cancellationToken);
         }
     }
 
@@ -117,21 +117,21 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     {
         await AddRoleAsync(EtcdAuth.Root, cancellationToken);
         await ApplyAsync(new EtcdUser(EtcdAuth.Root, [EtcdAuth.Root]), cancellationToken);
-        await AskAsync("AuthEnable", options => client.AuthEnableAsync(new(), options), cancellationToken);
+        await SendAsync("AuthEnable", options => client.AuthEnableAsync(new(), options), cancellationToken);
     }
 
     public Task DisableAsync(CancellationToken cancellationToken) =>
-        AskAsync("AuthDisable", options => client.AuthDisableAsync(new(), options), cancellationToken);
+        SendAsync("AuthDisable", options => client.AuthDisableAsync(new(), options), cancellationToken);
 
     private async Task<IEnumerable<string>> RolesAsync(CancellationToken cancellationToken) =>
-        (await AskAsync("RoleList", options => client.RoleListAsync(new(), options), cancellationToken)).Roles;
+        (await SendAsync("RoleList", options => client.RoleListAsync(new(), options), cancellationToken)).Roles;
 
     private async Task<IEnumerable<string>> UsersAsync(CancellationToken cancellationToken) =>
-        (await AskAsync("UserList", options => client.UserListAsync(new(), options), cancellationToken)).Users;
+        (await SendAsync("UserList", options => client.UserListAsync(new(), options), cancellationToken)).Users;
 
     private async Task<ImmutableArray<string>> RolesOfAsync(string user, CancellationToken cancellationToken) =>
         [
-            .. (await AskAsync("UserGet", options => client.UserGetAsync(new() { Name = user }, options), cancellationToken)).Roles.Order(
+            .. (await SendAsync("UserGet", options => client.UserGetAsync(new() { Name = user }, options), cancellationToken)).Roles.Order(
                 StringComparer.Ordinal
             ),
         ];
@@ -139,7 +139,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     private async Task<EtcdRole> RoleAsync(string name, CancellationToken cancellationToken) =>
         EtcdRole.Create(
             name,
-            (await AskAsync("RoleGet", options => client.RoleGetAsync(new() { Role = name }, options), cancellationToken)).Perm.Select(
+            (await SendAsync("RoleGet", options => client.RoleGetAsync(new() { Role = name }, options), cancellationToken)).Perm.Select(
                 permission => new EtcdPermission(
                     Enum.Parse<PermissionType>(permission.PermType.ToString(), ignoreCase: true),
                     KeyRange.FromBytes(permission.Key.Span, permission.RangeEnd.Span)
@@ -151,10 +151,10 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     {
         if (!(await RolesAsync(cancellationToken)).Contains(name))
         {
-            await AskAsync("RoleAdd", options => client.RoleAddAsync(new() { Name = name }, options), cancellationToken);
+            await SendAsync("RoleAdd", options => client.RoleAddAsync(new() { Name = name }, options), cancellationToken);
         }
     }
 
-    private Task<T> AskAsync<T>(string call, Func<CallOptions, AsyncUnaryCall<T>> send, CancellationToken cancellationToken) =>
+    private Task<T> SendAsync<T>(string call, Func<CallOptions, AsyncUnaryCall<T>> send, CancellationToken cancellationToken) =>
         member.CallAsync(call, token => send(new CallOptions(cancellationToken: token)), cancellationToken);
 }

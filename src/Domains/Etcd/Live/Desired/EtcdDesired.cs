@@ -103,13 +103,13 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
 
     /// <summary>The running etcd cluster to import, or null if the manifest does not request an import.</summary>
     [JsonIgnore]
-    public AskedImport? Import { get; init; }
+    public RequestedImport? Import { get; init; }
 
     /// <summary>
     /// Returns true if the manifest in Git requests the given import from the cluster record. The cluster record is not trusted by itself,
     /// because any user who can edit ConfigMaps can change it.
     /// </summary>
-    public bool AsksFor(ImportedCluster import) => IsFromGit && Spec.ImportFrom?.Endpoint == import.From.Endpoint;
+    public bool RequestsImport(ImportedCluster import) => IsFromGit && Spec.ImportFrom?.Endpoint == import.From.Endpoint;
 
     /// <summary>
     /// The namespace of the operator's pods. An empty string matches any namespace. Null means that the namespace is unknown. An existing
@@ -136,7 +136,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public EtcdDesired InForce(EtcdLive live) =>
         Under(live.Record?.Accepted ?? Source, live) with
         {
-            HasForeignPeers = live.Record?.Import is { } import && AsksFor(import),
+            HasForeignPeers = live.Record?.Import is { } import && RequestsImport(import),
             OperatorNamespace = OperatorNamespace ?? live.NetworkPolicy?.OperatorNamespace,
         };
 

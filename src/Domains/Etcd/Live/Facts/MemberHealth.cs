@@ -27,29 +27,29 @@ public static class MemberHealth
     /// <summary>Returns whether the member responds to the operator although the kubelet reports its pod as not ready.</summary>
     public static bool IsUnready(MemberLive member) => IsUp(member) && member.Pod is { Ready: false };
 
-    public static bool IsSilent(MemberLive member) => member.Endpoint is EndpointLive.Unreachable;
+    public static bool IsUnresponsive(MemberLive member) => member.Endpoint is EndpointLive.Unreachable;
 
     /// <summary>
     /// Returns true if the member (voter or learner) responds and its pod is not terminating. A member with a terminating pod is about to
     /// stop responding.
     /// </summary>
-    public static bool IsUp(MemberLive member) => !IsSilent(member) && member.Pod is not { Terminating: true };
+    public static bool IsUp(MemberLive member) => !IsUnresponsive(member) && member.Pod is not { Terminating: true };
 
     /// <summary>
     /// Returns true if the member has been unresponsive for longer than the grace period, counting only the time during which Kubernetes
     /// was running the member.
     /// </summary>
-    public static bool IsSilentBeyondGrace(MemberLive member) => member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true };
+    public static bool IsUnresponsiveBeyondGrace(MemberLive member) => member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true };
 
     /// <summary>
     /// Returns true if the member has been unresponsive for longer than the grace period, regardless of the cause. This is a reason to
     /// report the member, but not a sufficient reason to replace it.
     /// </summary>
-    public static bool IsSilentForLong(MemberLive member) =>
+    public static bool IsUnresponsiveForLong(MemberLive member) =>
         member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true } or EndpointLive.Unreachable { CannotStart: true };
 
     /// <summary>Returns whether the operator cannot reach the member although the kubelet reports its pod as ready.</summary>
-    public static bool IsOutOfReach(MemberLive member) => IsSilent(member) && member.Pod is { Ready: true, Terminating: false };
+    public static bool IsOutOfReach(MemberLive member) => IsUnresponsive(member) && member.Pod is { Ready: true, Terminating: false };
 
     /// <summary>
     /// Returns the node problem that prevents a member from running. Either the member's pod is not scheduled or its node is unavailable.
@@ -57,7 +57,7 @@ public static class MemberHealth
     /// </summary>
     public static string? NodeNotReadyReason(MemberLive member)
     {
-        if (!IsSilentForLong(member))
+        if (!IsUnresponsiveForLong(member))
         {
             return null;
         }
@@ -74,7 +74,7 @@ public static class MemberHealth
     /// Returns the reason why Kubernetes is not running the member, including node problems. Returns null if the member is running, or if
     /// it has not been unresponsive for longer than the grace period.
     /// </summary>
-    public static string? Hindrance(MemberLive member) =>
+    public static string? GetNotRunningReason(MemberLive member) =>
         NodeNotReadyReason(member)
         ?? (
             member switch
@@ -98,7 +98,7 @@ public static class MemberHealth
     /// unresponsive node, because the process may still be running there.
     /// </summary>
     public static bool RunsNowhere(MemberLive member) =>
-        IsSilent(member)
+        IsUnresponsive(member)
         && member.Pod switch
         {
             null => true,
@@ -123,7 +123,7 @@ public static class MemberHealth
     /// StatefulSet, pod and PVC are all gone. Unresponsiveness is never sufficient evidence of data loss.
     /// </summary>
     public static bool IsWiped(MemberLive member) =>
-        IsSilent(member)
+        IsUnresponsive(member)
         && (
             (member.Pod is { DataLost: true, NodeNotReadyReason: null } && member.Boot is { Sealed: true })
             || (member.Entry is { Started: true } && member is { StatefulSet: null, Pod: null, Claim: null })

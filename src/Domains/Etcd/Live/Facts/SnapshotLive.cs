@@ -49,7 +49,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
 
     /// <summary>The result from the test etcd server, or null if no server was started on the snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public ServedSnapshot? Served { get; init; }
+    public TestRestoreResult? Served { get; init; }
 
     /// <summary>Whether the snapshot was restored but the test etcd server exited or could not start.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -91,7 +91,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
         V1ContainerStatus[] statuses = [.. pod.Status?.InitContainerStatuses ?? [], .. pod.Status?.ContainerStatuses ?? []];
         var serving = StatusOf(ServingContainer);
         var proving = StatusOf(ProvingContainer);
-        var proof = proving?.State?.Terminated is { ExitCode: 0, Message: { } words } ? ReadProof(words) : null;
+        var proof = proving?.State?.Terminated is { ExitCode: 0, Message: { } words } ? ReadVerification(words) : null;
         var failed = serving?.State?.Terminated is not null
             ? serving
             : statuses.FirstOrDefault(status => status.State?.Terminated is { ExitCode: not 0 });
@@ -147,11 +147,11 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
         };
     }
 
-    private static SnapshotProof? ReadProof(string words)
+    private static SnapshotVerification? ReadVerification(string words)
     {
         try
         {
-            return JsonSerializer.Deserialize<SnapshotProof>(words);
+            return JsonSerializer.Deserialize<SnapshotVerification>(words);
         }
         catch (JsonException)
         {

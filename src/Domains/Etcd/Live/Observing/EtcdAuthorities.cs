@@ -14,27 +14,27 @@ internal sealed class EtcdAuthorities
 {
     private readonly EtcdNames _names;
     private readonly EtcdTls? _tls;
-    private readonly OutsideSecrets? _outside;
+    private readonly ExternalSecrets? _outside;
     private readonly DateTimeOffset _now;
     private readonly V1Secret? _own;
-    private readonly OpenedAuthority? _stored;
+    private readonly LoadedAuthority? _stored;
 
     /// <param name="own">The Secret that contains the operator's own CA, or null if the Secret does not exist.</param>
     /// <param name="tls">The TLS settings of the accepted manifest, or null for plain text.</param>
     /// <param name="outside">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
-    public EtcdAuthorities(EtcdNames names, V1Secret? own, EtcdTls? tls, OutsideSecrets? outside, DateTimeOffset now)
+    public EtcdAuthorities(EtcdNames names, V1Secret? own, EtcdTls? tls, ExternalSecrets? outside, DateTimeOffset now)
     {
         _names = names;
         _own = own;
         _tls = tls;
         _outside = outside;
         _now = now;
-        _stored = own is null ? null : OpenedAuthority.Open(own, now);
+        _stored = own is null ? null : LoadedAuthority.Open(own, now);
         Signer = outside is null ? _stored : OpenIssuer(outside, now);
     }
 
     /// <summary>The CA that signs new certificates. Null if certificates are provided externally or the CA's Secret is missing.</summary>
-    public OpenedAuthority? Signer { get; }
+    public LoadedAuthority? Signer { get; }
 
     /// <summary>
     /// The CA that the operator generated, or null if that CA is missing or unusable. A different CA may be signing the cluster's
@@ -49,7 +49,7 @@ internal sealed class EtcdAuthorities
     {
         if (_outside is { Issuer: { } issuer })
         {
-            return Signer is null ? Faulty(use, issuer.Fault) : Signing(use, Signer, _stored?.KeyId);
+            return Signer is null ? WithSigningError(use, issuer.Fault) : Signing(use, Signer, _stored?.KeyId);
         }
 
         if (_outside is not null)
@@ -73,8 +73,8 @@ internal sealed class EtcdAuthorities
         };
     }
 
-    private static OpenedAuthority? OpenIssuer(OutsideSecrets outside, DateTimeOffset now) =>
-        outside.Issuer?.Secret is { } issuer ? OpenedAuthority.Open(issuer, now) : null;
+    private static LoadedAuthority? OpenIssuer(ExternalSecrets outside, DateTimeOffset now) =>
+        outside.Issuer?.Secret is { } issuer ? LoadedAuthority.Open(issuer, now) : null;
 
     /// <summary>
     /// Returns the CA state while TLS is being disabled. Members need certificates until all peer URLs use plain text. Until then, the
@@ -87,7 +87,7 @@ internal sealed class EtcdAuthorities
             return null;
         }
 
-        return Faulty(use, AuthorityLive.NotNamed) with
+        return WithSigningError(use, AuthorityLive.NotNamed) with
         {
             Former = _stored is { Fault: null } own ? own.KeyId : null,
         };
@@ -108,19 +108,19 @@ internal sealed class EtcdAuthorities
             (use.Issuers.IsEmpty || use.Issuers.Contains(one.KeyId)) && CertificateAuthority.HasMade(one.Pem, _names.Cluster.Name)
         );
         return isLost
-            ? Faulty(use, $"Secret {_names.Authority} is missing") with
+            ? WithSigningError(use, $"Secret {_names.Authority} is missing") with
             {
                 Rotation = use.History?.Rotation,
             }
-            : Faulty(use, fault: null) with
+            : WithSigningError(use, fault: null) with
             {
                 IsAbsent = true,
             };
     }
 
-    private AuthorityLive Signing(TrustInUse use, OpenedAuthority signer, string? former) =>
+    private AuthorityLive Signing(TrustInUse use, LoadedAuthority signer, string? former) =>
         signer.Pem == ""
-            ? Faulty(use, signer.Fault)
+            ? WithSigningError(use, signer.Fault)
             : Beside(use, [(signer.KeyId, signer.Pem)]) with
             {
                 Fault = signer.Fault,
@@ -133,13 +133,13 @@ internal sealed class EtcdAuthorities
     /// <summary>
     /// Returns the CA state for externally provided certificates. The operator does not have the CA's private key in this case.
     /// </summary>
-    private AuthorityLive Given(TrustInUse use, OutsideSecrets given)
+    private AuthorityLive Given(TrustInUse use, ExternalSecrets given)
     {
         var member = Check(given.Member!.Value, serves: true);
         var client = Check(given.Client!.Value, serves: false);
         if ((member.Fault ?? client.Fault) is { } fault)
         {
-            return Faulty(use, fault);
+            return WithSigningError(use, fault);
         }
 
         using var signer = X509Certificate2.CreateFromPem(member.Authority);
@@ -153,10 +153,10 @@ internal sealed class EtcdAuthorities
     }
 
     private (string? Authority, string? Fault) Check((V1Secret? Secret, string? Fault) read, bool serves) =>
-        read.Secret is { } secret ? GivenCertificate.Check(secret, serves, _now) : (null, read.Fault);
+        read.Secret is { } secret ? ExternalCertificateValidator.Check(secret, serves, _now) : (null, read.Fault);
 
     /// <summary>Returns the CA state when new certificates cannot be signed. Members keep their current trust bundle.</summary>
-    private AuthorityLive Faulty(TrustInUse use, string? fault) => Beside(use, []) with { Fault = fault };
+    private AuthorityLive WithSigningError(TrustInUse use, string? fault) => Beside(use, []) with { Fault = fault };
 
     /// <param name="current">The current signing CA, or the CAs of externally provided certificates. Empty if no CA is usable.</param>
     private AuthorityLive Beside(TrustInUse use, IReadOnlyList<(string KeyId, string Pem)> current)

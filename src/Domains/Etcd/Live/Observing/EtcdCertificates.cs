@@ -29,9 +29,9 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     public CertificatesLive Read(
         IReadOnlyCollection<string> trusted,
         EtcdTls? tls,
-        OutsideSecrets? outside,
+        ExternalSecrets? outside,
         Func<int, string?> shown,
-        (EtcdTls? Tls, OutsideSecrets? Outside)? successor = null
+        (EtcdTls? Tls, ExternalSecrets? Outside)? successor = null
     )
     {
         var authorities = new EtcdAuthorities(names, Find(names.Authority), tls, outside, now);
@@ -120,10 +120,10 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     }
 
     /// <param name="signer">The CA that would sign the next certificate, or null if the operator cannot sign certificates.</param>
-    private CertificateLive? Certificate(string name, OpenedAuthority? signer, string? shown = null) =>
+    private CertificateLive? Certificate(string name, LoadedAuthority? signer, string? shown = null) =>
         Find(name) is { } secret ? Certificate(secret, signer, shown) : null;
 
-    private CertificateLive Certificate(V1Secret secret, OpenedAuthority? signer = null, string? shown = null)
+    private CertificateLive Certificate(V1Secret secret, LoadedAuthority? signer = null, string? shown = null)
     {
         if (StoredCertificate.Read(secret) is not { } certificate)
         {
@@ -142,7 +142,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     /// <summary>
     /// Returns true if the certificate is due for renewal and a new certificate would become valid sooner or expire later.
     /// </summary>
-    private bool IsDue(StoredCertificate certificate, OpenedAuthority? signer)
+    private bool IsDue(StoredCertificate certificate, LoadedAuthority? signer)
     {
         if (now >= certificate.Expires)
         {

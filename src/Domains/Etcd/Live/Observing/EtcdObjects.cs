@@ -171,7 +171,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
                 Capacity = ClaimRequest.CapacityOf(item),
                 StorageClass = item.Spec?.StorageClassName,
                 GrowthFault =
-                    ClaimRequest.SizeOf(item) is { } asked && ClaimRequest.GrowthFaultOf(item) is { } fault ? new(fault, asked) : null,
+                    ClaimRequest.SizeOf(item) is { } asked && ClaimRequest.FindExpansionError(item) is { } fault ? new(fault, asked) : null,
             }
             : null;
 

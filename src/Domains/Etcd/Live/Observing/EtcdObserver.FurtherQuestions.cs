@@ -6,7 +6,7 @@ public sealed partial class EtcdObserver
     /// Runs the queries that are needed only in certain states. They cover users and roles, the causes of alarms, and connections between
     /// voters.
     /// </summary>
-    private async Task<EtcdLive> AskFurtherAsync(
+    private async Task<EtcdLive> RunAdditionalQueriesAsync(
         EtcdLive seen,
         EtcdRecord? record,
         MemberQueries questions,

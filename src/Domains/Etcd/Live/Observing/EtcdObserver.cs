@@ -33,7 +33,7 @@ public sealed partial class EtcdObserver(
         OwnerId owner,
         CancellationToken cancellationToken,
         TimeSpan? grace = null,
-        AskedImport? import = null,
+        RequestedImport? import = null,
         bool mayBegin = true
     )
     {
@@ -53,7 +53,7 @@ public sealed partial class EtcdObserver(
         OwnerId owner,
         EtcdHistory history,
         TimeSpan grace,
-        AskedImport? askedImport,
+        RequestedImport? askedImport,
         bool mayBegin,
         CancellationToken cancellationToken
     )
@@ -75,7 +75,7 @@ public sealed partial class EtcdObserver(
         var (membership, otherLists) = await questions.ListMembersAsync(answers, cancellationToken);
         var (record, fault) = objects.Record is { } configMap ? history.Read(configMap) : (null, null);
         var foreign = new ForeignMemberQueries(endpoints, questions, secrets, history.ForeignAddresses, cluster.Namespace);
-        var (import, lists) = await foreign.AskAsync(record, askedImport, isNew: known.IsEmpty && mayBegin, membership, cancellationToken);
+        var (import, lists) = await foreign.QueryAsync(record, askedImport, isNew: known.IsEmpty && mayBegin, membership, cancellationToken);
         import = import is null ? null : history.Evaluate(import, grace, time);
         membership = ForeignMemberQueries.Agreed(membership, lists);
         var listOfOne =
@@ -93,9 +93,9 @@ public sealed partial class EtcdObserver(
         var successor =
             certificates is not null && record?.Successor is { Accepted.Spec.Tls: var next }
                 ? (next, await OutsideAsync(cluster.Namespace, next, last: null, cancellationToken))
-                : ((EtcdTls? Tls, OutsideSecrets? Outside)?)null;
+                : ((EtcdTls? Tls, ExternalSecrets? Outside)?)null;
 
-        var listed = EtcdLists.Believe(
+        var listed = MemberListComparison.WithAuthoritativeList(
             new EtcdLive
             {
                 Cluster = cluster,
@@ -108,7 +108,7 @@ public sealed partial class EtcdObserver(
                         StatefulSet = objects.StatefulSet(index),
                         Boot = objects.Boot(index),
                         Pod = objects.Pod(index),
-                        Claim = history.Refusals.WithGrowthFault(objects.Claim(index)),
+                        Claim = history.Refusals.WithExpansionError(objects.Claim(index)),
                         IsSetRefused = history.Refusals.IsSetRefused(index, objects.StatefulSet(index)),
                         DefragmentationFault = history.Refusals.FindDefragmentation(index, objects.Claim(index)),
                     }),
@@ -144,8 +144,8 @@ public sealed partial class EtcdObserver(
             ServesDisruptionBudgets = view.DisruptionBudgets.Served,
             OtherLists = otherLists,
             ListOfOne = listOfOne,
-            Snapshot = history.Pods.WithPatience(names.SnapshotPod, objects.Snapshot, grace, time),
-            Restore = history.Pods.WithPatience(names.RestorePod, objects.Restore, grace, time),
+            Snapshot = history.Pods.MarkIfStuck(names.SnapshotPod, objects.Snapshot, grace, time),
+            Restore = history.Pods.MarkIfStuck(names.RestorePod, objects.Restore, grace, time),
             IsSnapshotOld = history.Kept.IsOld(record?.Snapshot?.Taken, time),
             IsRestoreOld = history.Restored.IsOld(objects.Restore is { State: SnapshotState.Verified } done ? done.Taken : null, time),
             SnapshotClaim = objects.SnapshotClaim,
@@ -181,14 +181,14 @@ public sealed partial class EtcdObserver(
 
         var left = history.Settling.SettlesIn(live, options.Settle, time);
         var seen = RetainedClaims.SetApart(live) with { Settled = left is null, SettlesIn = left };
-        return await AskFurtherAsync(seen, record, questions, history, cancellationToken);
+        return await RunAdditionalQueriesAsync(seen, record, questions, history, cancellationToken);
     }
 
     /// <param name="last">The Secrets from the previous observation.</param>
-    private async Task<OutsideSecrets?> OutsideAsync(
+    private async Task<ExternalSecrets?> OutsideAsync(
         string @namespace,
         EtcdTls? tls,
-        OutsideSecrets? last,
+        ExternalSecrets? last,
         CancellationToken cancellationToken
     )
     {

@@ -14,7 +14,7 @@ internal static class EtcdPod
     /// The messages that etcd logs when it has no data and cannot reach a peer. A member whose boot ConfigMap is sealed (lists no peers)
     /// logs these messages if and only if its volume is empty. etcd 3.4 and later log the first message, which includes the second.
     /// </summary>
-    private static readonly string[] WordsOfLoss =
+    private static readonly string[] DataLossMessages =
     [
         "cannot fetch cluster info from peer urls",
         "could not retrieve cluster information from the given URLs",
@@ -24,7 +24,7 @@ internal static class EtcdPod
     /// The container waiting reasons that indicate an error. Other reasons, such as ContainerCreating and PodInitializing, are part of a
     /// normal startup.
     /// </summary>
-    private static readonly string[] FaultsOfStart =
+    private static readonly string[] StartErrorReasons =
     [
         "ErrImagePull",
         "ImagePullBackOff",
@@ -70,7 +70,7 @@ internal static class EtcdPod
             container?.RestartCount ?? 0,
             EtcdObjects.HasVoterRole(pod.Metadata),
             Terminating: pod.Metadata.DeletionTimestamp is not null,
-            DataLost: !ready && sealedAt is { } since && SaysDataLost(pod, container, since),
+            DataLost: !ready && sealedAt is { } since && ReportsDataLoss(pod, container, since),
             message
         )
         {
@@ -81,7 +81,7 @@ internal static class EtcdPod
             HasPeerCertificates = HasPeerCertificates(pod.Spec),
             Trusted = pod.GetAnnotation(EtcdNames.TrustedKeysAnnotation),
             ServesTls = ClientsOf(pod.Spec) != TlsMode.Disabled,
-            Fault = ready ? null : FaultOf(container, ImageOf(pod.Spec)),
+            Fault = ready ? null : FindError(container, ImageOf(pod.Spec)),
 
             EndsWithin = pod.Metadata.DeletionTimestamp is null
                 ? null
@@ -117,11 +117,11 @@ internal static class EtcdPod
     /// Returns whether a crashing container reported data loss. Only the latest run counts, because an error from an earlier run may be
     /// outdated.
     /// </summary>
-    private static bool SaysDataLost(V1Pod pod, V1ContainerStatus? container, DateTime sealedAt) =>
+    private static bool ReportsDataLoss(V1Pod pod, V1ContainerStatus? container, DateTime sealedAt) =>
         pod.Metadata.DeletionTimestamp is null
         && Crash(container) is { Message: { } message, StartedAt: { } started }
         && started >= sealedAt + ClockGrain
-        && WordsOfLoss.Any(words => message.Contains(words, StringComparison.Ordinal));
+        && DataLossMessages.Any(words => message.Contains(words, StringComparison.Ordinal));
 
     /// <summary>
     /// Returns the termination state of a container that has exited and has not been restarted yet. Returns null otherwise.
@@ -142,7 +142,7 @@ internal static class EtcdPod
             PodPhase.Unknown => "the kubelet is not reporting the pod's status",
             _ when container?.State is { Running: not null } or { Terminated: not null } || Crash(container) is not null => null,
             _ when container?.State?.Waiting is { Reason: { Length: > 0 } } waiting =>
-                $"its container has not started: {Words(waiting, ImageOf(pod.Spec))}",
+                $"its container has not started: {DescribeWaiting(waiting, ImageOf(pod.Spec))}",
             _ => "its container has not started",
         };
 
@@ -150,7 +150,7 @@ internal static class EtcdPod
     /// Returns the kubelet's reason for a waiting container. The kubelet alternates between ErrImagePull and ImagePullBackOff while it
     /// retries an image pull. This method returns the same text for both reasons, so that the status does not change with each attempt.
     /// </summary>
-    private static string Words(V1ContainerStateWaiting waiting, string? image)
+    private static string DescribeWaiting(V1ContainerStateWaiting waiting, string? image)
     {
         if (waiting.Reason is "ErrImagePull" or "ImagePullBackOff")
         {
@@ -162,7 +162,7 @@ internal static class EtcdPod
 
     /// <summary>Returns whether Kubernetes reports an error that prevents the container from starting.</summary>
     public static bool CannotStart(V1ContainerStatus? container) =>
-        container?.State?.Waiting is { Reason: { } reason } && FaultsOfStart.Contains(reason);
+        container?.State?.Waiting is { Reason: { } reason } && StartErrorReasons.Contains(reason);
 
     /// <summary>
     /// Returns the reason why the next container in the pod's startup sequence has not started. Returns null if all containers are running
@@ -191,7 +191,7 @@ internal static class EtcdPod
 
     private static string NotStarted(V1Pod pod, V1ContainerStatus container) =>
         "its container has not started: "
-        + Words(container.State.Waiting, container.Image is { Length: > 0 } image ? image : ImageOf(pod, container.Name));
+        + DescribeWaiting(container.State.Waiting, container.Image is { Length: > 0 } image ? image : ImageOf(pod, container.Name));
 
     private static string? ImageOf(V1Pod pod, string container) =>
         (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers).FirstOrDefault(one => one.Name == container)?.Image;
@@ -216,11 +216,11 @@ internal static class EtcdPod
             : $"its pod cannot be scheduled: {Cut(message)}";
     }
 
-    private static string? FaultOf(V1ContainerStatus? container, string? image)
+    private static string? FindError(V1ContainerStatus? container, string? image)
     {
         var ended = container?.State?.Terminated ?? container?.LastState?.Terminated;
         var how = ended is null ? null : string.Create(CultureInfo.InvariantCulture, $"etcd exited with code {ended.ExitCode}");
-        return CannotStart(container) ? how ?? Words(container!.State.Waiting, image) : how;
+        return CannotStart(container) ? how ?? DescribeWaiting(container!.State.Waiting, image) : how;
     }
 
     private static PodPhase PhaseOf(string? phase) =>

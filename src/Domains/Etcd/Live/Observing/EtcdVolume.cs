@@ -14,7 +14,7 @@ public static class EtcdVolume
     public static bool Keeps(ClaimLive? claim, EtcdStorage asked, EtcdStorage wanted) =>
         (asked, wanted) switch
         {
-            (EtcdStorage.Persistent before, EtcdStorage.Persistent now) => IsOfClass(claim, before, now)
+            (EtcdStorage.Persistent before, EtcdStorage.Persistent now) => HasStorageClass(claim, before, now)
                 && (before.Size <= now.Size || (claim?.Capacity ?? claim?.Size) <= now.Size),
             _ => asked == wanted,
         };
@@ -23,7 +23,7 @@ public static class EtcdVolume
     /// Returns whether a PVC has the desired storage class. If a PVC was created without a class name, Kubernetes assigned the default
     /// class at creation time.
     /// </summary>
-    private static bool IsOfClass(ClaimLive? claim, EtcdStorage.Persistent before, EtcdStorage.Persistent now) =>
+    private static bool HasStorageClass(ClaimLive? claim, EtcdStorage.Persistent before, EtcdStorage.Persistent now) =>
         now.StorageClassName is { } wanted && claim?.StorageClass is { } has
             ? has == wanted
             : before.StorageClassName == now.StorageClassName;

@@ -30,9 +30,9 @@ internal sealed class ForeignMemberQueries(
     /// The state of the imported members, and the etcd member list from each member that has a quorum. The state is null if no import is in
     /// progress.
     /// </returns>
-    public async Task<(ImportLive? Import, ImmutableArray<MembershipLive?> Lists)> AskAsync(
+    public async Task<(ImportLive? Import, ImmutableArray<MembershipLive?> Lists)> QueryAsync(
         EtcdRecord? record,
-        AskedImport? asked,
+        RequestedImport? asked,
         bool isNew,
         MembershipLive? own,
         CancellationToken cancellationToken
@@ -51,7 +51,7 @@ internal sealed class ForeignMemberQueries(
     }
 
     private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> BeginAsync(
-        AskedImport asked,
+        RequestedImport asked,
         CancellationToken cancellationToken
     )
     {
@@ -68,11 +68,11 @@ internal sealed class ForeignMemberQueries(
         }
 
         Learn(membership);
-        return await AskMembersAsync(asked, [.. membership.Entries.Select(Member)], identity, cancellationToken);
+        return await QueryMembersAsync(asked, [.. membership.Entries.Select(Member)], identity, cancellationToken);
     }
 
     private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> ContinueAsync(
-        AskedImport asked,
+        RequestedImport asked,
         IReadOnlyList<ForeignMember> members,
         MembershipLive? own,
         CancellationToken cancellationToken
@@ -87,14 +87,14 @@ internal sealed class ForeignMemberQueries(
         Learn(own);
         if (members.All(member => addresses.ContainsKey(member.Id)))
         {
-            return await AskMembersAsync(asked, members, identity, cancellationToken);
+            return await QueryMembersAsync(asked, members, identity, cancellationToken);
         }
 
         var list = asked.MayCall(asked.From.Endpoint)
             ? await ListAsync(asked.From.Endpoint, identity, cancellationToken)
             : (null, NotAllowed(asked.From.Endpoint));
         Learn(list.Membership);
-        var (import, lists) = await AskMembersAsync(asked, members, identity, cancellationToken);
+        var (import, lists) = await QueryMembersAsync(asked, members, identity, cancellationToken);
         return (import with { Fault = import.Fault ?? list.Fault }, lists);
     }
 
@@ -128,8 +128,8 @@ internal sealed class ForeignMemberQueries(
         }
     }
 
-    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> AskMembersAsync(
-        AskedImport asked,
+    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> QueryMembersAsync(
+        RequestedImport asked,
         IReadOnlyList<ForeignMember> members,
         EtcdIdentity? identity,
         CancellationToken cancellationToken
@@ -149,7 +149,7 @@ internal sealed class ForeignMemberQueries(
     /// Service address, at which any member can respond. Each address is queried once, in parallel, so that timeouts do not add up.
     /// </summary>
     private async Task<ImmutableArray<ForeignMemberLive>> GetEndpointsAsync(
-        AskedImport asked,
+        RequestedImport asked,
         IReadOnlyList<ForeignMember> members,
         EtcdIdentity? identity,
         CancellationToken cancellationToken
@@ -166,7 +166,7 @@ internal sealed class ForeignMemberQueries(
             urls.Select(async url =>
             {
                 endpoints.Identify(url, identity);
-                return (Url: url, Endpoint: await questions.AskAsync(url, cancellationToken));
+                return (Url: url, Endpoint: await questions.QueryAsync(url, cancellationToken));
             })
         );
         return
@@ -197,7 +197,7 @@ internal sealed class ForeignMemberQueries(
 
     private static ForeignMember Member(MemberEntry entry) => new(entry.Id, entry.Name, entry.PeerUrl, entry.ClientUrls);
 
-    private async Task<(EtcdIdentity? Identity, string? Fault)> IdentifyAsync(OtherEtcd from, CancellationToken cancellationToken)
+    private async Task<(EtcdIdentity? Identity, string? Fault)> IdentifyAsync(ExternalEtcd from, CancellationToken cancellationToken)
     {
         if (from.Secret is not { } name)
         {
@@ -230,6 +230,6 @@ internal sealed class ForeignMemberQueries(
     public static MembershipLive? Agreed(MembershipLive? own, ImmutableArray<MembershipLive?> foreign)
     {
         MembershipLive[] all = [.. foreign.Prepend(own).OfType<MembershipLive>()];
-        return all.DistinctBy(EtcdLists.Key).Skip(1).Any() ? null : all.FirstOrDefault();
+        return all.DistinctBy(MemberListComparison.Key).Skip(1).Any() ? null : all.FirstOrDefault();
     }
 }

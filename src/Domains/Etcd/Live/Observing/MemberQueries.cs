@@ -16,7 +16,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     )
     {
         var answers = await Task.WhenAll(
-            indexes.Select(async index => (index, Answer: await AskAsync(names.ClientUrl(index), cancellationToken)))
+            indexes.Select(async index => (index, Answer: await QueryAsync(names.ClientUrl(index), cancellationToken)))
         );
         return answers.Where(asked => asked.Answer is not null).ToImmutableDictionary(asked => asked.index, asked => asked.Answer!);
     }
@@ -24,15 +24,15 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     /// <summary>Returns etcd's users and roles, or null if they cannot be read from a voter.</summary>
     /// <param name="known">The previous result, which avoids rereading unchanged users and roles.</param>
     public Task<AuthLive?> GetAuthAsync(EtcdLive live, AuthLive? known, CancellationToken cancellationToken) =>
-        AskVoterAsync<AuthLive?>(live, async voter => await voter.Users.ReadAsync(known, cancellationToken), null);
+        CallVoterAsync<AuthLive?>(live, async voter => await voter.Users.ReadAsync(known, cancellationToken), null);
 
     /// <inheritdoc cref="EtcdLive.HasHistory"/>
     public Task<bool> HasHistoryAsync(EtcdLive live, CancellationToken cancellationToken) =>
-        AskVoterAsync(live, voter => voter.HasHistoryAsync(cancellationToken), false);
+        CallVoterAsync(live, voter => voter.HasHistoryAsync(cancellationToken), false);
 
     /// <inheritdoc cref="EtcdLive.MostKeys"/>
     public Task<string?> MostKeysAsync(EtcdLive live, CancellationToken cancellationToken) =>
-        AskVoterAsync(live, voter => voter.MostKeysAsync(cancellationToken), null);
+        CallVoterAsync(live, voter => voter.MostKeysAsync(cancellationToken), null);
 
     /// <summary>
     /// Returns the missing peer connections that the voters report. The result is empty if no connection is known to be missing.
@@ -60,7 +60,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     {
         var applied = live.Voters.Max(voter => MemberHealth.Status(voter)?.AppliedIndex ?? 0);
         var answers = await Task.WhenAll(
-            live.Voters.Where(voter => !MemberHealth.IsSilent(voter))
+            live.Voters.Where(voter => !MemberHealth.IsUnresponsive(voter))
                 .Select(async voter => (voter.Index, Answer: await HashAsync(names.ClientUrl(voter.Index), applied, cancellationToken)))
         );
         return new(
@@ -114,7 +114,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         var told = await Task.WhenAll(
             able.Select(async index => (Index: index, List: await GetMembershipAtAsync(names.ClientUrl(index), cancellationToken)))
         );
-        return EtcdLists.Compare(told);
+        return MemberListComparison.Compare(told);
     }
 
     /// <summary>
@@ -159,7 +159,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     }
 
     /// <summary>Returns the endpoint state of exactly one member, or null if the member does not respond.</summary>
-    public async Task<EndpointLive?> AskAsync(string url, CancellationToken cancellationToken)
+    public async Task<EndpointLive?> QueryAsync(string url, CancellationToken cancellationToken)
     {
         EndpointStatus? status;
         try
@@ -202,7 +202,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         }
     }
 
-    private async Task<T> AskVoterAsync<T>(EtcdLive live, Func<IEtcdEndpoint, Task<T>> ask, T otherwise)
+    private async Task<T> CallVoterAsync<T>(EtcdLive live, Func<IEtcdEndpoint, Task<T>> ask, T otherwise)
     {
         if (live.Voters.FirstOrDefault(MemberHealth.IsHealthyVoter) is not { } voter)
         {

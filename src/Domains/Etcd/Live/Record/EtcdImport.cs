@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// leave.
 /// </summary>
 /// <param name="Members">The original members that have not left yet.</param>
-public sealed record ImportedCluster(OtherEtcd From, IReadOnlyList<ForeignMember> Members)
+public sealed record ImportedCluster(ExternalEtcd From, IReadOnlyList<ForeignMember> Members)
 {
     /// <summary>The etcd ID of the original member that is about to be removed, or null if no removal is pending.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -70,5 +70,5 @@ public sealed record ForeignMemberLive(ForeignMember Member, string Url, Endpoin
     public bool IsHealthy => Status is { LinearizableRead: true, IsLearner: false } status && status.MemberId == Id;
 
     [JsonIgnore]
-    public bool IsSilentForLong => Endpoint is EndpointLive.Unreachable { BeyondGrace: true };
+    public bool IsUnresponsiveForLong => Endpoint is EndpointLive.Unreachable { BeyondGrace: true };
 }

@@ -91,7 +91,7 @@ public sealed record EtcdRecord
 
     /// <summary>The result of the last snapshot request, or null if no snapshot has been requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public AnsweredSnapshot? Answered { get; init; }
+    public SnapshotRequestResult? Answered { get; init; }
 
     /// <summary>The result of the last scheduled snapshot, or null before the first scheduled snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -34,7 +34,7 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
     /// The result of starting a test etcd server on a copy of the snapshot. Null if the snapshot was verified only by restoring it.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public ServedSnapshot? Served { get; init; }
+    public TestRestoreResult? Served { get; init; }
 
     /// <summary>The time at which the snapshot was taken according to the node's clock, or null if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -93,7 +93,7 @@ public sealed record ScheduledSnapshot(DateTimeOffset Tried, DateTimeOffset? Kep
 /// <summary>The result of a snapshot that a user requested.</summary>
 /// <param name="File">The file name in the request.</param>
 /// <param name="Fault">The reason why the snapshot failed, or null if it was stored.</param>
-public sealed record AnsweredSnapshot(string File, string? Fault)
+public sealed record SnapshotRequestResult(string File, string? Fault)
 {
     /// <summary>The name of the file on the PVC. Null if there is no file or its name equals <see cref="File"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

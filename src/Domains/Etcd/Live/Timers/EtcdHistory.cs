@@ -11,11 +11,11 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal sealed class EtcdHistory
 #pragma warning restore CA1001
 {
-    private readonly Dictionary<int, MemberSilenceTimer> _silences = [];
+    private readonly Dictionary<int, UnresponsiveMemberTimer> _silences = [];
     private readonly Dictionary<int, string?> _templates = [];
     private readonly Dictionary<ulong, long> _foreignSilences = [];
     private readonly SemaphoreSlim _turn = new(1, 1);
-    private GoneRecord? _lastRecord;
+    private DeletedRecord? _lastRecord;
     private (V1ConfigMap From, EtcdRecord? Record, string? Fault)? _read;
     private (int Failed, long Since) _joins;
     private (int Index, long Since)? _addition;
@@ -49,7 +49,7 @@ internal sealed class EtcdHistory
     public ulong? AuthOf { get; set; }
 
     /// <summary>The user-provided Secrets from the last observation, or null if the manifest references no Secrets.</summary>
-    public OutsideSecrets? Outside { get; set; }
+    public ExternalSecrets? Outside { get; set; }
 
     /// <summary>The URLs of the members that were queried in the last observation.</summary>
     public HashSet<string> Urls { get; set; } = [];
@@ -87,7 +87,7 @@ internal sealed class EtcdHistory
     }
 
     /// <returns>The last known details of a deleted cluster record. Null if the record exists or was never observed.</returns>
-    public GoneRecord? RecordGone(EtcdRecord? record)
+    public DeletedRecord? RecordGone(EtcdRecord? record)
     {
         if (record is null)
         {
@@ -120,7 +120,7 @@ internal sealed class EtcdHistory
             _silences[index] = silence = new(run, now);
         }
 
-        return silence.RecordSilentObservation(run, grace, now, time);
+        return silence.RecordUnresponsiveObservation(run, grace, now, time);
     }
 
     /// <summary>

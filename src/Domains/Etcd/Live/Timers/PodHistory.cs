@@ -71,7 +71,7 @@ internal sealed class PodHistory
     /// <summary>
     /// Sets <c>CannotStart</c> on a snapshot or restore pod if the pod has been waiting or terminating for longer than the grace period.
     /// </summary>
-    public SnapshotLive? WithPatience(string name, SnapshotLive? pod, TimeSpan grace, TimeProvider time)
+    public SnapshotLive? MarkIfStuck(string name, SnapshotLive? pod, TimeSpan grace, TimeProvider time)
     {
         if (pod is not ({ Uid: var uid } and ({ WaitingReason: not null } or { Terminating: true })))
         {

@@ -11,7 +11,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Refusal<GrowthFault>> _growths = new(StringComparer.Ordinal);
-    private readonly Dictionary<int, Refusal<DefragmentationFault>> _defragmentations = [];
+    private readonly Dictionary<int, Refusal<DefragmentationFailure>> _defragmentations = [];
     private readonly HashSet<int> _sets = [];
     private (string File, string Reason)? _snapshot;
     private (string Hash, Refusal<Blocker> Last)? _service;
@@ -26,7 +26,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
     }
 
     /// <summary>Adds the last expansion error to a PVC's state, unless a retry is due.</summary>
-    public ClaimLive? WithGrowthFault(ClaimLive? claim)
+    public ClaimLive? WithExpansionError(ClaimLive? claim)
     {
         lock (_lock)
         {
@@ -45,7 +45,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
     {
         lock (_lock)
         {
-            var fault = new DefragmentationFault(claim?.Capacity ?? claim?.Size, reason);
+            var fault = new DefragmentationFailure(claim?.Capacity ?? claim?.Size, reason);
             _defragmentations[index] = Again(_defragmentations.GetValueOrDefault(index), fault);
         }
     }
@@ -169,5 +169,5 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
     private sealed record Refusal<T>(T Why, int Attempts, long Since);
 
     /// <param name="Capacity">The volume's capacity at the time of the failure, or null if it is unknown.</param>
-    private sealed record DefragmentationFault(Quantity? Capacity, string Reason);
+    private sealed record DefragmentationFailure(Quantity? Capacity, string Reason);
 }

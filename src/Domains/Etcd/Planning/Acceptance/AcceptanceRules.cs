@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -72,7 +72,7 @@ internal static class AcceptanceRules
         && !context.Live.Members.Any(member => member.IsSetRefused)
         && ObjectRules.NetworkPolicy(context) is not Decision<EtcdStep>.Blocked
         && CertificateRules.Certificates(context) is not Decision<EtcdStep>.Blocked
-        && (!context.Live.Members.Any(MemberHealth.IsSilentForLong) || ObjectRules.RestoreMember(context) is not null);
+        && (!context.Live.Members.Any(MemberHealth.IsUnresponsiveForLong) || ObjectRules.RestoreMember(context) is not null);
 
     /// <summary>
     /// Returns whether the members report conflicting etcd member lists, or are behind the Raft log position in the cluster record. In both
@@ -89,10 +89,10 @@ internal static class AcceptanceRules
     public static AcceptedSpec Taken(EtcdPlanningContext context)
     {
         var asked = context.Desired.Spec;
-        var spec = IsVersionDue(context) ? asked : WithVersion(context, VersionMeanwhile(context));
+        var spec = IsVersionDue(context) ? asked : WithVersion(context, GetInterimVersion(context));
         if (!IsStorageDue(context))
         {
-            spec = spec with { Storage = StorageMeanwhile(context) };
+            spec = spec with { Storage = GetInterimStorage(context) };
         }
 
         if (context.Record.Import is not null)
@@ -116,7 +116,7 @@ internal static class AcceptanceRules
     private static bool IsVersionDue(EtcdPlanningContext context)
     {
         var asked = context.Desired.Spec.Version;
-        return asked == VersionMeanwhile(context)
+        return asked == GetInterimVersion(context)
             || (context.Intent is EtcdIntent.Update { From: var before } && (asked == before || asked == context.Accepted.Spec.Version))
             || (
                 IsAtRest(context)
@@ -131,12 +131,12 @@ internal static class AcceptanceRules
     /// member fails to restart on the accepted version or was already down before the rollout, the result is the version that the member
     /// ran before.
     /// </summary>
-    private static EtcdVersion VersionMeanwhile(EtcdPlanningContext context)
+    private static EtcdVersion GetInterimVersion(EtcdPlanningContext context)
     {
         var accepted = context.Accepted.Spec.Version;
         if (context.Intent is EtcdIntent.Update { Index: var index } && context.Member(index) is { } restarted)
         {
-            return MemberHealth.IsSilentForLong(restarted) ? VersionChangeRules.VersionOfData(context, restarted) ?? accepted : accepted;
+            return MemberHealth.IsUnresponsiveForLong(restarted) ? VersionChangeRules.VersionOfData(context, restarted) ?? accepted : accepted;
         }
 
         return
@@ -191,7 +191,7 @@ internal static class AcceptanceRules
     /// </summary>
     private static bool IsStorageDue(EtcdPlanningContext context)
     {
-        var was = StorageMeanwhile(context);
+        var was = GetInterimStorage(context);
         var asked = context.Desired.Spec.Storage;
         return was == asked
             || (was is EtcdStorage.Persistent small && asked is EtcdStorage.Persistent large && IsLarger(small, large))
@@ -205,7 +205,7 @@ internal static class AcceptanceRules
     /// Returns the storage settings that restarted members use while a storage change is deferred. Stopped members keep their current
     /// settings, because the PVC template of a StatefulSet is immutable.
     /// </summary>
-    private static EtcdStorage StorageMeanwhile(EtcdPlanningContext context)
+    private static EtcdStorage GetInterimStorage(EtcdPlanningContext context)
     {
         var templates = context.Stopped.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass));
         return templates.Distinct().ToArray() is [({ } size, var storageClass)]

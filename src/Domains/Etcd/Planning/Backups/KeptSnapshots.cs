@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -83,15 +83,15 @@ internal static class KeptSnapshots
 
     /// <summary>Lets an on-demand or scheduled snapshot finish, and deletes the pod of any other snapshot.</summary>
     private static Decision<EtcdStep> FinishOther(EtcdPlanningContext context, SnapshotLive pod) =>
-        AskedSnapshotRules.IsAsked(context) && pod.File == context.Live.AskedSnapshot
-            ? AskedSnapshotRules.SnapshotAsked(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
+        RequestedSnapshotRules.IsRequested(context) && pod.File == context.Live.AskedSnapshot
+            ? RequestedSnapshotRules.TakeRequestedSnapshot(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
             : new Act(new EtcdStep.EndSnapshot(pod.Uid));
 
     private static Blocked Failed(EtcdPlanningContext context, string what, string or, SnapshotLive pod) =>
         new(
             EtcdBlockers.SnapshotFailed,
-            $"cannot take or verify {what}: {MemberCircumstances.FatalLine(pod.Fault) ?? "the pod failed"}. The members are not affected",
-            $"Fix the error and retry with {new Cure.DeletePod(context.Names.Cluster.Namespace, context.Names.SnapshotPod)}, "
+            $"cannot take or verify {what}: {MemberDiagnostics.FatalLine(pod.Fault) ?? "the pod failed"}. The members are not affected",
+            $"Fix the error and retry with {new BlockerFix.DeletePod(context.Names.Cluster.Namespace, context.Names.SnapshotPod)}, "
                 + $"{or}{AnotherClaim(context)}"
         );
 
@@ -188,7 +188,7 @@ internal static class KeptSnapshots
         }
 
         return $". If the volume for PVC {context.Names.SnapshotClaim} is lost or full, you can replace the PVC, which deletes all its "
-        + $"snapshots. To approve this, add the annotation {new Cure.Approve(context.Digests.ReplaceSnapshotVolume(claim.Uid))} "
+        + $"snapshots. To approve this, add the annotation {new BlockerFix.Approve(context.Digests.ReplaceSnapshotVolume(claim.Uid))} "
             + $"to the manifest in {context.Desired.Source.Path}";
     }
 }

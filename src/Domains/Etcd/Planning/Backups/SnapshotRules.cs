@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -19,7 +19,7 @@ internal static class SnapshotRules
         context switch
         {
             { Record.SnapshotDue: false, Live.Snapshot: { Terminating: false, Uid: var uid } snapshot }
-                when !AskedSnapshotRules.IsAsked(context) || snapshot.File != context.Live.AskedSnapshot => new Act(
+                when !RequestedSnapshotRules.IsRequested(context) || snapshot.File != context.Live.AskedSnapshot => new Act(
                 new EtcdStep.EndSnapshot(uid)
             ),
             { Record.SnapshotDue: true, Intent: null } when !context.Voters.Any(context.IsOutdated) || GoesBack(context) => Write(
@@ -115,7 +115,7 @@ internal static class SnapshotRules
             return new(
                 EtcdBlockers.VersionDoesNotStart,
                 $"{asked.Image} failed to start on a copy of the cluster's data: "
-                    + $"{MemberCircumstances.FatalLine(taken.Fault) ?? taken.WaitingReason ?? "etcd exited"}. The members are not affected",
+                    + $"{MemberDiagnostics.FatalLine(taken.Fault) ?? taken.WaitingReason ?? "etcd exited"}. The members are not affected",
                 "Correct the version, image or options.extraFlags, or revert spec.version. If the cause is elsewhere, fix it "
                     + $"and delete pod {context.Names.SnapshotPod} to retry"
             );

@@ -156,7 +156,7 @@ public static class EtcdForecast
     {
         var silent = start
             .Members.Where(m =>
-                m is { Entry: not null, Pod.DataLost: false } && MemberHealth.IsSilent(m) && !MemberHealth.IsSilentForLong(m)
+                m is { Entry: not null, Pod.DataLost: false } && MemberHealth.IsUnresponsive(m) && !MemberHealth.IsUnresponsiveForLong(m)
             )
             .ToArray();
         return

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -32,9 +32,9 @@ internal static class ForeignMemberRules
             );
         }
 
-        var own = context.Live.Members.Where(MemberHealth.IsSilent).ToArray();
+        var own = context.Live.Members.Where(MemberHealth.IsUnresponsive).ToArray();
         var foreign = context.ForeignVoters.Where(m => m.Endpoint is EndpointLive.Unreachable).ToArray();
-        var isForLong = own.Any(MemberHealth.IsSilentForLong) || foreign.Any(m => m.IsSilentForLong);
+        var isForLong = own.Any(MemberHealth.IsUnresponsiveForLong) || foreign.Any(m => m.IsUnresponsiveForLong);
         string[] silent = [.. own.Select(m => context.Name(m.Index)), .. foreign.Select(m => m.Member.Name)];
         if (!context.Live.Settled || (silent.Length > 0 && !isForLong))
         {
@@ -46,7 +46,7 @@ internal static class ForeignMemberRules
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
                 $"cannot read the etcd member list during the import from {import.From.Endpoint}: "
-                    + $"{string.Join(", ", silent)} did not respond within the grace period{MemberCircumstances.Circumstances(own)}",
+                    + $"{string.Join(", ", silent)} did not respond within the grace period{MemberDiagnostics.Circumstances(own)}",
                 "Recover enough original or new members to restore quorum. The operator then resumes automatically"
             );
         }
@@ -92,7 +92,7 @@ internal static class ForeignMemberRules
                     $"the etcd member list no longer includes {names}, but only {confirming} of {known} known members "
                     + $"confirmed the removal ({quorum} required). The other members may have a different Raft history",
                     $"Recover the other members. If the removal of {names} was intentional, add the annotation "
-                        + $"{new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
+                        + $"{new BlockerFix.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
                 )
                 : new Progress($"a quorum of the known members to confirm the removal of {names}");
         }
@@ -145,7 +145,7 @@ internal static class ForeignMemberRules
                 return new EtcdStep.WriteRecord(announced, $"original member {next.Member.Name} will be removed");
             }
 
-            return next.Id == context.ForeignLeader?.Id && context.Heir(context.Voters) is { Entry: { } entry } heir
+            return next.Id == context.ForeignLeader?.Id && context.ChooseNextLeader(context.Voters) is { Entry: { } entry } heir
                 ? new EtcdStep.TakeLeadership(next.Member, next.Url, heir.Index, entry.Id)
                 : new EtcdStep.RemoveForeignMember(next.Member);
         }

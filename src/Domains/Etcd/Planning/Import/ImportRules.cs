@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -20,7 +20,7 @@ internal static class ImportRules
 {
     /// <summary>Checks the source cluster and records its members before the operator changes that cluster.</summary>
     /// <param name="record">The initial record of a new cluster.</param>
-    public static Decision<EtcdStep> Begin(EtcdPlanningContext context, OtherEtcd from, EtcdRecord record)
+    public static Decision<EtcdStep> Begin(EtcdPlanningContext context, ExternalEtcd from, EtcdRecord record)
     {
         if (context.Live.Import is not { IsAskedAfterMerge: false } import)
         {
@@ -40,7 +40,7 @@ internal static class ImportRules
         var silent = import.Members.Where(m => m.Endpoint is EndpointLive.Unreachable).ToArray();
         if (silent.Length > 0 || context.Live.Membership is null)
         {
-            return silent.Any(m => m.IsSilentForLong)
+            return silent.Any(m => m.IsUnresponsiveForLong)
                 ? new Blocked(
                     EtcdBlockers.ImportUnreachable,
                     $"cannot import the cluster at {from.Endpoint}: no response from {NamesOf(silent)} at "
@@ -157,10 +157,10 @@ internal static class ImportRules
             return null;
         }
 
-        if (IsNotAskedFor(context.Desired, context.Record))
+        if (IsUnrequested(context.Desired, context.Record))
         {
             // Keep recording departures even while the import is blocked. The import is complete when the last original member has left.
-            return ForeignMemberRules.Departed(context) is Act departed ? departed : NotAsked(context, import.From);
+            return ForeignMemberRules.Departed(context) is Act departed ? departed : BlockUnrequestedImport(context, import.From);
         }
 
         if (IsUndone(context) || context.Live.Membership is not { } list || FindManaged(context, list) is not var (why, remediation))
@@ -175,7 +175,7 @@ internal static class ImportRules
         );
     }
 
-    private static Blocked NotAsked(EtcdPlanningContext context, OtherEtcd from)
+    private static Blocked BlockUnrequestedImport(EtcdPlanningContext context, ExternalEtcd from)
     {
         var git = context.Desired.IsFromGit ? $"{context.Desired.Source.Path} does not request it" : "the manifest in Git cannot be read";
         return new(
@@ -188,7 +188,7 @@ internal static class ImportRules
     }
 
     /// <summary>Returns whether the cluster record contains an import that the manifest does not request.</summary>
-    public static bool IsNotAskedFor(EtcdDesired desired, EtcdRecord record) => record.Import is { } import && !desired.AsksFor(import);
+    public static bool IsUnrequested(EtcdDesired desired, EtcdRecord record) => record.Import is { } import && !desired.RequestsImport(import);
 
     /// <summary>Detects members that an instance of this operator manages as part of another cluster.</summary>
     private static (string Why, string Remediation)? FindManaged(EtcdPlanningContext context, MembershipLive list) =>

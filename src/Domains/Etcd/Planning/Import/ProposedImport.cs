@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class ProposedImport
 {
-    public static PlanForecast Plan(EtcdDesired desired, OtherEtcd from) =>
+    public static PlanForecast Plan(EtcdDesired desired, ExternalEtcd from) =>
         new(
             desired.Cluster,
             $"{desired.Source.Path}:{desired.Source.Line}",

@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -91,12 +91,12 @@ internal static class BootstrapRules
 
         var seed = Seed(context, founding);
         var next =
-            (HasBegun(seed, founding) ? RestartSeed(context, seed) : BeginAnew(context, seed, founding))
+            (HasStarted(seed, founding) ? RestartSeed(context, seed) : StartOver(context, seed, founding))
             ?? (
                 // Never restore over a running member. A stale cluster record may show a pending restore although the member serves
                 // clients.
                 founding is not { From: { } from, IsRestored: false }
-                || (seed.Claim is not null && HasBegun(seed, founding))
+                || (seed.Claim is not null && HasStarted(seed, founding))
                     ? null
                     : RestoreRules.Restore(
                         context,
@@ -141,13 +141,13 @@ internal static class BootstrapRules
             { StatefulSet: null } or { Boot: null } => new Act(
                 new EtcdStep.StartSeed(seed.Index) { IsRestored = founding.From is not null }
             ),
-            _ when MemberHealth.IsSilentForLong(seed) => new Blocked(
+            _ when MemberHealth.IsUnresponsiveForLong(seed) => new Blocked(
                 EtcdBlockers.SeedDoesNotStart,
-                $"{context.Name(seed.Index)} did not respond within the grace period{MemberCircumstances.Circumstances([seed])}",
-                HasBegun(seed, founding)
+                $"{context.Name(seed.Index)} did not respond within the grace period{MemberDiagnostics.Circumstances([seed])}",
+                HasStarted(seed, founding)
                     ? "Allow the operator to reach the member (check network policies and routes). If labels or settings in the manifest "
                         + "block access, correct them in Git. The operator then restarts the member and keeps its volume"
-                    : $"{MemberCircumstances.Cure(seed)}. The cluster has no data yet, so the operator recreates the member as soon as "
+                    : $"{MemberDiagnostics.SuggestFix(seed)}. The cluster has no data yet, so the operator recreates the member as soon as "
                         + "you commit a corrected manifest"
             ),
             _ when MemberHealth.Status(seed) is { LinearizableRead: true, ClusterId: not 0 } status
@@ -163,7 +163,7 @@ internal static class BootstrapRules
                 $"{context.Name(seed.Index)} has bootstrapped cluster {status.ClusterId:x}"
             ),
             { Endpoint: EndpointLive.Closed } => SafetyRules.AuthenticationEnabled(context)!,
-            _ => new Progress($"the first member, {context.Name(seed.Index)}, to respond{MemberCircumstances.Trouble(seed)}"),
+            _ => new Progress($"the first member, {context.Name(seed.Index)}, to respond{MemberDiagnostics.FormatStartProblemSuffix(seed)}"),
         };
 
     /// <summary>
@@ -171,11 +171,11 @@ internal static class BootstrapRules
     /// data if it responds to the operator or the kubelet, or if its boot ConfigMap is sealed. The operator seals that ConfigMap only after
     /// the member has formed its cluster or received a snapshot.
     /// </summary>
-    private static bool HasBegun(MemberLive seed, EtcdIntent.Bootstrap founding) =>
-        !IsToBeRestoredAnew(seed, founding)
+    private static bool HasStarted(MemberLive seed, EtcdIntent.Bootstrap founding) =>
+        !NeedsNewRestore(seed, founding)
         && (
             founding.HasRun
-            || !MemberHealth.IsSilent(seed)
+            || !MemberHealth.IsUnresponsive(seed)
             || seed.Pod is { Ready: true }
             || (seed.Boot is { Sealed: true } && founding.From is null)
         );
@@ -184,7 +184,7 @@ internal static class BootstrapRules
     /// Returns whether the first member's volume holds only a snapshot that was restored for an older manifest. Clients cannot reach the
     /// member before the bootstrap completes, so the volume has no newer writes even if the member responds.
     /// </summary>
-    private static bool IsToBeRestoredAnew(MemberLive seed, EtcdIntent.Bootstrap founding) =>
+    private static bool NeedsNewRestore(MemberLive seed, EtcdIntent.Bootstrap founding) =>
         founding is { From: not null, IsRestored: false, EmptyClaim: { } former } && seed.Claim?.Uid == former;
 
     /// <summary>
@@ -206,7 +206,7 @@ internal static class BootstrapRules
         }
 
         var seed = Seed(context, founding);
-        if (HasBegun(seed, founding))
+        if (HasStarted(seed, founding))
         {
             return IsShut(seed) && AcceptanceRules.Taken(context) is var taken && taken.Spec != context.Accepted.Spec
                 ? Write(
@@ -274,7 +274,7 @@ internal static class BootstrapRules
             return null;
         }
 
-        return Seed(context, founding) is { Claim: { } claim } seed && !founding.IsRestored && !HasBegun(seed, founding)
+        return Seed(context, founding) is { Claim: { } claim } seed && !founding.IsRestored && !HasStarted(seed, founding)
             ? founding with
             {
                 EmptyClaim = claim.Uid,
@@ -289,7 +289,7 @@ internal static class BootstrapRules
     /// Returns whether the cluster's first member has been unresponsive for a long time and its boot ConfigMap is unsealed. The member may
     /// have formed its cluster with settings that prevent the operator from reaching it.
     /// </summary>
-    private static bool IsShut(MemberLive seed) => MemberHealth.IsSilentForLong(seed) && seed.Boot is not { Sealed: true };
+    private static bool IsShut(MemberLive seed) => MemberHealth.IsUnresponsiveForLong(seed) && seed.Boot is not { Sealed: true };
 
     /// <summary>
     /// Deletes the StatefulSet and boot ConfigMap of an unreachable first member after a newer manifest is accepted. The member is then
@@ -302,7 +302,7 @@ internal static class BootstrapRules
     /// Deletes the cluster's first member and its empty volume if they were created from an older manifest. The old settings or the volume
     /// may have prevented the member from starting. Returns null if no deletion is needed.
     /// </summary>
-    private static Decision<EtcdStep>? BeginAnew(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding) =>
+    private static Decision<EtcdStep>? StartOver(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding) =>
         context.IsOutdated(seed)
         || (seed is { StatefulSet: null, Claim: { } claim } && claim.Uid == founding.EmptyClaim)
         || (seed is { StatefulSet: not null } or { Boot: not null } && founding is { From: not null, IsRestored: false })

@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -25,7 +25,7 @@ internal static class DeletionRules
             return context.Record.Deleted switch
             {
                 null => ImportRules.Continue(context),
-                { BeginsAnew: true } => BeginAnew(context),
+                { BeginsAnew: true } => StartOver(context),
                 _ => Live(context),
             };
         }
@@ -37,7 +37,7 @@ internal static class DeletionRules
                 $"cannot delete the cluster: the annotation {ClusterDocument.TombstoneAnnotation} is {Shown(tombstone)}, "
                     + $"but the cluster's UID is {context.Record.Incarnation}",
                 $"To delete this cluster {(context.Desired.Spec.DeleteVolumes ? "and its volumes" : "but keep its volumes")}, set "
-                    + $"{new Cure.DeleteCluster(context.Record.Incarnation)} in {context.Desired.Source.Path}. "
+                    + $"{new BlockerFix.DeleteCluster(context.Record.Incarnation)} in {context.Desired.Source.Path}. "
                     + $"To keep the cluster, remove the annotation"
             );
         }
@@ -74,14 +74,14 @@ internal static class DeletionRules
         return DeleteAll(context, members, context.Desired.Spec.DeleteVolumes) ?? new Converged();
     }
 
-    private static Decision<EtcdStep> BeginAnew(EtcdPlanningContext context)
+    private static Decision<EtcdStep> StartOver(EtcdPlanningContext context)
     {
         if (!context.Desired.IsFromGit)
         {
             return ApprovalUnread(context, "the cluster lost its data and is being recreated");
         }
 
-        if (!LossRules.MayBeginAnew(context))
+        if (!LossRules.MayStartOver(context))
         {
             return Write(context, context.Record with { Deleted = null }, "the approval to recreate the cluster is no longer in Git");
         }

@@ -24,7 +24,7 @@ internal static class AlarmRules
     /// </summary>
     private const double WorthIt = 0.75;
 
-    public static Act? AlarmOfNobody(EtcdPlanningContext context) =>
+    public static Act? DisarmOrphanedAlarm(EtcdPlanningContext context) =>
         context.Live.Membership is { } list
         && context.Live.Alarms.FirstOrDefault(alarm =>
             alarm != MemberAlarm.CorruptSomewhere && list.Entries.All(entry => entry.Id != alarm.MemberId)
@@ -47,7 +47,7 @@ internal static class AlarmRules
         var corrupt = context.Voters.Where(IsCorrupt).ToArray();
         if (corrupt.Length == 0)
         {
-            return IsSomebodyCorrupt(context) ? CorruptSomewhere(context) : null;
+            return IsUnknownMemberCorrupt(context) ? CorruptSomewhere(context) : null;
         }
 
         if (!context.ForeignVoters.IsEmpty)
@@ -66,7 +66,7 @@ internal static class AlarmRules
             return awaited;
         }
 
-        var same = others.Where(Answers(context)).GroupBy(m => context.Live.Hashes!.ByIndex[m.Index]).ToArray();
+        var same = others.Where(HasReportedHash(context)).GroupBy(m => context.Live.Hashes!.ByIndex[m.Index]).ToArray();
         if (same.Length > 1)
         {
             return ByHand(context, corrupt, "The other members' data hashes also differ from each other");
@@ -93,7 +93,7 @@ internal static class AlarmRules
             return awaited;
         }
 
-        var answering = context.Voters.Where(Answers(context)).ToArray();
+        var answering = context.Voters.Where(HasReportedHash(context)).ToArray();
         var right = answering.GroupBy(m => context.Live.Hashes!.ByIndex[m.Index]).MaxBy(same => same.Count());
         if (right is null || right.Count() < Quorum.Majority(context.Voters.Length))
         {
@@ -118,7 +118,7 @@ internal static class AlarmRules
         }
 
         var silent = voters
-            .Where(m => !Answers(context)(m) && !hashes.Refusals.ContainsKey(m.Index) && !MemberHealth.IsSilentBeyondGrace(m))
+            .Where(m => !HasReportedHash(context)(m) && !hashes.Refusals.ContainsKey(m.Index) && !MemberHealth.IsUnresponsiveBeyondGrace(m))
             .ToArray();
         return silent.Length == 0 ? null : new($"{context.NamesOf(silent)} to report a data hash");
     }
@@ -133,7 +133,7 @@ internal static class AlarmRules
             )
             : null;
 
-    private static Func<MemberLive, bool> Answers(EtcdPlanningContext context) =>
+    private static Func<MemberLive, bool> HasReportedHash(EtcdPlanningContext context) =>
         member => context.Live.Hashes!.ByIndex.ContainsKey(member.Index);
 
     /// <summary>Disarms the NOSPACE alarm once the quota has been raised or the data has shrunk.</summary>
@@ -203,7 +203,7 @@ internal static class AlarmRules
     public static bool IsCorrupt(MemberLive member) => Has(member, MemberAlarm.Corrupt);
 
     /// <summary>Returns whether etcd reports corruption without naming the corrupt member.</summary>
-    public static bool IsSomebodyCorrupt(EtcdPlanningContext context) => context.Live.Alarms.Contains(MemberAlarm.CorruptSomewhere);
+    public static bool IsUnknownMemberCorrupt(EtcdPlanningContext context) => context.Live.Alarms.Contains(MemberAlarm.CorruptSomewhere);
 
     public static bool IsFull(MemberLive member) => Has(member, MemberAlarm.NoSpace);
 

@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -44,7 +44,7 @@ internal static class MaintenanceRules
     /// Frees database space while a member change is still in progress. A member can take days to join, and etcd rejects writes until space
     /// is freed.
     /// </summary>
-    public static Act? RoomMeanwhile(EtcdPlanningContext context) => MakeRoom(context) as Act;
+    public static Act? FreeSpaceDuringMemberChange(EtcdPlanningContext context) => MakeRoom(context) as Act;
 
     /// <summary>Returns whether defragmentation would free enough space on a member that has reached the quota.</summary>
     public static bool IsRoomToBeHad(EtcdPlanningContext context) =>
@@ -81,7 +81,7 @@ internal static class MaintenanceRules
     /// </summary>
     public static Decision<EtcdStep>? Maintain(EtcdPlanningContext context)
     {
-        if (context.Record.Defragmenting is { } index && (context.Member(index) is not { } last || !MemberHealth.IsSilent(last)))
+        if (context.Record.Defragmenting is { } index && (context.Member(index) is not { } last || !MemberHealth.IsUnresponsive(last)))
         {
             return Write(context, context.Record with { Defragmenting = null }, $"defragmentation of {context.Name(index)} has ended");
         }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -22,7 +22,7 @@ internal static class AdditionRules
 
         return (context.Member(index) ?? new MemberLive(index)) switch
         {
-            { Entry: null } gone when MemberHealth.HasObjects(gone) => GiveUpJoining(
+            { Entry: null } gone when MemberHealth.HasObjects(gone) => AbortJoin(
                 context,
                 gone,
                 RemovalReason.Departed,
@@ -47,24 +47,24 @@ internal static class AdditionRules
     private static Decision<EtcdStep> Join(EtcdPlanningContext context, MemberLive learner, MemberEntry entry) =>
         learner switch
         {
-            _ when MemberHealth.IsWiped(learner) => GiveUpJoining(context, learner, RemovalReason.Wiped, "lost its data while joining"),
-            _ when context.Voters.FirstOrDefault(AlarmRules.IsCorrupt) is { } corrupt => GiveUpJoining(
+            _ when MemberHealth.IsWiped(learner) => AbortJoin(context, learner, RemovalReason.Wiped, "lost its data while joining"),
+            _ when context.Voters.FirstOrDefault(AlarmRules.IsCorrupt) is { } corrupt => AbortJoin(
                 context,
                 learner,
                 RemovalReason.Lost,
                 $"could replicate data from the corrupt member {context.Name(corrupt.Index)}"
             ),
-            _ when AlarmRules.IsSomebodyCorrupt(context) => GiveUpJoining(
+            _ when AlarmRules.IsUnknownMemberCorrupt(context) => AbortJoin(
                 context,
                 learner,
                 RemovalReason.Lost,
                 "could replicate data from a corrupt member"
             ),
-            _ when MemberHealth.IsSilentBeyondGrace(learner) => GiveUpJoining(
+            _ when MemberHealth.IsUnresponsiveBeyondGrace(learner) => AbortJoin(
                 context,
                 learner,
                 RemovalReason.Lost,
-                $"failed to join the cluster{MemberCircumstances.Circumstances([learner])}"
+                $"failed to join the cluster{MemberDiagnostics.Circumstances([learner])}"
             ),
             { StatefulSet.Terminating: true } => new Progress(
                 $"StatefulSet {context.Name(learner.Index)} to be deleted so that it can be recreated"
@@ -72,12 +72,12 @@ internal static class AdditionRules
             { StatefulSet: null } or { Boot: null } when !entry.Started => new Act(
                 new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? ImmutableArray<MemberEntry>.Empty)
             ),
-            _ when IsBootUnseen(context, learner) && !MustMakeWay(context, learner) => new Progress(
+            _ when IsBootUnseen(context, learner) && !MustAbortJoin(context, learner) => new Progress(
                 $"the kubelet to detect the new boot ConfigMap and start {context.Name(learner.Index)}"
             ),
-            _ when MemberHealth.Hindrance(learner) is { } reason => NewcomerCannotStart(context, learner, reason),
+            _ when MemberHealth.GetNotRunningReason(learner) is { } reason => NewcomerCannotStart(context, learner, reason),
             _ when !MemberHealth.IsUp(learner) || !entry.Started => new Progress(
-                $"{context.Name(learner.Index)} to start as a learner{MemberCircumstances.Trouble(learner)}"
+                $"{context.Name(learner.Index)} to start as a learner{MemberDiagnostics.FormatStartProblemSuffix(learner)}"
             ),
             _ when HasCaughtUp(context, learner) => Gated(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id)),
             _ => new Progress($"{context.Name(learner.Index)} to catch up with the leader"),
@@ -97,18 +97,18 @@ internal static class AdditionRules
     /// an urgent repair is needed.
     /// </summary>
     private static Decision<EtcdStep> NewcomerCannotStart(EtcdPlanningContext context, MemberLive learner, string reason) =>
-        MustMakeWay(context, learner)
-            ? GiveUpJoining(context, learner, RemovalReason.Lost, $"cannot start and is blocking other changes: {reason}")
+        MustAbortJoin(context, learner)
+            ? AbortJoin(context, learner, RemovalReason.Lost, $"cannot start and is blocking other changes: {reason}")
             : new Blocked(
                 MemberHealth.NodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
                 $"cannot start new member {context.Name(learner.Index)}: {reason}",
-                $"Check the events for {MemberCircumstances.Evented(context, learner)} and fix the reported problem "
+                $"Check the events for {MemberDiagnostics.Evented(context, learner)} and fix the reported problem "
                     + "(image, registry, storage, quota or node capacity). The operator then resumes automatically. "
                     + "If you correct the manifest instead, the operator removes this member and applies the corrected manifest"
             );
 
-    private static bool MustMakeWay(EtcdPlanningContext context, MemberLive learner) =>
-        context.Voters.Any(m => MemberHealth.IsWiped(m) || MemberHealth.IsSilentForLong(m))
+    private static bool MustAbortJoin(EtcdPlanningContext context, MemberLive learner) =>
+        context.Voters.Any(m => MemberHealth.IsWiped(m) || MemberHealth.IsUnresponsiveForLong(m))
         || IsMadeFromFormer(context, learner)
         || IsSurplus(context)
         || IsNewerWaiting(context)
@@ -144,7 +144,7 @@ internal static class AdditionRules
         && (context.Leader is { } leader ? MemberHealth.Status(leader) : context.ForeignLeader?.Status) is { } leading
         && own.RaftIndex >= leading.RaftIndex / 10.0 * 9;
 
-    private static Decision<EtcdStep> GiveUpJoining(
+    private static Decision<EtcdStep> AbortJoin(
         EtcdPlanningContext context,
         MemberLive learner,
         RemovalReason reason,

@@ -2,7 +2,7 @@ using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -70,7 +70,7 @@ internal static class DepartureRules
         var witnesses = confirming.Length + foreign.Confirming;
         var quorum = Quorum.Majority(all);
         if (
-            (witnesses >= quorum && (announced || MemberHealth.IsSilent(gone)))
+            (witnesses >= quorum && (announced || MemberHealth.IsUnresponsive(gone)))
             || (IsDepartureApproved(context, gone) && !IsBehind(context))
         )
         {
@@ -78,10 +78,10 @@ internal static class DepartureRules
         }
 
         var name = context.Name(gone.Index);
-        var silent = HistoryChoice.OfTheSilent(context.Live);
+        var silent = HistoryChoice.CreateUnresponsiveSide(context.Live);
         if (
             !context.Live.Settled
-            || known.Any(m => m.Entry is { IsLearner: false } && MemberHealth.IsSilent(m) && !MemberHealth.IsSilentForLong(m))
+            || known.Any(m => m.Entry is { IsLearner: false } && MemberHealth.IsUnresponsive(m) && !MemberHealth.IsUnresponsiveForLong(m))
         )
         {
             return new Progress($"a quorum of the known members to confirm the removal of {name}");
@@ -134,7 +134,7 @@ internal static class DepartureRules
             return null;
         }
 
-        var approve = new Cure.Approve(context.Digests.DeleteUnlistedMember(context.Record.Incarnation, gone))
+        var approve = new BlockerFix.Approve(context.Digests.DeleteUnlistedMember(context.Record.Incarnation, gone))
         {
             Members = [context.Name(gone.Index)],
         };

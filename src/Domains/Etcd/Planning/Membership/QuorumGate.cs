@@ -79,7 +79,7 @@ internal static class QuorumGateChecks
                     .Select(m => $"{m.Member.Name} {MemberAlarm.Corrupt}")
             )
             .Concat(
-                AlarmRules.IsSomebodyCorrupt(context)
+                AlarmRules.IsUnknownMemberCorrupt(context)
                 && step.Effect is GatedEffect.AddsLearner or GatedEffect.Promotes or GatedEffect.Restarts
                     ? [$"{MemberAlarm.Corrupt} on an unidentified member"]
                     : []
@@ -109,7 +109,7 @@ internal static class QuorumGateChecks
             : new(
                 EtcdBlockers.VotersAnswer,
                 false,
-                !silent.Any(MemberHealth.IsSilentForLong) && !foreign.Any(m => m.IsSilentForLong),
+                !silent.Any(MemberHealth.IsUnresponsiveForLong) && !foreign.Any(m => m.IsUnresponsiveForLong),
                 $"no {(did == "added" ? "new" : "healthy")} member can be {did} while {context.NamesOfSilent} "
                     + $"{(silent.Length + foreign.Length == 1 ? "is" : "are")} unresponsive"
             );
@@ -128,8 +128,8 @@ internal static class QuorumGateChecks
         }
 
         var known =
-            context.Voters.All(m => MemberHealth.IsHealthyVoter(m) || MemberHealth.IsSilentForLong(m) || MemberHealth.IsWiped(m))
-            && context.ForeignVoters.All(m => m.IsHealthy || m.IsSilentForLong);
+            context.Voters.All(m => MemberHealth.IsHealthyVoter(m) || MemberHealth.IsUnresponsiveForLong(m) || MemberHealth.IsWiped(m))
+            && context.ForeignVoters.All(m => m.IsHealthy || m.IsUnresponsiveForLong);
         return voters > 0 && healthy >= Quorum.Majority(voters)
             ? Ok(EtcdBlockers.QuorumAfter, says)
             : new(EtcdBlockers.QuorumAfter, false, !known, says);

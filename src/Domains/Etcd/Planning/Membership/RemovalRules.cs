@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -81,7 +81,7 @@ internal static class RemovalRules
             remove.Reason == RemovalReason.Corrupt
             && MemberHealth.Status(member) is { } status
             && !status.Alarms.Contains(MemberAlarm.Corrupt)
-            && !AlarmRules.IsSomebodyCorrupt(context)
+            && !AlarmRules.IsUnknownMemberCorrupt(context)
         )
         {
             return Write(
@@ -122,7 +122,7 @@ internal static class RemovalRules
         }
 
         var leads = context.Leader?.Index == member.Index;
-        if (leads && context.Heir(context.Voters.Where(m => m.Index != member.Index)) is { Entry: { } to } successor)
+        if (leads && context.ChooseNextLeader(context.Voters.Where(m => m.Index != member.Index)) is { Entry: { } to } successor)
         {
             return new EtcdStep.MoveLeader(member.Index, remove.MemberId, successor.Index, to.Id);
         }
@@ -137,9 +137,9 @@ internal static class RemovalRules
     /// </summary>
     private static bool MayJoinAfterAll(EtcdPlanningContext context, MemberLive member) =>
         member.Entry is { IsLearner: true }
-        && !MemberHealth.IsSilent(member)
+        && !MemberHealth.IsUnresponsive(member)
         && !context.Voters.Any(AlarmRules.IsCorrupt)
-        && !AlarmRules.IsSomebodyCorrupt(context);
+        && !AlarmRules.IsUnknownMemberCorrupt(context);
 
     /// <summary>
     /// Checks again whether a voter still has to be replaced. The voter may have recovered, or a restarted operator may not yet have
@@ -152,7 +152,7 @@ internal static class RemovalRules
             return null;
         }
 
-        if (!MemberHealth.IsSilent(member))
+        if (!MemberHealth.IsUnresponsive(member))
         {
             return Stays("it is responding again");
         }
@@ -167,17 +167,17 @@ internal static class RemovalRules
             return Stays("its pod is ready again, although the operator cannot reach it");
         }
 
-        if (HinderedMember.IsReplacementApproved(context, member))
+        if (UnrunnableMemberRules.IsReplacementApproved(context, member))
         {
             return null;
         }
 
-        if (MemberHealth.Hindrance(member) is { } hindrance)
+        if (MemberHealth.GetNotRunningReason(member) is { } hindrance)
         {
             return Stays($"Kubernetes cannot run its pod ({hindrance})");
         }
 
-        return MemberHealth.IsSilentBeyondGrace(member)
+        return MemberHealth.IsUnresponsiveBeyondGrace(member)
             ? null
             : new Progress($"{context.Name(member.Index)} to respond or for the grace period to expire");
 

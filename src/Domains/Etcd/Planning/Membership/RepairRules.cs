@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -37,14 +37,14 @@ internal static class RepairRules
     {
         if (context.Hindered is { IsEmpty: false } hindered)
         {
-            return hindered.FirstOrDefault(held => HinderedMember.IsReplacementApproved(context, held)) is { } given
-                ? Replace(context, given, RemovalReason.Lost, HinderedMember.ForGood(given), isGivenUp: true)
+            return hindered.FirstOrDefault(held => UnrunnableMemberRules.IsReplacementApproved(context, held)) is { } given
+                ? Replace(context, given, RemovalReason.Lost, UnrunnableMemberRules.ForGood(given), isGivenUp: true)
                 : null;
         }
 
         return
             context.Lost is { } lost
-            && MemberHealth.IsSilentBeyondGrace(lost)
+            && MemberHealth.IsUnresponsiveBeyondGrace(lost)
             && !(context.Intent is EtcdIntent.Update { Index: var restarted } && restarted == lost.Index)
             ? Replace(context, lost, RemovalReason.Lost, "did not respond within the grace period")
             : null;
@@ -97,10 +97,10 @@ internal static class RepairRules
 
         if (context.Hindered is { IsEmpty: false } held)
         {
-            return HinderedMember.Hindered(context, held);
+            return UnrunnableMemberRules.Hindered(context, held);
         }
 
-        if (silent.Length > 1 && silent.Any(MemberHealth.IsSilentForLong))
+        if (silent.Length > 1 && silent.Any(MemberHealth.IsUnresponsiveForLong))
         {
             return new Blocked(
                 EtcdBlockers.SeveralMembersSilent,
@@ -109,7 +109,7 @@ internal static class RepairRules
             );
         }
 
-        return silent.Where(m => MemberHealth.IsSilentForLong(m) && MemberHealth.IsOutOfReach(m)).ToArray() is { Length: > 0 } cut
+        return silent.Where(m => MemberHealth.IsUnresponsiveForLong(m) && MemberHealth.IsOutOfReach(m)).ToArray() is { Length: > 0 } cut
             ? OutOfReach(context, cut)
             : new Progress($"{context.NamesOf(silent)} to respond again");
     }

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -63,7 +63,7 @@ internal static class ScalingRules
 
         // The repair rules have already removed dead members. Remove an unresponsive member before a healthy member.
         var victim = context.Voters.LastOrDefault(m => !MemberHealth.IsHealthyVoter(m)) ?? context.Voters[^1];
-        return (MemberHealth.IsSilent(victim) || victim.Pod is { Terminating: true }) && !MemberHealth.IsSilentForLong(victim)
+        return (MemberHealth.IsUnresponsive(victim) || victim.Pod is { Terminating: true }) && !MemberHealth.IsUnresponsiveForLong(victim)
             ? new Progress($"{context.Name(victim.Index)} to respond or for the grace period to expire")
             : Gated(
                 context,

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -49,7 +49,7 @@ internal static class LostRecordRules
         }
 
         if (
-            Doubt(context, left, membership) is { } doubt
+            FindIncompleteListReason(context, left, membership) is { } doubt
             && !context.Desired.Approvals.Contains(context.Digests.RebuildRecord(incarnation, left))
         )
         {
@@ -58,7 +58,7 @@ internal static class LostRecordRules
                 $"the operator's record (ConfigMap {context.Names.Record}) is missing and cannot be rebuilt safely: {doubt}. "
                     + "The operator makes no changes without the record",
                 $"Restore the ConfigMap. To rebuild the record from the etcd member list and the manifest in Git instead, add the "
-                    + $"annotation {new Cure.Approve(context.Digests.RebuildRecord(incarnation, left))} to the manifest in "
+                    + $"annotation {new BlockerFix.Approve(context.Digests.RebuildRecord(incarnation, left))} to the manifest in "
                     + $"{context.Desired.Source.Path}. Once a quorum confirms the list, the operator deletes any unlisted member's volume"
             );
         }
@@ -74,7 +74,7 @@ internal static class LostRecordRules
             );
         }
 
-        if (context.Live.Auth is null && context.Voters.Any(MaySayWhetherAuthIsOn))
+        if (context.Live.Auth is null && context.Voters.Any(CanReportAuthStatus))
         {
             return SafetyRules.AuthenticationEnabled(context)
                 ?? (Decision<EtcdStep>)new Progress("etcd's authentication status, which is needed to rebuild the operator's record");
@@ -99,7 +99,7 @@ internal static class LostRecordRules
         );
     }
 
-    private static bool MaySayWhetherAuthIsOn(MemberLive member) =>
+    private static bool CanReportAuthStatus(MemberLive member) =>
         MemberHealth.VersionOf(member) is { } version && EtcdReleases.Find(version) is { FirstWithAuth: not null };
 
     public static Decision<EtcdStep>? LeftoversWithoutRecord(EtcdPlanningContext context)
@@ -144,7 +144,7 @@ internal static class LostRecordRules
     private static Remedy WithStart(EtcdPlanningContext context, string digest)
     {
         return $"{BringRecordBack}. All members are currently stopped. To start them with their existing data, using the etcd version in "
-            + $"{context.Desired.Source.Path}, add the annotation {new Cure.Approve(digest)} to that manifest";
+            + $"{context.Desired.Source.Path}, add the annotation {new BlockerFix.Approve(digest)} to that manifest";
     }
 
     /// <summary>
@@ -189,7 +189,7 @@ internal static class LostRecordRules
     /// <summary>
     /// Returns the reason that the etcd member list may be incomplete, or null if the list certainly contains all members.
     /// </summary>
-    private static string? Doubt(EtcdPlanningContext context, MemberLive[] left, MembershipLive membership)
+    private static string? FindIncompleteListReason(EtcdPlanningContext context, MemberLive[] left, MembershipLive membership)
     {
         if (left.Where(m => m.Entry is null).ToArray() is { Length: > 0 } unlisted)
         {

@@ -58,7 +58,7 @@ internal static class ObjectRules
 
         // Keep the current policy if the cluster record shows an import that Git does not request. The members of both clusters may still
         // need to reach each other, but the record is not trusted to grant more access.
-        var isKept = policy.Hash is not null && ImportRules.IsNotAskedFor(context.Desired, context.Record);
+        var isKept = policy.Hash is not null && ImportRules.IsUnrequested(context.Desired, context.Record);
         return isKept || policy.Hash == EtcdRendering.NetworkPolicyHash(context.Accepted)
             ? null
             : new Act(new EtcdStep.ApplyNetworkPolicy());
@@ -78,7 +78,7 @@ internal static class ObjectRules
             ? new(new EtcdStep.SealMember(member.Index))
             : null;
 
-    private static bool HasStartedOnce(MemberLive member) => member.Entry is { Started: true } || !MemberHealth.IsSilent(member);
+    private static bool HasStartedOnce(MemberLive member) => member.Entry is { Started: true } || !MemberHealth.IsUnresponsive(member);
 
     public static Act? RestoreMember(EtcdPlanningContext context) =>
         context.Live.Members.FirstOrDefault(m => IsKept(context, m) && m is { StatefulSet: null } or { Boot: null } && CanHoldData(m))
@@ -110,7 +110,7 @@ internal static class ObjectRules
     /// </summary>
     private static bool AwaitsFirstBoot(MemberLive member) =>
         member is { Boot: null, StatefulSet.HasPeerCertificates: true, Pod: null or { Phase: PodPhase.Pending } }
-        && !MemberHealth.IsSilentForLong(member);
+        && !MemberHealth.IsUnresponsiveForLong(member);
 
     /// <summary>
     /// Returns whether a member that is being removed has certainly left, without using the etcd member list. etcd cannot raise the storage
@@ -145,7 +145,7 @@ internal static class ObjectRules
             { StatefulSet: null, Pod.Terminating: false } => new Blocked(
                 EtcdBlockers.PodWithoutStatefulSet,
                 $"pod {context.Names.Pod(member.Index)} {whose}. Its StatefulSet was deleted, so no controller will stop the pod",
-                $"Delete the pod: {new Cure.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index))}"
+                $"Delete the pod: {new BlockerFix.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index))}"
             ),
             { Entry: null, Pod: { Terminating: true, Uid: var uid } pod }
                 when pod is { StuckOn: not null } or { NodeNotReadyReason: not null }
@@ -156,7 +156,7 @@ internal static class ObjectRules
                 $"pod {context.Names.Pod(member.Index)} is stuck terminating, because node {node} is down or unreachable. "
                     + "The pod may still be running on that node",
                 $"Recover the node. If the node is permanently lost, force-delete the pod: "
-                    + $"{new Cure.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index), IsForced: true)}"
+                    + $"{new BlockerFix.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index), IsForced: true)}"
             ),
             { StatefulSet: not null } or { Pod: not null } => new Progress($"pod {context.Names.Pod(member.Index)} to terminate"),
             { Claim: { Terminating: false } claim } => withClaim ? new Act(new EtcdStep.DeleteClaim(member.Index, claim.Uid)) : null,

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -249,7 +249,7 @@ internal static class SafetyRules
             return null;
         }
 
-        var silent = context.Live.Members.Where(MemberHealth.IsSilentForLong).ToArray();
+        var silent = context.Live.Members.Where(MemberHealth.IsUnresponsiveForLong).ToArray();
 
         // The members may have stopped because their volumes are full. Expanding a volume does not require quorum.
         if (
@@ -272,7 +272,7 @@ internal static class SafetyRules
         }
 
         // The cluster has been stable for longer than an election takes, so an election cannot explain the missing etcd member list.
-        if (context.Live.Settled && !context.Live.Members.Any(MemberHealth.IsSilent))
+        if (context.Live.Settled && !context.Live.Members.Any(MemberHealth.IsUnresponsive))
         {
             return LostQuorumRules.Approved(context)
                 ?? new Blocked(
@@ -297,7 +297,7 @@ internal static class SafetyRules
             ?? new Blocked(
                 EtcdBlockers.QuorumLost,
                 $"cannot read the member list: {context.NamesOf(silent)} {(silent.Length == 1 ? "has" : "have")} not responded "
-                    + $"within the grace period{MemberCircumstances.Circumstances(silent)}{AcceptanceRules.Waiting(context)}",
+                    + $"within the grace period{MemberDiagnostics.Circumstances(silent)}{AcceptanceRules.Waiting(context)}",
                 BringThemBack + LostQuorumRules.Further(context)
             );
     }

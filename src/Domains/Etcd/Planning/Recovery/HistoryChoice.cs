@@ -20,7 +20,7 @@ internal static class HistoryChoice
     {
         var given = live
             .Members.Where(member => ListOf(live, member) is not null)
-            .GroupBy(member => EtcdLists.Key(ListOf(live, member)!), StringComparer.Ordinal);
+            .GroupBy(member => MemberListComparison.Key(ListOf(live, member)!), StringComparer.Ordinal);
         return [.. given.Select(followers => Keeping(live, [.. followers])).OrderByDescending(side => side.Followers.Length)];
     }
 
@@ -28,7 +28,7 @@ internal static class HistoryChoice
     /// Returns the option to keep the data of the unresponsive members and discard the responding members. This option is needed if the
     /// responding members were forced to form their own cluster. The etcd member list of the unresponsive members is unknown.
     /// </summary>
-    public static Side OfTheSilent(EtcdLive live)
+    public static Side CreateUnresponsiveSide(EtcdLive live)
     {
         var silent = live.Members.Where(MemberHealth.IsUnlisted).ToImmutableArray();
         var alone = live.Members.Where(member => ListOf(live, member) is not null);
@@ -67,7 +67,7 @@ internal static class HistoryChoice
             .OrderByDescending(member => MemberHealth.Status(member) is { } status && status.LeaderId == status.MemberId)
             .ThenBy(member => member.Index)
             .Select(member => (member.Index, ListOf(live, member)));
-        var (list, others) = EtcdLists.Compare([.. given]);
+        var (list, others) = MemberListComparison.Compare([.. given]);
         var silenced = live with
         {
             Members =
@@ -77,7 +77,7 @@ internal static class HistoryChoice
                 ),
             ],
         };
-        return EtcdLists.Believe(silenced, list) with { OtherLists = others };
+        return MemberListComparison.WithAuthoritativeList(silenced, list) with { OtherLists = others };
     }
 
     private static Side Keeping(EtcdLive live, ImmutableArray<MemberLive> followers)

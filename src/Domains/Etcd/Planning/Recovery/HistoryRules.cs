@@ -2,7 +2,7 @@ using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -58,7 +58,7 @@ internal static class HistoryRules
                     + "The operator will not change or delete any resources. "
                     + string.Join(
                         "; ",
-                        context.Live.Members.Where(m => !MemberHealth.IsSilent(m)).Select(m => Testimony(context, m, membership))
+                        context.Live.Members.Where(m => !MemberHealth.IsUnresponsive(m)).Select(m => DescribeMemberHistory(context, m, membership))
                     ),
                 KeepOne(context, sides)
             );
@@ -74,8 +74,8 @@ internal static class HistoryRules
         $"{Annotation(context, side)} to keep the history of {context.NamesOf(side.Followers)}{Loss(context, side)}";
 
     /// <summary>Returns the annotation that a user adds to the manifest to keep the given Raft history.</summary>
-    public static Cure Annotation(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        new Cure.Approve(DigestOf(context, side)) { Members = [.. side.Others.Members.Select(volume => context.Name(volume.Index))] };
+    public static BlockerFix Annotation(EtcdPlanningContext context, HistoryChoice.Side side) =>
+        new BlockerFix.Approve(DigestOf(context, side)) { Members = [.. side.Others.Members.Select(volume => context.Name(volume.Index))] };
 
     public static string Loss(EtcdPlanningContext context, HistoryChoice.Side side) =>
         $" (the data on {string.Join(", ", side.Others.Members.Select(volume => context.Name(volume.Index)))} will be deleted)";
@@ -199,7 +199,7 @@ internal static class HistoryRules
                 + "Raft positions never decrease, so the cluster must be running on an older copy of its data. Recent writes are missing. "
                 + "The operator will not change or delete any resources",
             $"Restore the newer volumes. If they are lost and you want to continue with the older data, add the annotation "
-                + $"{new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
+                + $"{new BlockerFix.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
         );
     }
 
@@ -226,7 +226,7 @@ internal static class HistoryRules
         context.Intent is EtcdIntent.Remove remove && remove.MemberId == memberId;
 
     /// <summary>Describes a member's leader, log position and member list, so that a user can choose a history.</summary>
-    private static string Testimony(EtcdPlanningContext context, MemberLive member, MembershipLive membership)
+    private static string DescribeMemberHistory(EtcdPlanningContext context, MemberLive member, MembershipLive membership)
     {
         var status = MemberHealth.Status(member)!;
         var follows = DescribeLeader(context, status);

@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -73,7 +73,7 @@ internal static class LossRules
 
         var digest = context.Digests.DiscardAllData(context.Record.Incarnation);
         Remedy approve =
-            $"add the annotation {new Cure.Approve(digest)} to the manifest in {context.Desired.Source.Path}. The operator then "
+            $"add the annotation {new BlockerFix.Approve(digest)} to the manifest in {context.Desired.Source.Path}. The operator then "
             + $"replaces the cluster with a new, empty cluster";
         if (context.Desired.Approvals.Contains(digest))
         {
@@ -114,7 +114,7 @@ internal static class LossRules
     /// <summary>
     /// Returns whether the manifest approves discarding all data of the cluster. The cluster record is not sufficient proof of approval.
     /// </summary>
-    public static bool MayBeginAnew(EtcdPlanningContext context) =>
+    public static bool MayStartOver(EtcdPlanningContext context) =>
         context.Desired.Approvals.Contains(context.Digests.DiscardAllData(context.Record.Incarnation));
 
     /// <param name="bringBack">The instructions for recovering the cluster, as a sentence without a final period.</param>
@@ -128,7 +128,7 @@ internal static class LossRules
                     rule,
                     reason,
                     $"{bringBack}.{(context.Live.Record is null ? Remedy.None : LostQuorumRules.Ways(context))} "
-                        + $"If you do not need the data, add the annotation {new Cure.Approve(digest)} to the manifest in "
+                        + $"If you do not need the data, add the annotation {new BlockerFix.Approve(digest)} to the manifest in "
                         + $"{context.Desired.Source.Path}. The operator then creates a new, empty cluster"
                 );
     }

@@ -14,7 +14,7 @@ internal static class LostQuorumRules
     /// <summary>Starts the recovery option that a user has approved. Returns null if no option is approved.</summary>
     public static Decision<EtcdStep>? Approved(EtcdPlanningContext context)
     {
-        if (WaysOn(context).FirstOrDefault(way => context.Desired.Approvals.Contains(way.Digest)) is not { } approved)
+        if (ListRecoveryOptions(context).FirstOrDefault(way => context.Desired.Approvals.Contains(way.Digest)) is not { } approved)
         {
             return null;
         }
@@ -42,10 +42,10 @@ internal static class LostQuorumRules
     /// <summary>Describes the recovery options without a final period. Returns null if there are no options.</summary>
     private static Remedy? Offer(EtcdPlanningContext context)
     {
-        var ways = WaysOn(context).Select(way => By(way.With, way.Digest)).ToList();
+        var ways = ListRecoveryOptions(context).Select(way => By(way.With, way.Digest)).ToList();
         if (RestoreRequest.RestoreRefused(context) is { By.Approval: { } digest })
         {
-            ways.Add(By($"{RestoreRequest.Described(context, RestoreRequest.Asked(context)!)}, as specified in spec.restore", digest));
+            ways.Add(By($"{RestoreRequest.Described(context, RestoreRequest.GetRequestedRestore(context)!)}, as specified in spec.restore", digest));
         }
 
         if (ways.Count == 0)
@@ -64,7 +64,7 @@ internal static class LostQuorumRules
     /// Returns the recovery options. The data can come from a surviving member, or from the newest snapshot on the PVC or in the object
     /// store.
     /// </summary>
-    private static IEnumerable<WayOn> WaysOn(EtcdPlanningContext context)
+    private static IEnumerable<RecoveryOption> ListRecoveryOptions(EtcdPlanningContext context)
     {
         if (Survivor(context) is { } survivor)
         {
@@ -162,7 +162,7 @@ internal static class LostQuorumRules
 
     /// <summary>A recovery option that a user can approve for a cluster without quorum.</summary>
     /// <param name="With">The description of the data source for messages.</param>
-    private sealed record WayOn(string With, string Digest)
+    private sealed record RecoveryOption(string With, string Digest)
     {
         /// <summary>The index of the member that provides the data, or null if the data comes from an existing snapshot.</summary>
         public int? Survivor { get; init; }

@@ -13,7 +13,7 @@ internal static class RestoreRequest
     /// Returns the restore that the manifest requests. Returns null if no restore is requested or the current cluster was already restored
     /// from the requested data.
     /// </summary>
-    public static EtcdRestore? Asked(EtcdPlanningContext context) =>
+    public static EtcdRestore? GetRequestedRestore(EtcdPlanningContext context) =>
         context.Record is { Accepted: { } accepted } and ({ ClusterId: not null } or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true } })
         && context.Desired.Spec.Restore is { } from
         && !from.IsSameDataAs(accepted.Spec.Restore)
@@ -27,7 +27,7 @@ internal static class RestoreRequest
     /// </summary>
     public static Refused? RestoreRefused(EtcdPlanningContext context)
     {
-        if (Asked(context) is not { } from)
+        if (GetRequestedRestore(context) is not { } from)
         {
             return null;
         }
@@ -124,7 +124,7 @@ internal static class RestoreRequest
 
     public static string Shown(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 
-    public static Remedy Annotation(string digest) => $"the annotation {new Cure.Approve(digest)}";
+    public static Remedy Annotation(string digest) => $"the annotation {new BlockerFix.Approve(digest)}";
 
     public static string Described(EtcdPlanningContext context, EtcdRestore from) =>
         from.Describe(context.Names.SnapshotClaim)

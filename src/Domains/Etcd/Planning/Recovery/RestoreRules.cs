@@ -51,11 +51,11 @@ internal static class RestoreRules
 
             // Restore again if the image has changed. etcd cannot start on data that a newer release has opened. The new image may also be
             // able to read a snapshot that the old image could not.
-            { RestoredBy: { } image, Uid: var uid } when image != Begun(context).Spec.Image => new Act(new EtcdStep.EndRestore(uid)),
+            { RestoredBy: { } image, Uid: var uid } when image != GetRestoringSpec(context).Spec.Image => new Act(new EtcdStep.EndRestore(uid)),
 
             // Retry with a newer manifest, which may specify a different node, volume or credential.
             { Commit: { } commit, Uid: var uid } restore
-                when commit != Begun(context).Commit
+                when commit != GetRestoringSpec(context).Commit
                     && (restore is { State: SnapshotState.Failed } or { CannotStart: true } || claim is null) => new Act(
                 new EtcdStep.EndRestore(uid)
             ),
@@ -66,8 +66,8 @@ internal static class RestoreRules
             { State: SnapshotState.Verified, Uid: var uid } => new Act(new EtcdStep.EndRestore(uid)),
             { State: SnapshotState.Failed, Fault: var fault } => new Blocked(
                 EtcdBlockers.RestoreFailed,
-                $"cannot restore {what}: {MemberCircumstances.FatalLine(fault) ?? "the restore pod failed"}",
-                $"Fix the error and retry with {new Cure.DeletePod(context.Names.Cluster.Namespace, pod)}, {or}"
+                $"cannot restore {what}: {MemberDiagnostics.FatalLine(fault) ?? "the restore pod failed"}",
+                $"Fix the error and retry with {new BlockerFix.DeletePod(context.Names.Cluster.Namespace, pod)}, {or}"
             ),
             { CannotStart: true, WaitingReason: { } reason } => new Blocked(
                 EtcdBlockers.RestoreFailed,
@@ -84,10 +84,10 @@ internal static class RestoreRules
     /// snapshot's version is unknown.
     /// </summary>
     private static Blocker? Unfit(EtcdPlanningContext context, EtcdRestore from) =>
-        KeptSnapshots.Find(context, from) is { Of: var of } ? EtcdVersionRules.CheckSnapshot(of, Begun(context).Spec.Version) : null;
+        KeptSnapshots.Find(context, from) is { Of: var of } ? EtcdVersionRules.CheckSnapshot(of, GetRestoringSpec(context).Spec.Version) : null;
 
     /// <summary>Returns the manifest of the cluster that starts from the snapshot.</summary>
-    private static AcceptedSpec Begun(EtcdPlanningContext context) => context.Record.Successor?.Accepted ?? context.Accepted.Source;
+    private static AcceptedSpec GetRestoringSpec(EtcdPlanningContext context) => context.Record.Successor?.Accepted ?? context.Accepted.Source;
 
     /// <summary>Deletes the restore pod so that the member can use the volume. Returns null once the pod is gone.</summary>
     public static Decision<EtcdStep>? Over(EtcdPlanningContext context) =>

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -28,7 +28,7 @@ internal static class SuccessionRules
     {
         if (context.Record.Successor is not { } successor)
         {
-            return RestoreRequest.Asked(context) is { } from && RestoreRequest.RestoreRefused(context) is null
+            return RestoreRequest.GetRequestedRestore(context) is { } from && RestoreRequest.RestoreRefused(context) is null
                 ? Announce(context, from)
                 : null;
         }
@@ -117,7 +117,7 @@ internal static class SuccessionRules
 
         // The snapshot PVC may be limited to one node at a time, so a backup continues only while the restore is not reading the PVC.
         var isReading = next is Progress or Act { Step: EtcdStep.RestoreSnapshot };
-        var isBackup = AskedSnapshotRules.IsAsked(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
+        var isBackup = RequestedSnapshotRules.IsRequested(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
         return isBackup && !isReading && !successor.OnlyWithoutQuorum ? next : EndSnapshot(context) ?? next;
     }
 
@@ -184,7 +184,7 @@ internal static class SuccessionRules
             return "the approval was removed from Git";
         }
 
-        if (IsAskedNoMore(context, successor))
+        if (IsNoLongerRequested(context, successor))
         {
             return "the manifest in Git no longer requests it";
         }
@@ -196,7 +196,7 @@ internal static class SuccessionRules
     /// Returns whether the manifest no longer requests the restore. A leftover approval annotation does not count as a request. If the
     /// manifest cannot be read, the approved restore continues, because the cluster record does not show the current request.
     /// </summary>
-    private static bool IsAskedNoMore(EtcdPlanningContext context, SuccessorCluster successor) =>
+    private static bool IsNoLongerRequested(EtcdPlanningContext context, SuccessorCluster successor) =>
         context.Desired.IsFromGit
         && successor is { OnlyWithoutQuorum: false, From: { } from }
         && !from.IsSameDataAs(context.Desired.Spec.Restore);

@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -115,7 +115,7 @@ internal static class DowngradeRules
     /// Returns a blocker if etcd supports the downgrade but the current state of this cluster prevents it. Otherwise returns null.
     /// </summary>
     /// <param name="running">The versions that the members run.</param>
-    public static Blocker? NoWay(EtcdPlanningContext context, EtcdVersion[] running, EtcdVersion to)
+    public static Blocker? FindDowngradeBlocker(EtcdPlanningContext context, EtcdVersion[] running, EtcdVersion to)
     {
         if (!IsLeftByAll(running, to))
         {

@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -25,7 +25,7 @@ internal static class FailedRestartRules
             return null;
         }
 
-        if (!MemberHealth.IsSilent(member))
+        if (!MemberHealth.IsUnresponsive(member))
         {
             return IsAtFormerAddress(context, member) ? new Act(RollingRestartRules.Update(context, member)) : null;
         }
@@ -37,7 +37,7 @@ internal static class FailedRestartRules
         }
 
         var version = context.Accepted.Spec.Version;
-        if (!MemberHealth.IsSilentForLong(member))
+        if (!MemberHealth.IsUnresponsiveForLong(member))
         {
             return context.Live.Membership is null ? new Progress($"{context.Name(index)} to restart with etcd {version}") : null;
         }
@@ -51,11 +51,11 @@ internal static class FailedRestartRules
         {
             return context.IsOutdated(member) && VersionChangeRules.VersionRefusal(context, version) is { } far
                 ? new Blocked(far)
-                : RestartSilent(context, member);
+                : RestartUnresponsive(context, member);
         }
 
         // The cause may be specific to this member, such as a failed node, so try to restart another stopped member.
-        if ((context.Live.Membership is null || MemberHealth.Hindrance(member) is not null) && StartAnew(context) is { } other)
+        if ((context.Live.Membership is null || MemberHealth.GetNotRunningReason(member) is not null) && RecreateStopped(context) is { } other)
         {
             return other;
         }
@@ -70,14 +70,14 @@ internal static class FailedRestartRules
             return context.Live.Membership is null ? null : RepairRules.OutOfReach(context, [member]);
         }
 
-        if (IsHindered(context, index) && HinderedMember.IsReplacementApproved(context, member))
+        if (IsUnrunnable(context, index) && UnrunnableMemberRules.IsReplacementApproved(context, member))
         {
             return null;
         }
 
-        if (IsHindered(context, index) && MemberHealth.NodeNotReadyReason(member) is not null)
+        if (IsUnrunnable(context, index) && MemberHealth.NodeNotReadyReason(member) is not null)
         {
-            return HinderedMember.Hindered(context, context.Hindered);
+            return UnrunnableMemberRules.Hindered(context, context.Hindered);
         }
 
         if (member.Pod is { Terminating: true, StuckOn: null })
@@ -130,7 +130,7 @@ internal static class FailedRestartRules
     /// safe to restart. A running member must pass the quorum gate, which requires the etcd member list. If that list is unavailable, a
     /// running member is restarted only if its pod is not ready or the cluster has no other member.
     /// </summary>
-    private static Decision<EtcdStep>? RestartSilent(EtcdPlanningContext context, MemberLive member)
+    private static Decision<EtcdStep>? RestartUnresponsive(EtcdPlanningContext context, MemberLive member)
     {
         var isLost = member.Pod is { Terminating: false, Node: not null, NodeNotReadyReason: not null };
         var isFree =
@@ -150,7 +150,7 @@ internal static class FailedRestartRules
     /// running. The member keeps its volume and its sealed boot ConfigMap. No vote or write can be lost, so neither the quorum gate nor the
     /// etcd member list is needed. The next member is recreated once this member responds or fails to start again.
     /// </summary>
-    public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) => MayGiveUpIntent(context) ? StartAnew(context) : null;
+    public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) => MayGiveUpIntent(context) ? RecreateStopped(context) : null;
 
     /// <summary>
     /// Returns whether the recorded member change may be dropped in order to restart a stopped member. Without quorum, an addition or
@@ -165,12 +165,12 @@ internal static class FailedRestartRules
             _ when context.Live.Membership is not null => false,
             EtcdIntent.Add => true,
             EtcdIntent.Remove => context.Live.Members.Length > 2,
-            EtcdIntent.Update { Index: var index } => context.Member(index) is { } restarted && !MemberHealth.IsSilent(restarted),
+            EtcdIntent.Update { Index: var index } => context.Member(index) is { } restarted && !MemberHealth.IsUnresponsive(restarted),
             _ => false,
         };
 
-    private static Decision<EtcdStep>? StartAnew(EtcdPlanningContext context) =>
-        context.Stopped.FirstOrDefault(member => IsToStartAnew(context, member)) is { } stopped && IsVersionProven(context)
+    private static Decision<EtcdStep>? RecreateStopped(EtcdPlanningContext context) =>
+        context.Stopped.FirstOrDefault(member => NeedsRecreation(context, member)) is { } stopped && AreVersionPrerequisitesMet(context)
             ? Write(
                 context,
                 (
@@ -185,7 +185,7 @@ internal static class FailedRestartRules
             )
             : null;
 
-    private static bool IsToStartAnew(EtcdPlanningContext context, MemberLive member) =>
+    private static bool NeedsRecreation(EtcdPlanningContext context, MemberLive member) =>
         !MemberHealth.IsWiped(member)
         && context.Accepted.Spec.Storage is EtcdStorage.Persistent storage
         && member.StatefulSet is { } set
@@ -193,7 +193,7 @@ internal static class FailedRestartRules
         && context.IsOutdated(member);
 
     /// <summary>Returns whether all prerequisites for restarting a member with the accepted version are met.</summary>
-    private static bool IsVersionProven(EtcdPlanningContext context) =>
+    private static bool AreVersionPrerequisitesMet(EtcdPlanningContext context) =>
         !context.Record.SnapshotDue
         && VersionChangeRules.VersionRefusal(context, context.Accepted.Spec.Version) is null
         && (
@@ -213,8 +213,8 @@ internal static class FailedRestartRules
             { WaitingReason: { } reason } => reason,
             { Phase: var phase } => $"it did not respond within the grace period, and its pod is {phase.ToString().ToLowerInvariant()}",
         };
-        return $"{why}{MemberCircumstances.LastWords([member])}";
+        return $"{why}{MemberDiagnostics.FormatLastLogMessage([member])}";
     }
 
-    private static bool IsHindered(EtcdPlanningContext context, int index) => context.Hindered.Any(member => member.Index == index);
+    private static bool IsUnrunnable(EtcdPlanningContext context, int index) => context.Hindered.Any(member => member.Index == index);
 }

@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -42,7 +42,7 @@ internal static class RollingRestartRules
             return Exchange(context, outdated);
         }
 
-        if (outdated.Where(m => VolumeRules.IsOfOtherStorage(context, m)).ToArray() is { Length: > 0 } moving)
+        if (outdated.Where(m => VolumeRules.NeedsDifferentVolume(context, m)).ToArray() is { Length: > 0 } moving)
         {
             return Exchange(context, moving);
         }
@@ -90,7 +90,7 @@ internal static class RollingRestartRules
         && context.Voters.Length < context.Size
         && !IsGrownFirst(context)
         && context.Voters.Any(context.IsOutdated)
-        && !context.Voters.Any(voter => VolumeRules.IsOfOtherStorage(context, voter));
+        && !context.Voters.Any(voter => VolumeRules.NeedsDifferentVolume(context, voter));
 
     /// <summary>
     /// Replaces members if a restart cannot apply the change. Ephemeral storage loses its data on a restart, and the storage class of a PVC
@@ -190,5 +190,5 @@ internal static class RollingRestartRules
 
     /// <summary>Returns an up-to-date voter that can take over leadership, or null if there is no such voter.</summary>
     private static MemberLive? Updated(EtcdPlanningContext context, MemberLive except) =>
-        context.Heir(context.Voters.Where(m => m.Index != except.Index && !context.IsOutdated(m)));
+        context.ChooseNextLeader(context.Voters.Where(m => m.Index != except.Index && !context.IsOutdated(m)));
 }

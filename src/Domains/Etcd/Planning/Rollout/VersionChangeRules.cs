@@ -136,7 +136,7 @@ internal static class VersionChangeRules
 
     public static Blocker? VersionRefusal(EtcdPlanningContext context, EtcdVersion desired) =>
         Versions(context) is { Length: > 0 } known
-            ? EtcdVersionRules.Check(known, desired) ?? DowngradeRules.NoWay(context, known, desired)
+            ? EtcdVersionRules.Check(known, desired) ?? DowngradeRules.FindDowngradeBlocker(context, known, desired)
             : null;
 
     /// <summary>

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Specs;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -22,7 +22,7 @@ internal static class VolumeRules
             m.Claim is { Terminating: false, Size: { } has } claim
             && has < wanted
             && !claim.IsRefused(wanted)
-            && !IsOfOtherStorage(context, m)
+            && !NeedsDifferentVolume(context, m)
         )
             is { Index: var index, Claim: { } small }
             ? new(new EtcdStep.GrowClaim(index, small.Uid, small.Size!.Value, wanted))
@@ -37,7 +37,7 @@ internal static class VolumeRules
         if (
             context.Intent is EtcdIntent.Update { Pod: null, Index: var index }
             && context.Member(index) is { } restarted
-            && IsOfOtherStorage(context, restarted)
+            && NeedsDifferentVolume(context, restarted)
         )
         {
             return Write(
@@ -69,7 +69,7 @@ internal static class VolumeRules
         if (
             context.Accepted.Spec.Storage is EtcdStorage.Persistent { Size: var wanted }
             && context.Live.Members.FirstOrDefault(m =>
-                m.Claim is { Terminating: false } claim && (claim.Capacity ?? claim.Size) < wanted && !IsOfOtherStorage(context, m)
+                m.Claim is { Terminating: false } claim && (claim.Capacity ?? claim.Size) < wanted && !NeedsDifferentVolume(context, m)
             )
                 is { } small
         )
@@ -83,7 +83,7 @@ internal static class VolumeRules
     }
 
     /// <summary>Returns whether the member must be replaced because a restart cannot give it the desired volume.</summary>
-    public static bool IsOfOtherStorage(EtcdPlanningContext context, MemberLive member) =>
+    public static bool NeedsDifferentVolume(EtcdPlanningContext context, MemberLive member) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent wanted
         && member.StatefulSet is { } set
         && !EtcdVolume.Keeps(member.Claim, set.Storage, wanted);
@@ -93,7 +93,7 @@ internal static class VolumeRules
         member.StatefulSet is { ClaimSize: not null } set
         && context.Accepted.Spec.Storage is EtcdStorage.Persistent wanted
         && set.Storage != wanted
-        && !IsOfOtherStorage(context, member)
+        && !NeedsDifferentVolume(context, member)
         && member.Claim?.IsRefused(wanted.Size) != true;
 
     private static Blocked NotGrown(EtcdPlanningContext context, MemberLive member, Quantity wanted) =>

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Compares the NetworkPolicy peers before and after a change to find the clients that lose access.</summary>
 internal static class AllowedClients
 {
-    private const string Everybody = "all clients that are not listed in spec.networkPolicy.clients";
+    private const string UnlistedClients = "all clients that are not listed in spec.networkPolicy.clients";
 
     /// <summary>
     /// Describes the clients that the previous NetworkPolicy peers allowed and the new peers do not. The result is empty if no client loses
@@ -23,11 +23,11 @@ internal static class AllowedClients
 
         if (was is null)
         {
-            return [Everybody];
+            return [UnlistedClients];
         }
 
         var allowed = Parse(becomes);
-        return [.. Parse(was).Where(peer => !allowed.Any(other => Covers(other, peer))).Select(InWords)];
+        return [.. Parse(was).Where(peer => !allowed.Any(other => Covers(other, peer))).Select(DescribePeer)];
     }
 
     private static JsonObject[] Parse(string peers) => [.. JsonNode.Parse(peers)!.AsArray().OfType<JsonObject>()];
@@ -96,7 +96,7 @@ internal static class AllowedClients
             ),
         ];
 
-    private static string InWords(JsonObject peer)
+    private static string DescribePeer(JsonObject peer)
     {
         if (peer["ipBlock"] is JsonObject block)
         {

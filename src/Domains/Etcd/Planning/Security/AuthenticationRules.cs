@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class AuthenticationRules
 {
-    private const string UntilAsked = "etcd to report its users and roles";
+    private const string AwaitedAuthState = "etcd to report its users and roles";
 
     /// <summary>
     /// Returns whether authentication may still be enabled although the manifest no longer configures it. The operator needs the
@@ -25,7 +25,7 @@ internal static class AuthenticationRules
     /// Disables authentication that the operator enabled, once the manifest no longer configures authentication. This rule runs before
     /// members are changed, because a member that accepts plain text cannot identify clients by certificate.
     /// </summary>
-    public static Decision<EtcdStep>? NoLongerAsked(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? DisableIfUnconfigured(EtcdPlanningContext context)
     {
         if (!IsToBeOff(context))
         {
@@ -34,7 +34,7 @@ internal static class AuthenticationRules
 
         if (context.Live.Auth is not { } live)
         {
-            return new Progress(UntilAsked);
+            return new Progress(AwaitedAuthState);
         }
 
         return live.IsOn
@@ -66,7 +66,7 @@ internal static class AuthenticationRules
         if (context.Live.Auth is not { } live)
         {
             // Old etcd releases cannot report their authentication status, so let the upgrade run first.
-            return context.Voters.Any(context.IsOutdated) ? null : new Progress(UntilAsked);
+            return context.Voters.Any(context.IsOutdated) ? null : new Progress(AwaitedAuthState);
         }
 
         if (Difference(wanted, live.Granted) is { } step)
@@ -85,7 +85,7 @@ internal static class AuthenticationRules
     /// <summary>
     /// Applies user and role changes while a member joins or leaves. Authentication is not enabled or disabled during that time.
     /// </summary>
-    public static Act? Meanwhile(EtcdPlanningContext context) =>
+    public static Act? SyncDuringMemberChange(EtcdPlanningContext context) =>
         context is { Intent: EtcdIntent.Add or EtcdIntent.Remove, Accepted.Spec.Auth: { } wanted, Live.Auth: { } live }
         && Difference(wanted, live.Granted) is { } step
             ? new(step)

@@ -89,7 +89,7 @@ internal static class AuthorityRules
     }
 
     /// <summary>Reports a broken operator-managed CA early, before a certificate has to be issued.</summary>
-    public static Blocked? AuthoritySpoilt(EtcdPlanningContext context) =>
+    public static Blocked? ReportBrokenAuthority(EtcdPlanningContext context) =>
         context.Accepted is { Transport.Trust: not null, Spec.Tls.Outside: null }
         && context.Live.Certificates is { Authority: { Fault: { } fault } authority }
         && fault != AuthorityLive.NotNamed

@@ -14,7 +14,7 @@ internal sealed class CertificateNeeds
     private readonly EtcdPlanningContext _context;
     private readonly CertificatesLive _certificates;
     private readonly AuthorityLive _authority;
-    private readonly GivenCertificates? _given;
+    private readonly ExternalCertificates? _given;
     private readonly CertificateHolder[] _clients;
     private readonly CertificateHolder.Member[] _members;
 
@@ -66,7 +66,7 @@ internal sealed class CertificateNeeds
     /// Returns the step that writes the next certificate Secret. Returns null if all Secrets are up to date or if members must restart
     /// first.
     /// </summary>
-    public EtcdStep.IssueCertificate? Next() => Issue() ?? TellWhomToTrust() ?? Replace();
+    public EtcdStep.IssueCertificate? Next() => Issue() ?? UpdateClientTrust() ?? Replace();
 
     /// <summary>Returns renewals for expiring certificates. Each renewal uses a CA that is already trusted.</summary>
     public IEnumerable<EtcdStep.IssueCertificate> Renewals() =>
@@ -80,7 +80,7 @@ internal sealed class CertificateNeeds
     /// </summary>
     private EtcdStep.IssueCertificate? Issue() => Holders.Where(NeedsAnother).Select(Accepted).FirstOrDefault(issue => issue is not null);
 
-    private EtcdStep.IssueCertificate? TellWhomToTrust() =>
+    private EtcdStep.IssueCertificate? UpdateClientTrust() =>
         _authority.Fault is null && _clients.FirstOrDefault(IsUnaware) is { } unaware ? new(unaware) { TrustAlone = true } : null;
 
     /// <summary>Replaces a certificate from a previous CA with one from the current CA. Member certificates are replaced last.</summary>

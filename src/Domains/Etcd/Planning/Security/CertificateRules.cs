@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -140,7 +140,7 @@ internal static class CertificateRules
     }
 
     /// <summary>Deletes the certificate of a removed member or user, so that the unused private key cannot leak.</summary>
-    public static Act? CertificateOfNobody(EtcdPlanningContext context)
+    public static Act? DeleteOrphanedCertificate(EtcdPlanningContext context)
     {
         if (context.Live.Certificates is not { } certificates)
         {

@@ -17,7 +17,7 @@ public sealed record EtcdRestore(string? Claim, string File)
 
     /// <summary>The running etcd cluster to take the snapshot from. Null if the snapshot already exists.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public OtherEtcd? Etcd { get; init; }
+    public ExternalEtcd? Etcd { get; init; }
 
     /// <summary>Returns whether both values refer to the same data, ignoring credentials.</summary>
     public bool IsSameDataAs(EtcdRestore? other) => other is not null && WithoutAccess == other.WithoutAccess;
@@ -57,4 +57,4 @@ public sealed record EtcdRestore(string? Claim, string File)
 /// <param name="Secret">
 /// The name of a Secret in the cluster's namespace with <c>tls.crt</c>, <c>tls.key</c> and <c>ca.crt</c>. Null for a plaintext connection.
 /// </param>
-public sealed record OtherEtcd(string Endpoint, string? Secret);
+public sealed record ExternalEtcd(string Endpoint, string? Secret);

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <summary>Reads <c>spec.restore</c>.</summary>
 internal static partial class EtcdRestoreReader
 {
-    private static readonly string[] OfSnapshots = ["file", "claim", "s3"];
+    private static readonly string[] SnapshotFields = ["file", "claim", "s3"];
 
     public static EtcdRestore? Read(SpecSection spec, EtcdStorage? storage)
     {
@@ -24,7 +24,7 @@ internal static partial class EtcdRestoreReader
         return ReadEtcd(restore) is { } other ? new EtcdRestore(null, "") { Etcd = other } : ReadSnapshot(restore);
     }
 
-    private static OtherEtcd? ReadEtcd(SpecSection restore)
+    private static ExternalEtcd? ReadEtcd(SpecSection restore)
     {
         var endpoint = restore["endpoint"].Text;
         var secret = restore["clientSecret"].Text;
@@ -38,7 +38,7 @@ internal static partial class EtcdRestoreReader
             return null;
         }
 
-        foreach (var field in OfSnapshots.Where(restore.Has))
+        foreach (var field in SnapshotFields.Where(restore.Has))
         {
             restore.Error(
                 field,
@@ -62,7 +62,7 @@ internal static partial class EtcdRestoreReader
         var pattern = restore.Has("s3") ? ObjectName() : FileName();
         if (file is not null && !pattern.IsMatch(file))
         {
-            restore.Error("file", $"invalid file name {Shown.Quoted(file)}: {restore.GetAdvice("file")}", EtcdRules.Restore);
+            restore.Error("file", $"invalid file name {DisplayText.Quoted(file)}: {restore.GetAdvice("file")}", EtcdRules.Restore);
         }
 
         var claim = restore["claim"].Text;

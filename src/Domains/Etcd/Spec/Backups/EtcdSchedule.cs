@@ -53,7 +53,7 @@ public sealed record EtcdSchedule
         var read = new EtcdSchedule(schedule, isKnown ? zone : null);
         if (read.Next(DateTimeOffset.UnixEpoch) is null)
         {
-            fields.Error("schedule", $"schedule {Shown.Quoted(schedule)} never runs: {CronTimes.Advice}", rule);
+            fields.Error("schedule", $"schedule {DisplayText.Quoted(schedule)} never runs: {CronTimes.Advice}", rule);
         }
 
         return isKnown ? read : null;
@@ -65,7 +65,7 @@ internal sealed class EtcdScheduleJsonConverter : JsonConverter<EtcdSchedule>
 {
     public override EtcdSchedule Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        var words = CronTimes.Words(reader.GetString() ?? "");
+        var words = CronTimes.SplitFields(reader.GetString() ?? "");
         var ofCron = words is [['@', ..], ..] ? 1 : CronTimes.Fields;
         try
         {

@@ -32,7 +32,7 @@ internal static class EtcdFeatureGates
     {
         foreach (var (name, state) in Split(value))
         {
-            if (state is null || !EtcdFlagValues.IsBoolean(state))
+            if (state is null || !EtcdFlagValueValidator.IsBoolean(state))
             {
                 return $"Use {name}=true or {name}=false, and separate multiple feature gates with commas";
             }
@@ -57,10 +57,10 @@ internal static class EtcdFeatureGates
     /// Returns the feature gate setting that replaces a Boolean flag in the given release, or null if the flag has no replacement.
     /// </summary>
     /// <param name="value">The value of the Boolean flag. Null counts as true.</param>
-    public static string? InPlaceOf(string flag, string? value, EtcdVersion version) =>
+    public static string? FindReplacement(string flag, string? value, EtcdVersion version) =>
         Known.FirstOrDefault(gate => gate.Switch is { } former && (flag == former || flag == EtcdFlags.OtherName(former))) is { } gate
         && gate.First <= version.Minor
-            ? $"{Flag}: {gate.Name}={(value is null || EtcdFlagValues.IsOn(value) ? "true" : "false")}"
+            ? $"{Flag}: {gate.Name}={(value is null || EtcdFlagValueValidator.IsOn(value) ? "true" : "false")}"
             : null;
 
     /// <summary>
@@ -82,10 +82,10 @@ internal static class EtcdFeatureGates
 
     /// <summary>Returns whether the value enables the gate, or null if the value does not mention the gate.</summary>
     public static bool? IsOn(string value, string gate) =>
-        Split(value).Where(given => given.Name == gate).Select(given => (bool?)EtcdFlagValues.IsOn(given.State ?? "")).LastOrDefault();
+        Split(value).Where(given => given.Name == gate).Select(given => (bool?)EtcdFlagValueValidator.IsOn(given.State ?? "")).LastOrDefault();
 
     /// <summary>Returns the gate that is equivalent to a Boolean flag, or null if no such gate exists.</summary>
-    public static string? OfSwitch(string flag) => Known.Where(gate => gate.Switch == flag).Select(gate => gate.Name).FirstOrDefault();
+    public static string? FindByFlag(string flag) => Known.Where(gate => gate.Switch == flag).Select(gate => gate.Name).FirstOrDefault();
 
     private static IEnumerable<string> NamesIn(EtcdVersion version) =>
         Known.Where(gate => gate.First <= version.Minor).Select(gate => gate.Name);

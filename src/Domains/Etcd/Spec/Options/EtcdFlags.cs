@@ -39,7 +39,7 @@ internal static partial class EtcdFlags
             return $"{missing}. Use {successor}, which is the flag's name in this version";
         }
 
-        if (EtcdFeatureGates.InPlaceOf(name, value, version) is { } gate)
+        if (EtcdFeatureGates.FindReplacement(name, value, version) is { } gate)
         {
             return $"{missing} and would fail to start. The flag was replaced by a feature gate. Use {gate}";
         }
@@ -61,9 +61,9 @@ internal static partial class EtcdFlags
     public static ImmutableSortedDictionary<string, string> TakenBy(EtcdVersion version, ImmutableSortedDictionary<string, string> flags)
     {
         var taken = flags.RemoveRange(
-            flags.Keys.Where(name => !Has(version, name) || EtcdFlagValues.Refusal(name, flags[name], version) is not null)
+            flags.Keys.Where(name => !Has(version, name) || EtcdFlagValueValidator.Refusal(name, flags[name], version) is not null)
         );
-        while (EtcdFlagPairs.Conflicts(taken, version).FirstOrDefault() is { } conflict && taken.ContainsKey(conflict.Flag))
+        while (EtcdFlagConflicts.Conflicts(taken, version).FirstOrDefault() is { } conflict && taken.ContainsKey(conflict.Flag))
         {
             taken = taken.Remove(conflict.Flag);
         }

@@ -91,7 +91,7 @@ internal static partial class EtcdOptionsReader
                 flags.Findings.Error(
                     entry.Key.Location,
                     flags.PathOf(name),
-                    $"invalid flag name {Shown.Quoted(name)}: {options.GetAdvice("extraFlags")}",
+                    $"invalid flag name {DisplayText.Quoted(name)}: {options.GetAdvice("extraFlags")}",
                     EtcdRules.OptionValue
                 );
             }
@@ -119,7 +119,7 @@ internal static partial class EtcdOptionsReader
             }
         }
 
-        foreach (var conflict in version is { } release ? EtcdFlagPairs.Conflicts(read, release) : [])
+        foreach (var conflict in version is { } release ? EtcdFlagConflicts.Conflicts(read, release) : [])
         {
             flags.Error(
                 conflict.Flag,
@@ -171,11 +171,11 @@ internal static partial class EtcdOptionsReader
             var severity = release > known.Latest ? FindingSeverity.Warning : FindingSeverity.Error;
             flags.Findings.Add(severity, flags.LocationOf(name), flags.PathOf(name), refusal, EtcdRules.EtcdFlag);
         }
-        else if (EtcdFlagValues.Refusal(name, value.Text, release) is { } allowed)
+        else if (EtcdFlagValueValidator.Refusal(name, value.Text, release) is { } allowed)
         {
-            flags.Error(name, $"etcd would fail to start with the value {Shown.Quoted(value.Text)}. {allowed}", EtcdRules.EtcdFlag);
+            flags.Error(name, $"etcd would fail to start with the value {DisplayText.Quoted(value.Text)}. {allowed}", EtcdRules.EtcdFlag);
         }
-        else if (EtcdFlagValues.Caveat(name, value.Text) is { } caveat)
+        else if (EtcdFlagValueValidator.Caveat(name, value.Text) is { } caveat)
         {
             flags.Warn(name, caveat, EtcdRules.EtcdFlag);
         }

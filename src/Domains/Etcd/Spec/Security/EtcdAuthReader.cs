@@ -95,7 +95,7 @@ internal static class EtcdAuthReader
         var roles = user["roles"].Texts.ToList();
         foreach (var role in roles.Where(role => !known.Contains(role)))
         {
-            user.Error("roles", $"role {Shown.Quoted(role)} is not defined in this manifest: {advice}", EtcdRules.Auth);
+            user.Error("roles", $"role {DisplayText.Quoted(role)} is not defined in this manifest: {advice}", EtcdRules.Auth);
         }
 
         return user["name"].Text is { } name ? new(name, [.. roles.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)]) : null;
@@ -108,7 +108,7 @@ internal static class EtcdAuthReader
         {
             role.Error(
                 "permissions",
-                $"{Shown.Quoted(twice.Key.Display)} is listed more than once with different permission types. Keep only one entry",
+                $"{DisplayText.Quoted(twice.Key.Display)} is listed more than once with different permission types. Keep only one entry",
                 EtcdRules.Auth
             );
         }
@@ -150,7 +150,7 @@ internal static class EtcdAuthReader
     {
         if (names.GroupBy(name => name).FirstOrDefault(same => same.Skip(1).Any()) is { } twice)
         {
-            auth.Error(list, $"duplicate name {Shown.Quoted(twice.Key)}. Names must be unique", EtcdRules.Auth);
+            auth.Error(list, $"duplicate name {DisplayText.Quoted(twice.Key)}. Names must be unique", EtcdRules.Auth);
         }
     }
 }

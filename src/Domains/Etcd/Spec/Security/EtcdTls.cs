@@ -22,7 +22,7 @@ public sealed record EtcdTls
 
     /// <summary>The externally issued certificates. Null if the operator issues the certificates.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public GivenCertificates? Certificates { get; init; }
+    public ExternalCertificates? Certificates { get; init; }
 
     /// <summary>
     /// The name of the externally managed Secret that contains the CA or the member certificate. The Secret's content can change at any
@@ -78,7 +78,7 @@ public sealed record EtcdTls
 
 /// <param name="MemberSecret">The Secret with the certificate that all members share for serving and for peer connections.</param>
 /// <param name="ClientSecret">The Secret with the client certificate for the operator and for applications.</param>
-public sealed record GivenCertificates(string MemberSecret, string ClientSecret);
+public sealed record ExternalCertificates(string MemberSecret, string ClientSecret);
 
 /// <summary>Specifies whether connections use mutual TLS.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<TlsMode>))]

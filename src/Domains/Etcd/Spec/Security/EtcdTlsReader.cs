@@ -11,7 +11,7 @@ internal static class EtcdTlsReader
     private const string LabelLimit = "a DNS label must not exceed 63 characters";
 
     /// <summary>The fields that apply only to certificates that the operator issues.</summary>
-    private static readonly string[] OfMaking = ["issuer", "duration", "subjectAltNames", "rotate"];
+    private static readonly string[] IssuanceFields = ["issuer", "duration", "subjectAltNames", "rotate"];
 
     public static EtcdTls? Read(SpecSection spec, Metadata? metadata)
     {
@@ -43,7 +43,7 @@ internal static class EtcdTlsReader
 
         if (read.Certificates is not null)
         {
-            foreach (var field in OfMaking.Where(tls.Has))
+            foreach (var field in IssuanceFields.Where(tls.Has))
             {
                 tls.Error(
                     field,
@@ -57,7 +57,7 @@ internal static class EtcdTlsReader
         return read;
     }
 
-    private static GivenCertificates? ReadCertificates(SpecSection tls, Metadata? metadata)
+    private static ExternalCertificates? ReadCertificates(SpecSection tls, Metadata? metadata)
     {
         if (tls.GetSection("certificates") is not { } certificates)
         {
@@ -109,13 +109,13 @@ internal static class EtcdTlsReader
         if (normal is null)
         {
             var advice = tls.GetAdvice("subjectAltNames");
-            tls.Error("subjectAltNames", $"{Shown.Quoted(name)} is neither a DNS name nor an IP address: {advice}", EtcdRules.Tls);
+            tls.Error("subjectAltNames", $"{DisplayText.Quoted(name)} is neither a DNS name nor an IP address: {advice}", EtcdRules.Tls);
         }
         else if (HostName.HasLongLabel(normal))
         {
             tls.Warn(
                 "subjectAltNames",
-                $"{Shown.Quoted(name)} is omitted from certificates, because {LabelLimit}. Use a shorter name",
+                $"{DisplayText.Quoted(name)} is omitted from certificates, because {LabelLimit}. Use a shorter name",
                 EtcdRules.Tls
             );
         }
@@ -123,7 +123,7 @@ internal static class EtcdTlsReader
         {
             tls.Warn(
                 "subjectAltNames",
-                $"{Shown.Quoted(name)} is interpreted as the IP address {normal}. If you meant this address, write it as {normal}",
+                $"{DisplayText.Quoted(name)} is interpreted as the IP address {normal}. If you meant this address, write it as {normal}",
                 EtcdRules.Tls
             );
         }

@@ -22,7 +22,7 @@ public abstract record CertificateHolder
 
     /// <summary>Returns a copy of the certificate state in which this holder has the given certificate.</summary>
     /// <param name="issued">The new certificate, or null to remove the certificate.</param>
-    internal abstract CertificatesLive Give(CertificatesLive certificates, CertificateLive? issued);
+    internal abstract CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued);
 
     /// <summary>A member, which uses its certificate both for serving and for connecting to peers.</summary>
     public sealed record Member(int Index) : CertificateHolder
@@ -35,7 +35,7 @@ public abstract record CertificateHolder
 
         internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Members.GetValueOrDefault(Index);
 
-        internal override CertificatesLive Give(CertificatesLive certificates, CertificateLive? issued) =>
+        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued) =>
             certificates with
             {
                 Members = issued is null ? certificates.Members.Remove(Index) : certificates.Members.SetItem(Index, issued),
@@ -53,7 +53,7 @@ public abstract record CertificateHolder
 
         internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Clients;
 
-        internal override CertificatesLive Give(CertificatesLive certificates, CertificateLive? issued) =>
+        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued) =>
             certificates with
             {
                 Clients = issued,
@@ -71,7 +71,7 @@ public abstract record CertificateHolder
 
         internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Users.GetValueOrDefault(Name);
 
-        internal override CertificatesLive Give(CertificatesLive certificates, CertificateLive? issued) =>
+        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued) =>
             certificates with
             {
                 Users = issued is null ? certificates.Users.Remove(Name) : certificates.Users.SetItem(Name, issued),
@@ -89,7 +89,7 @@ public abstract record CertificateHolder
 
         internal override CertificateLive? Has(CertificatesLive certificates) => certificates.Operator;
 
-        internal override CertificatesLive Give(CertificatesLive certificates, CertificateLive? issued) =>
+        internal override CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued) =>
             certificates with
             {
                 Operator = issued,

@@ -40,7 +40,7 @@ public abstract partial record EtcdStep
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             live with
             {
-                Certificates = live.Certificates is { } certificates ? Holder.Give(certificates, null) : null,
+                Certificates = live.Certificates is { } certificates ? Holder.WithCertificate(certificates, null) : null,
             };
     }
 }

@@ -66,7 +66,7 @@ public abstract partial record EtcdStep
             }
 
             // Validate the certificate again, because the Secret may have changed since the observation.
-            if (From is not null && GivenCertificate.Check(stored, Holder is CertificateHolder.Member, execution.Now).Fault is { } fault)
+            if (From is not null && ExternalCertificateValidator.Check(stored, Holder is CertificateHolder.Member, execution.Now).Fault is { } fault)
             {
                 return new StepOutcome.NotYet(fault);
             }
@@ -112,7 +112,7 @@ public abstract partial record EtcdStep
                 IsTakenUp = Holder is CertificateHolder.Operator,
                 Rotation = Holder is CertificateHolder.Operator ? authority.Rotation : null,
             };
-            return live with { Certificates = Holder.Give(certificates, issued) };
+            return live with { Certificates = Holder.WithCertificate(certificates, issued) };
         }
 
         /// <summary>

@@ -35,7 +35,7 @@ public abstract partial record EtcdStep
             var desired = execution.Desired;
             if (
                 await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(names.Authority), cancellationToken) is not { } stored
-                || OpenedAuthority.Open(stored, execution.Now).KeyId != KeyId
+                || LoadedAuthority.Open(stored, execution.Now).KeyId != KeyId
                 || CertificateSecret.PairIn(stored) is not { } former
             )
             {

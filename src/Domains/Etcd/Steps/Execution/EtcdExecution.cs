@@ -19,8 +19,8 @@ internal sealed record EtcdExecution(
     OwnedObjects Objects,
     EtcdRecordStore Records,
     EtcdEndpoints Endpoints,
-    OwnImage OwnImage,
-    NewPodNames NewPodNames,
+    OperatorImageResolver OperatorImageResolver,
+    PodDnsDelay PodDnsDelay,
     Action EnsureFresh,
     DateTimeOffset Now
 )
@@ -97,7 +97,7 @@ internal sealed record EtcdExecution(
     /// Checks whether a member is alive now, ignoring the last observation. A member is alive if it responds or if its pod is ready. A
     /// ready pod that does not respond indicates a network problem between the operator and the member.
     /// </summary>
-    public async Task<bool> LivesAsync(int index, CancellationToken cancellationToken) =>
+    public async Task<bool> IsAliveAsync(int index, CancellationToken cancellationToken) =>
         await StatusNowAsync(index, cancellationToken) is not null
         || await OwnedObjects.FindAsync(Objects.Kinds.Pods, Key(Names.Pod(index)), cancellationToken) is { } pod
             && EtcdPod.Read(pod, sealedAt: null) is { Ready: true, Terminating: false };

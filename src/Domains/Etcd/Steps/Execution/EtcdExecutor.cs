@@ -18,8 +18,8 @@ public sealed class EtcdExecutor(
 {
     private readonly OwnedObjects _objects = new(client, view, options.Leadership, time);
     private readonly EtcdRecordStore _records = new(client, options.Writer);
-    private readonly OwnImage _image = new(client, options.Image);
-    private readonly NewPodNames _names = new(time);
+    private readonly OperatorImageResolver _image = new(client, options.Image);
+    private readonly PodDnsDelay _names = new(time);
 
     /// <param name="observedAt">
     /// Monotonic time (<see cref="TimeProvider.GetTimestamp"/>) just before <paramref name="live"/> was observed.

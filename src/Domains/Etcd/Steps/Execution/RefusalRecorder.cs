@@ -38,9 +38,9 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Rememb
 
     private void RecordOutcome(EtcdStep step, StepOutcome outcome)
     {
-        if (step is EtcdStep.TakeSnapshot asked && outcome == OwnImage.Unknown)
+        if (step is EtcdStep.TakeSnapshot asked && outcome == OperatorImageResolver.Unknown)
         {
-            refusals?.NoteSnapshot(asked.File, OwnImage.UnknownReason);
+            refusals?.NoteSnapshot(asked.File, OperatorImageResolver.UnknownReason);
         }
 
         if (step is EtcdStep.ApplyShared && outcome is StepOutcome.Done)

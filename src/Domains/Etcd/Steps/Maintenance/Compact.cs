@@ -22,7 +22,7 @@ public abstract partial record EtcdStep
             };
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            AskVoterAsync(execution, voter => voter.CompactAsync(cancellationToken));
+            CallVoterAsync(execution, voter => voter.CompactAsync(cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { HasHistory = false };
     }

@@ -39,7 +39,7 @@ public abstract partial record EtcdStep
         }
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            AskVoterAsync(execution, voter => voter.DisarmAsync(Alarm, cancellationToken));
+            CallVoterAsync(execution, voter => voter.DisarmAsync(Alarm, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             live with

@@ -27,7 +27,7 @@ public abstract partial record EtcdStep
             };
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            AskVoterAsync(execution, voter => voter.EnableDowngradeAsync(To, cancellationToken));
+            CallVoterAsync(execution, voter => voter.EnableDowngradeAsync(To, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.GoBackTo(live, To);
     }

@@ -53,7 +53,7 @@ public abstract partial record EtcdStep
             if (
                 !victim.IsLearner
                 && execution.Live.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped }
-                && await execution.LivesAsync(Index, cancellationToken)
+                && await execution.IsAliveAsync(Index, cancellationToken)
             )
             {
                 return new StepOutcome.NotYet($"{execution.Names.Member(Index)} is responding again");

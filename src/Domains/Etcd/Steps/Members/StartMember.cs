@@ -51,14 +51,14 @@ public abstract partial record EtcdStep
             }
 
             // Stop waiting after the grace period. Until the boot ConfigMap exists, the planner cannot report why the pod fails to start.
-            if (!MemberHealth.IsSilentForLong(member) && await FindWaitReasonAsync(member, execution, cancellationToken) is { } reason)
+            if (!MemberHealth.IsUnresponsiveForLong(member) && await FindWaitReasonAsync(member, execution, cancellationToken) is { } reason)
             {
                 return new StepOutcome.NotYet(reason);
             }
 
             execution.EnsureFresh();
             await execution.Objects.ApplyAsync(execution.Objects.Kinds.ConfigMaps, boot, cancellationToken);
-            execution.NewPodNames.Forget(execution.Live.Cluster);
+            execution.PodDnsDelay.Forget(execution.Live.Cluster);
             return Done;
         }
 
@@ -84,7 +84,7 @@ public abstract partial record EtcdStep
                 return $"the pod has no IP address yet: {waiting}";
             }
 
-            return hasAddress && execution.NewPodNames.HasHadTime(execution.Live.Cluster, pod!.Metadata.Uid) ? null : Unnamed;
+            return hasAddress && execution.PodDnsDelay.HasHadTime(execution.Live.Cluster, pod!.Metadata.Uid) ? null : Unnamed;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>

@@ -75,7 +75,7 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"{names.Member(Index)} is running again");
             }
 
-            if (now is not null && IsTooNew(now, wasSilent: MemberHealth.IsSilent(member)))
+            if (now is not null && IsTooNew(now, wasSilent: MemberHealth.IsUnresponsive(member)))
             {
                 return new StepOutcome.NotYet(
                     $"{names.Member(Index)} runs etcd {now.Version}, and its data may not be compatible with {To.MinorRelease}"
@@ -144,7 +144,7 @@ public abstract partial record EtcdStep
         {
             var key = execution.Key(execution.Names.Member(Index));
             return await OwnedObjects.FindAsync(execution.Objects.Kinds.StatefulSets, key, cancellationToken) is { } live
-                ? KeptChanges.Keep(rendered, EtcdRendering.StatefulSet(desired.Trusting(live), Index, set.VoterRole), live)
+                ? ManualEditMerger.Keep(rendered, EtcdRendering.StatefulSet(desired.Trusting(live), Index, set.VoterRole), live)
                 : rendered;
         }
 

@@ -26,7 +26,7 @@ public sealed partial record EtcdModel
         if (
             live is { Auth: null, Membership: not null }
             && (Accepted(live).Spec.Auth is not null || live.Record is { HasAuth: true })
-            && live.Voters.All(SaysWhoIsKnown)
+            && live.Voters.All(ReportsAuthState)
         )
         {
             // The observer queries etcd's users only if the manifest or the cluster record refers to authentication.
@@ -67,7 +67,7 @@ public sealed partial record EtcdModel
         };
     }
 
-    private static bool SaysWhoIsKnown(MemberLive member) =>
+    private static bool ReportsAuthState(MemberLive member) =>
         MemberHealth.VersionOf(member) is not { } version || EtcdReleases.Find(version) is not { FirstWithAuth: null };
 
     /// <summary>
@@ -100,8 +100,8 @@ public sealed partial record EtcdModel
             { Claim.Terminating: true, Pod: null } => Change(live, index, m => m with { Claim = null }),
             { StatefulSet: not null, Pod: null } => Change(live, index, m => CreatePod(live, m)),
             { Boot: not null, Pod: { DataLost: false, NodeNotReadyReason: null } } member
-                when MemberHealth.IsSilent(member)
-                    && !MemberHealth.IsSilentForLong(member)
+                when MemberHealth.IsUnresponsive(member)
+                    && !MemberHealth.IsUnresponsiveForLong(member)
                     && MayRun(live, member)
                     && MayStart(live, member) => Run(live, member),
             // A new member responds shortly before its name appears in the member list.

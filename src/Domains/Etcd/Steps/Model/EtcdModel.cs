@@ -150,8 +150,8 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     /// </summary>
     internal static EtcdLive PastGrace(EtcdLive live) =>
         live
-            .Members.Where(member => MemberHealth.IsSilent(member) && !MemberHealth.IsSilentForLong(member))
-            .Aggregate(live, (before, member) => Change(before, member.Index, SilentMember.ForLong));
+            .Members.Where(member => MemberHealth.IsUnresponsive(member) && !MemberHealth.IsUnresponsiveForLong(member))
+            .Aggregate(live, (before, member) => Change(before, member.Index, UnresponsiveMember.ForLong));
 
     internal static EtcdLive Change(EtcdLive live, int index, Func<MemberLive, MemberLive> change)
     {

@@ -152,7 +152,7 @@ public abstract partial record EtcdStep
         /// scheduled snapshot is pending until backups are disabled. The first backup is due immediately. Later backups are not simulated,
         /// because the model has no clock.
         /// </summary>
-        private string? Asked(EtcdLive live)
+        private string? GetPendingSnapshot(EtcdLive live)
         {
             var asked = live.AskedSnapshot;
             var isDue = asked is not null && BackupSchedule.TimeOf(asked) is not null;
@@ -177,7 +177,7 @@ public abstract partial record EtcdStep
                     OtherWriter = live.OtherWriter is { } other ? other with { IsTold = Contender is not null } : null,
                     MissingConnections = Record.Intent == live.Record?.Intent ? live.MissingConnections : null,
                     JoinIsDue = live.JoinIsDue && live.Record?.FailedJoins == Record.FailedJoins,
-                    AskedSnapshot = Asked(live),
+                    AskedSnapshot = GetPendingSnapshot(live),
                     IsSnapshotOld = live.IsSnapshotOld && Record.Snapshot == live.Record?.Snapshot,
                     MaintenanceDue = IsMaintained(live.MaintenanceDue) ? null : live.MaintenanceDue,
                 }

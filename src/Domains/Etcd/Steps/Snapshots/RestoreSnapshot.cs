@@ -32,10 +32,10 @@ public abstract partial record EtcdStep
                 : execution.Desired;
             var objects = execution.Objects;
 
-            var own = await execution.OwnImage.ReadAsync(cancellationToken);
+            var own = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
             if (own is null && From.Store is not null)
             {
-                return OwnImage.Unknown;
+                return OperatorImageResolver.Unknown;
             }
 
             // Create the pod first, and let it wait for the PVC. The planner interprets a PVC without a pod as an interrupted restore.

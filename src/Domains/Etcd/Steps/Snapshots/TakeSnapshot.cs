@@ -61,10 +61,10 @@ public abstract partial record EtcdStep
                 }
             }
 
-            var own = await execution.OwnImage.ReadAsync(cancellationToken);
+            var own = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
             if (own is null && desired.Spec.Backup is { Store: not null })
             {
-                return OwnImage.Unknown;
+                return OperatorImageResolver.Unknown;
             }
 
             var encrypted = execution.Member(Index)?.Pod is { ServesTls: true };

@@ -27,7 +27,7 @@ public abstract partial record EtcdStep
         }
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            AskVoterAsync(execution, voter => voter.Users.ApplyAsync(Role, cancellationToken));
+            CallVoterAsync(execution, voter => voter.Users.ApplyAsync(Role, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             EtcdModel.Grant(

@@ -31,7 +31,7 @@ public abstract partial record EtcdStep
         private static string DescribeRoles(string[] roles) => $"{(roles.Length == 1 ? "role" : "roles")} {string.Join(", ", roles)}";
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            AskVoterAsync(execution, voter => voter.Users.ApplyAsync(User, cancellationToken));
+            CallVoterAsync(execution, voter => voter.Users.ApplyAsync(User, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             EtcdModel.Grant(

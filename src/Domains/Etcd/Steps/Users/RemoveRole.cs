@@ -22,7 +22,7 @@ public abstract partial record EtcdStep
             };
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            AskVoterAsync(execution, voter => voter.Users.RemoveRoleAsync(Role, cancellationToken));
+            CallVoterAsync(execution, voter => voter.Users.RemoveRoleAsync(Role, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             EtcdModel.Grant(live, granted => granted with { Roles = granted.Roles.RemoveAll(role => role.Name == Role) });

@@ -22,7 +22,7 @@ public abstract partial record EtcdStep
             };
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            AskVoterAsync(execution, voter => voter.Users.RemoveUserAsync(User, cancellationToken));
+            CallVoterAsync(execution, voter => voter.Users.RemoveUserAsync(User, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             EtcdModel.Grant(live, granted => granted with { Users = granted.Users.RemoveAll(user => user.Name == User) });

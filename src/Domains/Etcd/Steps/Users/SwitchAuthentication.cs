@@ -25,7 +25,7 @@ public abstract partial record EtcdStep
             };
 
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
-            AskVoterAsync(
+            CallVoterAsync(
                 execution,
                 voter => On ? voter.Users.EnableAsync(cancellationToken) : voter.Users.DisableAsync(cancellationToken)
             );

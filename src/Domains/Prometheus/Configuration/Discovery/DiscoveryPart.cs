@@ -12,7 +12,7 @@ internal sealed record DiscoveryEntry(ConfigMapping Rendered, RenderingContext C
 internal delegate void DiscoveryPart(DiscoveryEntry entry);
 
 /// <summary>Provides the building blocks for service discovery definitions.</summary>
-internal static class DiscoveryParts
+internal static class DiscoveryBuilders
 {
     public static readonly DiscoveryPart BasicAuth = entry =>
         entry.Rendered.AddBasicAuth(entry.Context, entry.Namespace, entry.Source["basicAuth"]);
@@ -123,7 +123,7 @@ internal static class DiscoveryParts
             .Select(filter => new ConfigMapping
             {
                 { "name", filter["name"].Text ?? "" },
-                { "values", ConfigSequence.OfTexts(filter["values"].Texts) },
+                { "values", ConfigSequence.FromTexts(filter["values"].Texts) },
             })
             .ToArray();
         if (filters.Length > 0)

@@ -1,4 +1,4 @@
-using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.DiscoveryParts;
+using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.DiscoveryBuilders;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
@@ -35,7 +35,7 @@ internal static class KubernetesObjects
     {
         if (entry.Source["namespaces"] is { Exists: true } namespaces)
         {
-            var rendered = new ConfigMapping { { "names", ConfigSequence.OfTexts(namespaces["names"].Texts) } };
+            var rendered = new ConfigMapping { { "names", ConfigSequence.FromTexts(namespaces["names"].Texts) } };
             rendered.Copy("own_namespace", namespaces["ownNamespace"]);
             entry.Rendered.Add("namespaces", rendered);
         }

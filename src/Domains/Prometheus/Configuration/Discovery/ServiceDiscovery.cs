@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.DiscoveryParts;
+using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.DiscoveryBuilders;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
@@ -29,8 +29,8 @@ internal sealed record ServiceDiscovery(string Field, string Key, params Immutab
             EnableHttp2
         ),
         KubernetesObjects.Discovery,
-        .. Registries.All,
-        .. Clouds.All,
+        .. RegistryDiscoveries.All,
+        .. CloudDiscoveries.All,
     ];
 
     public void AddTo(ConfigMapping job, RenderingContext context, MonitorObject scrapeConfig)

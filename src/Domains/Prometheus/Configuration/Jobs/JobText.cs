@@ -49,7 +49,7 @@ internal sealed class JobText
         var text = new StringBuilder(ShardConfiguration.TextOf(rest, 0, spec)).Append(List).Append(":\n");
         foreach (var job in jobs)
         {
-            text.Append(Render(job).OfFirstShard(spec).Text);
+            text.Append(Render(job).RenderForFirstShard(spec).Text);
         }
 
         return text.ToString();
@@ -57,9 +57,9 @@ internal sealed class JobText
 
     /// <summary>Returns strings that uniquely identify the result of <see cref="Join"/> without building the full text.</summary>
     public static IEnumerable<string> IdentityOf(ConfigMapping rest, IEnumerable<ConfigNode> jobs, SpecNode spec) =>
-        jobs.Select(job => Render(job).OfFirstShard(spec).Digest).Prepend(ShardConfiguration.TextOf(rest, 0, spec));
+        jobs.Select(job => Render(job).RenderForFirstShard(spec).Digest).Prepend(ShardConfiguration.TextOf(rest, 0, spec));
 
-    private (string Text, string Digest) OfFirstShard(SpecNode spec)
+    private (string Text, string Digest) RenderForFirstShard(SpecNode spec)
     {
         if (_first is { } known)
         {

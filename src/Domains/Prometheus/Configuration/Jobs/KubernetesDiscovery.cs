@@ -41,7 +41,7 @@ internal static class KubernetesDiscovery
         var namespaces = Namespaces(context, owner, namespaceSelector);
         if (namespaces.Length > 0)
         {
-            discovery.Add("namespaces", new ConfigMapping { { "names", ConfigSequence.OfTexts(namespaces) } });
+            discovery.Add("namespaces", new ConfigMapping { { "names", ConfigSequence.FromTexts(namespaces) } });
         }
 
         AddApiServer(discovery, context, secrets ?? owner);

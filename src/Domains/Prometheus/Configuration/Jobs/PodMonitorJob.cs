@@ -25,7 +25,7 @@ internal static class PodMonitorJob
         EndpointSettings.AddRequest(job, endpoint);
         job.Copy(context, VersionGates.FollowRedirects, endpoint["followRedirects"]);
         job.Copy(context, VersionGates.EnableHttp2, endpoint["enableHttp2"]);
-        TlsSettings.OfJobUnlessBlank(endpoint["tlsConfig"], scrapeClass).AddTo(job, context, space);
+        TlsSettings.ResolveForJobUnlessBlank(endpoint["tlsConfig"], scrapeClass).AddTo(job, context, space);
         job.AddBearerToken(context, space, endpoint["bearerTokenSecret"]);
         job.AddBasicAuth(context, space, endpoint["basicAuth"]);
         job.AddOAuth2(context, space, endpoint["oauth2"]);
@@ -63,9 +63,9 @@ internal static class PodMonitorJob
         }
 
         rules.AddRange(EndpointSettings.EndpointName(endpoint));
-        rules.AddRange(Relabeling.OfDocument(scrapeClass["relabelings"]));
+        rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
         rules.AddRange(
-            Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.PodMonitor, Relabeling.OfDocument(endpoint["relabelings"]))
+            Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.PodMonitor, Relabeling.FromDocument(endpoint["relabelings"]))
         );
         if (!context.Input.OnEachNode)
         {

@@ -46,7 +46,7 @@ internal static class ProbeJob
 
         rules.AddSharding(context, Target);
         job.Add("relabel_configs", rules);
-        TlsSettings.OfJobUnlessBlank(spec["tlsConfig"], scrapeClass).AddTo(job, context, space);
+        TlsSettings.ResolveForJobUnlessBlank(spec["tlsConfig"], scrapeClass).AddTo(job, context, space);
         job.AddBearerToken(context, space, spec["bearerTokenSecret"]);
         job.AddBasicAuth(context, space, spec["basicAuth"]);
         job.AddOAuth2(context, space, spec["oauth2"]);
@@ -62,12 +62,12 @@ internal static class ProbeJob
         var module = spec["module"].NonEmptyText;
         if (module is not null)
         {
-            parameters.Add("module", ConfigSequence.OfTexts([module]));
+            parameters.Add("module", ConfigSequence.FromTexts([module]));
         }
 
         foreach (var parameter in spec["params"].Items.Where(parameter => module is null || parameter["name"].Text != "module"))
         {
-            parameters.Add(parameter["name"].Text ?? "", ConfigSequence.OfTexts(parameter["values"].Texts));
+            parameters.Add(parameter["name"].Text ?? "", ConfigSequence.FromTexts(parameter["values"].Texts));
         }
 
         if (parameters.Count > 0)
@@ -93,8 +93,8 @@ internal static class ProbeJob
             {
                 new ConfigMapping
                 {
-                    { "targets", ConfigSequence.OfTexts(targets["static"].Texts) },
-                    { "labels", ConfigMapping.OfTexts(labels.OrderBy(label => label.Key, StringComparer.Ordinal)) },
+                    { "targets", ConfigSequence.FromTexts(targets["static"].Texts) },
+                    { "labels", ConfigMapping.FromTexts(labels.OrderBy(label => label.Key, StringComparer.Ordinal)) },
                 },
             }
         );
@@ -147,8 +147,8 @@ internal static class ProbeJob
         SpecNode scrapeClass
     )
     {
-        rules.AddRange(Relabeling.OfDocument(scrapeClass["relabelings"]));
-        rules.AddRange(Relabeling.WithEnforcedNamespace(context, probe, MonitorKind.Probe, Relabeling.OfDocument(own)));
+        rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
+        rules.AddRange(Relabeling.WithEnforcedNamespace(context, probe, MonitorKind.Probe, Relabeling.FromDocument(own)));
     }
 
     private static ConfigMapping Rewrite(string replacement, string regex, string target, params string[] sources) =>

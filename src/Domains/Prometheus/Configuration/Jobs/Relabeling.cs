@@ -23,9 +23,9 @@ internal static partial class Relabeling
         };
 
     /// <summary>Converts the relabeling rules of a manifest to the Prometheus format.</summary>
-    public static ConfigSequence OfDocument(SpecNode rules) => new(rules.Items.Select(OfDocumentRule));
+    public static ConfigSequence FromDocument(SpecNode rules) => new(rules.Items.Select(ConvertRule));
 
-    public static ConfigSequence Labels(params IEnumerable<string> labels) => ConfigSequence.OfTexts(labels);
+    public static ConfigSequence Labels(params IEnumerable<string> labels) => ConfigSequence.FromTexts(labels);
 
     public static ConfigMapping Label(string target, string source) =>
         new() { { "source_labels", Labels(source) }, { "target_label", target } };
@@ -76,7 +76,7 @@ internal static partial class Relabeling
 
     public static string LabelName(string label) => NotInLabelName().Replace(label, "_");
 
-    private static ConfigNode OfDocumentRule(SpecNode rule)
+    private static ConfigNode ConvertRule(SpecNode rule)
     {
         var rendered = new ConfigMapping();
         rendered.CopyNonEmpty("source_labels", rule["sourceLabels"]);

@@ -42,7 +42,7 @@ internal sealed class RenderedJobs
     /// <summary>
     /// Returns the cached validation errors of a monitor for this Prometheus, or an empty string if the monitor is valid.
     /// </summary>
-    public string FaultsOf(MonitorObject monitor, Func<MonitorObject, IEnumerable<string>> find) =>
+    public string FindErrors(MonitorObject monitor, Func<MonitorObject, IEnumerable<string>> find) =>
         _faults.GetValue(monitor, one => string.Join("; ", find(one)));
 
     /// <summary>

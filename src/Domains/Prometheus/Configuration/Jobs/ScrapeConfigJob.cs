@@ -20,7 +20,7 @@ internal static class ScrapeConfigJob
         job.AddBasicAuth(context, space, spec["basicAuth"]);
         job.AddJobAuthorization(context, space, spec["authorization"], scrapeClass);
         job.AddOAuth2(context, space, spec["oauth2"]);
-        TlsSettings.OfJobUnlessBlank(spec["tlsConfig"], scrapeClass).AddTo(job, context, space);
+        TlsSettings.ResolveForJobUnlessBlank(spec["tlsConfig"], scrapeClass).AddTo(job, context, space);
         job.AddLimits(context, spec);
         job.AddNativeHistograms(context, spec);
         job.AddBodySizeLimit(context, spec["bodySizeLimit"]);
@@ -60,7 +60,7 @@ internal static class ScrapeConfigJob
     {
         var spec = scrapeConfig.Spec;
         var rules = new ConfigSequence { Relabeling.RememberJobName };
-        rules.AddRange(Relabeling.OfDocument(scrapeClass["relabelings"]));
+        rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
         if (spec["jobName"].Text is { } name)
         {
             rules.Add(
@@ -81,7 +81,7 @@ internal static class ScrapeConfigJob
                     context,
                     scrapeConfig,
                     MonitorKind.ScrapeConfig,
-                    Relabeling.OfDocument(spec["relabelings"])
+                    Relabeling.FromDocument(spec["relabelings"])
                 )
             );
         }

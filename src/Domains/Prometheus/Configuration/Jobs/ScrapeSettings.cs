@@ -36,7 +36,7 @@ internal static class ScrapeSettings
         if (protocols.Count > 0 && context.Admits(VersionGates.ScrapeProtocols))
         {
             var known = protocols.Texts.Where(protocol => protocol != "PrometheusText1.0.0" || context.Admits(VersionGates.TextProtocol1));
-            target.Add("scrape_protocols", ConfigSequence.OfTexts(known));
+            target.Add("scrape_protocols", ConfigSequence.FromTexts(known));
         }
     }
 
@@ -105,8 +105,8 @@ internal static class ScrapeSettings
         SpecNode scrapeClass
     )
     {
-        var all = Relabeling.OfDocument(scrapeClass["metricRelabelings"]);
-        all.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, kind, Relabeling.OfDocument(rules)));
+        var all = Relabeling.FromDocument(scrapeClass["metricRelabelings"]);
+        all.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, kind, Relabeling.FromDocument(rules)));
         if (all.Count > 0)
         {
             job.Add("metric_relabel_configs", all);

@@ -28,7 +28,7 @@ internal static class ServiceMonitorJob
         job.Copy(context, VersionGates.EnableHttp2, endpoint["enableHttp2"]);
         job.AddProxy(context, space, endpoint);
         job.AddOAuth2(context, space, endpoint["oauth2"]);
-        TlsSettings.OfJob(endpoint["tlsConfig"], scrapeClass).AddTo(job, context, space);
+        TlsSettings.ResolveForJob(endpoint["tlsConfig"], scrapeClass).AddTo(job, context, space);
         job.CopyNonEmpty("bearer_token_file", endpoint["bearerTokenFile"]);
         job.AddBearerToken(context, space, endpoint["bearerTokenSecret"]);
         job.AddBasicAuth(context, space, endpoint["basicAuth"]);
@@ -93,9 +93,9 @@ internal static class ServiceMonitorJob
         }
 
         rules.AddRange(EndpointSettings.EndpointName(endpoint));
-        rules.AddRange(Relabeling.OfDocument(scrapeClass["relabelings"]));
+        rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
         rules.AddRange(
-            Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.ServiceMonitor, Relabeling.OfDocument(endpoint["relabelings"]))
+            Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.ServiceMonitor, Relabeling.FromDocument(endpoint["relabelings"]))
         );
         rules.AddShardingByZone(context);
         return rules;

@@ -19,7 +19,7 @@ public static class RuleFile
     private static readonly ConditionalWeakTable<MonitoringDocument, ConcurrentDictionary<string, string>> Texts = [];
 
     /// <summary>The rule group fields that only Thanos supports.</summary>
-    private static readonly HashSet<string> OfThanos = ["partial_response_strategy"];
+    private static readonly HashSet<string> ThanosOnlyFields = ["partial_response_strategy"];
 
     private static readonly VersionGate[] NewFields = [VersionGates.RuleGroups.Labels, VersionGates.RuleGroups.QueryOffset];
 
@@ -134,7 +134,7 @@ public static class RuleFile
     private static ConfigMapping Group(SpecNode group, IReadOnlySet<string> without)
     {
         var mapping = new ConfigMapping();
-        foreach (var (key, value) in group.Fields.Where(field => !without.Contains(field.Key) && !OfThanos.Contains(field.Key)))
+        foreach (var (key, value) in group.Fields.Where(field => !without.Contains(field.Key) && !ThanosOnlyFields.Contains(field.Key)))
         {
             mapping.Add(key, Node(value));
         }

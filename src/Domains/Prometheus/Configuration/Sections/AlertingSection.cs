@@ -56,7 +56,7 @@ internal static class AlertingSection
         rendered.Add("relabel_configs", Rules(manager, role));
         if (manager["alertRelabelings"].Count > 0 && context.Admits(VersionGates.Alerting.AlertRelabelConfigs))
         {
-            rendered.Add(VersionGates.Alerting.AlertRelabelConfigs.Name, Relabeling.OfDocument(manager["alertRelabelings"]));
+            rendered.Add(VersionGates.Alerting.AlertRelabelConfigs.Name, Relabeling.FromDocument(manager["alertRelabelings"]));
         }
 
         return rendered;
@@ -89,7 +89,7 @@ internal static class AlertingSection
             rules.Add(Relabeling.Keep("__meta_kubernetes_pod_container_port_number", manager["port"].ScalarText!));
         }
 
-        rules.AddRange(Relabeling.OfDocument(manager["relabelings"]));
+        rules.AddRange(Relabeling.FromDocument(manager["relabelings"]));
         return rules;
     }
 

@@ -51,7 +51,7 @@ internal static partial class GlobalSection
         {
             configuration.Add(
                 "rule_files",
-                ConfigSequence.OfTexts(context.Input.RuleFolders.Select(folder => $"{RuleFolder}/{folder}/*.yaml"))
+                ConfigSequence.FromTexts(context.Input.RuleFolders.Select(folder => $"{RuleFolder}/{folder}/*.yaml"))
             );
         }
     }
@@ -87,7 +87,7 @@ internal static partial class GlobalSection
             }
         }
 
-        return ConfigMapping.OfTexts(labels);
+        return ConfigMapping.FromTexts(labels);
     }
 
     /// <summary>

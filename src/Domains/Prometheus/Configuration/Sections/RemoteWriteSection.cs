@@ -34,7 +34,7 @@ internal static class RemoteWriteSection
         rendered.Copy(context, VersionGates.RemoteWrite.SendNativeHistograms, target["sendNativeHistograms"]);
         if (target["writeRelabelConfigs"].Count > 0)
         {
-            rendered.Add("write_relabel_configs", Relabeling.OfDocument(target["writeRelabelConfigs"]));
+            rendered.Add("write_relabel_configs", Relabeling.FromDocument(target["writeRelabelConfigs"]));
         }
 
         AddAccess(rendered, context, space, target);

@@ -33,16 +33,16 @@ public static class SelectedObjects
             Version = PrometheusVersion.TryParse(prometheus.Spec["version"].Text, out var version) ? version : running ?? DefaultVersion,
             IsAgent = PrometheusMode.FromKey(prometheus.Key).IsAgent,
             OnEachNode = PrometheusMode.FromKey(prometheus.Key).IsAgent && prometheus.Spec["mode"].Text == NodeSet.Kind,
-            ServiceMonitors = OfKind(selected, MonitoringKind.ServiceMonitor),
-            PodMonitors = OfKind(selected, MonitoringKind.PodMonitor),
-            Probes = OfKind(selected, MonitoringKind.Probe),
-            ScrapeConfigs = OfKind(selected, MonitoringKind.ScrapeConfig),
+            ServiceMonitors = CollectByKind(selected, MonitoringKind.ServiceMonitor),
+            PodMonitors = CollectByKind(selected, MonitoringKind.PodMonitor),
+            Probes = CollectByKind(selected, MonitoringKind.Probe),
+            ScrapeConfigs = CollectByKind(selected, MonitoringKind.ScrapeConfig),
 
             // EndpointSlices are available in Kubernetes 1.21 and later.
             Options = new() { EndpointSlices = true },
         };
 
-    private static ImmutableSortedDictionary<string, MonitorObject> OfKind(
+    private static ImmutableSortedDictionary<string, MonitorObject> CollectByKind(
         IReadOnlyCollection<MonitoringDocument> documents,
         MonitoringKind kind
     ) =>

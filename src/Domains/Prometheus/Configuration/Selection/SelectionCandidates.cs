@@ -78,7 +78,7 @@ internal sealed class SelectionCandidates
 
     public bool IsOfCluster(MonitoringDocument item) => _ofCluster.Contains(item.Key);
 
-    public string PlaceOf(MonitoringDocument item) =>
+    public string GetLocation(MonitoringDocument item) =>
         IsOfCluster(item) ? SelectableObjects.Place : $"{item.Location.Path}:{item.Location.Line}";
 
     /// <summary>

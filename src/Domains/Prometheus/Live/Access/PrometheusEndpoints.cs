@@ -26,13 +26,13 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// </summary>
     public async Task<PrometheusProcess?> StatusAsync(ServerAddress server, CancellationToken cancellationToken)
     {
-        var answer = await _client.AskAsync<object>(
+        var answer = await _client.QueryAsync<object>(
             server,
             async (session, stop) => await session.IsOkAsync("-/ready", stop),
             cancellationToken
         );
         return answer is bool ready
-            ? await _client.AskAsync<PrometheusProcess>(
+            ? await _client.QueryAsync<PrometheusProcess>(
                 server,
                 ServerClient.BusyDeadline,
                 (session, stop) => StatusAsync(session, ready, stop),
@@ -47,7 +47,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// </summary>
     public Task<ScrapedTargets?> TargetsAsync(ServerAddress server, CancellationToken cancellationToken)
     {
-        return _client.AskAsync<ScrapedTargets>(
+        return _client.QueryAsync<ScrapedTargets>(
             server,
             async (session, stop) =>
                 areAgents
@@ -71,7 +71,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     /// <summary>Returns the age and size of the stored data, or null if the request fails or the process has no data.</summary>
     public Task<HistoryLive?> HistoryAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        _client.AskAsync<HistoryLive>(
+        _client.QueryAsync<HistoryLive>(
             server,
             async (session, stop) =>
             {
@@ -123,14 +123,14 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             groups.Count(group => group.GetProperty("name").GetString() != PrometheusMarkers.RuleGroup)
         )
         {
-            Retention = Retention.OfRuntime(Text(runtime, "storageRetention")),
+            Retention = Retention.FromRuntimeInfo(Text(runtime, "storageRetention")),
             FailingRules = groups.Sum(group => group.GetProperty("rules").EnumerateArray().Count(rule => Text(rule, "health") == "err")),
             ConfigurationGeneration = GenerationMarker().Match(marks) is { Success: true } generation ? generation.Groups[1].Value : null,
             JobMarks = text.Contains("scrape_config_files:", StringComparison.Ordinal)
                 ? await JobMarksAsync(session, cancellationToken)
                 : [],
             ScrapeInterval = LongestInterval(text),
-            Shown = ready ? ShownFiles.DigestOf(configuration, groups) : null,
+            Shown = ready ? ReportedFilesDigest.DigestOf(configuration, groups) : null,
             ScrapingShards = marker.Groups[2].Success ? int.Parse(marker.Groups[2].ValueSpan, CultureInfo.InvariantCulture) : 0,
         };
     }

@@ -1,0 +1,142 @@
+using System.Collections.Frozen;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Specs.Configuration;
+using GitOpsOperator.Specs.Kubernetes;
+
+namespace GitOpsOperator.Domains.Alertmanager.Configuration;
+
+/// <summary>
+/// Converts receivers and their settings from the CRD format to Alertmanager's native format. Most fields are only renamed, for example
+/// from <c>sendResolved</c> to <c>send_resolved</c>. Secret references are replaced with their values. The tables in this class list the
+/// exceptions.
+/// </summary>
+internal sealed partial class ReceiverRendering(ReferencedEntries entries, AlertmanagerVersion version)
+{
+    /// <summary>
+    /// Maps CRD fields to their names in Alertmanager's native format. The key is <c>Type.field</c>, or only the field name if the mapping
+    /// applies to every type.
+    /// </summary>
+    private static readonly FrozenDictionary<string, string> Names = new Dictionary<string, string>(StringComparer.Ordinal)
+    {
+        ["DiscordConfig.apiURL"] = "webhook_url",
+        ["PagerDutyLinkConfig.alt"] = "text",
+        ["TlsConfig.ca"] = "ca_file",
+        ["TlsConfig.cert"] = "cert_file",
+        ["TlsConfig.keySecret"] = "key_file",
+        ["bearerTokenSecret"] = "bearer_token",
+        ["pagerDutyImageConfigs"] = "images",
+        ["pagerDutyLinkConfigs"] = "links",
+        ["urlSecret"] = "url",
+        ["useAWSHTTPClient"] = "use_aws_http_client",
+        ["useFIPSSTSEndpoint"] = "use_fips_sts_endpoint",
+    }.ToFrozenDictionary(StringComparer.Ordinal);
+
+    /// <summary>Maps a field to an equivalent field that takes precedence if both are set.</summary>
+    private static readonly FrozenDictionary<string, string> OverruledBy = new Dictionary<string, string>(StringComparer.Ordinal)
+    {
+        ["proxyUrl"] = "proxyURL",
+        ["url"] = "urlSecret",
+    }.ToFrozenDictionary(StringComparer.Ordinal);
+
+    private readonly List<string> _notes = [];
+
+    /// <summary>Warnings about fields that were omitted because the Alertmanager version does not support them.</summary>
+    public IReadOnlyList<string> Notes => _notes;
+
+    /// <param name="type">The name of the CRD type, as listed in <c>fields.txt</c>.</param>
+    public ConfigMapping Render(SpecNode part, string type)
+    {
+        var rendered = new ConfigMapping();
+        foreach (var field in AlertmanagerFieldTable.Table.GetFields(type))
+        {
+            var value = part[field.Name];
+            if (
+                value.Exists
+                && value.Text is not ""
+                && !(OverruledBy.TryGetValue(field.Name, out var stronger) && !part[stronger].IsBlank)
+                && IsKnown(type, field.Name)
+                && Value(value, field.Type, type, field.Name) is { } node
+            )
+            {
+                rendered.Add(NameOf(type, field.Name), node);
+            }
+        }
+
+        return rendered;
+    }
+
+    /// <summary>
+    /// Returns Alertmanager's name for a field. Names that are not in the table are converted to snake case, so <c>apiURL</c> becomes
+    /// <c>api_url</c>.
+    /// </summary>
+    public static string NameOf(string type, string field) =>
+        Names.TryGetValue($"{type}.{field}", out var name) || Names.TryGetValue(field, out name)
+            ? name
+#pragma warning disable CA1308 // Alertmanager expects lowercase field names.
+            : WordStart().Replace(field, "_").ToLowerInvariant();
+#pragma warning restore CA1308
+
+    /// <summary>Returns true if the Alertmanager version supports a field. Otherwise, records a warning and returns false.</summary>
+    public bool IsKnown(string type, string field)
+    {
+        if (VersionGates.FirstOf(type, field) is not { } first || version >= first)
+        {
+            return true;
+        }
+
+        _notes.Add($"{field} is ignored, because it requires Alertmanager {first} or later (current version: {version})");
+        return false;
+    }
+
+    private ConfigNode? Value(SpecNode value, FieldType type, string owner, string field) =>
+        type switch
+        {
+            FieldType.Structure { Name: "KeySelector" } when owner == "TlsConfig" => entries.SecretFileOf(value),
+            // Secrets created from files often end with a newline, and Alertmanager rejects a URL that contains a newline.
+            FieldType.Structure { Name: "KeySelector" } when IsUrl(owner, field) => entries.Secret(value).Trim(),
+            FieldType.Structure { Name: "KeySelector" } => entries.Secret(value),
+            FieldType.Structure { Name: "SecretOrConfigMap" } when value.IsBlank => null,
+            FieldType.Structure { Name: "SecretOrConfigMap" } when owner == "TlsConfig" => entries.FileOf(value),
+            FieldType.Structure { Name: "SecretOrConfigMap" } => entries.SecretOrConfigMap(value),
+            FieldType.Structure { Name: "Threading" } => new ConfigMapping
+            {
+                { "enabled", true },
+#pragma warning disable CA1308 // Alertmanager expects lowercase values.
+                { "thread_by_date", (value["threadByDate"].Text ?? "").ToLowerInvariant() },
+#pragma warning restore CA1308
+            },
+            FieldType.Structure structure => Render(value, structure.Name),
+            FieldType.ListOf { Item: FieldType.Structure { Name: "KeyValue" } } => ConfigMapping.FromTexts(
+                value
+                    .Items.Select(item => KeyValuePair.Create(item["key"].Text ?? "", item["value"].Text ?? ""))
+                    .DistinctBy(entry => entry.Key)
+            ),
+            FieldType.ListOf list => new ConfigSequence(
+                value.Items.Select(item => Value(item, list.Item, owner, field)).OfType<ConfigNode>()
+            ),
+            FieldType.MapOf map => Map(value, map.Value, owner, field),
+            _ when value.Boolean is { } flag => flag,
+            _ when value.WholeNumber is { } number => number,
+            _ => value.ScalarText is { } text ? (ConfigNode)text : null,
+        };
+
+    private static bool IsUrl(string type, string field) => NameOf(type, field).EndsWith("url", StringComparison.Ordinal);
+
+    private ConfigMapping Map(SpecNode value, FieldType type, string owner, string field)
+    {
+        var map = new ConfigMapping();
+        foreach (var (key, item) in value.SortedFields)
+        {
+            if (Value(item, type, owner, field) is { } node)
+            {
+                map.Add(key, node);
+            }
+        }
+
+        return map;
+    }
+
+    [GeneratedRegex("(?<=[a-z0-9])(?=[A-Z])", RegexOptions.CultureInvariant)]
+    private static partial Regex WordStart();
+}

@@ -1,0 +1,67 @@
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Domains.Alertmanager.Spec;
+
+/// <summary>
+/// Validates <c>spec.enableFeatures</c>, because Alertmanager exits during startup if a feature is unknown
+/// (https://github.com/prometheus/alertmanager/blob/main/featurecontrol/featurecontrol.go). The feature table may be incomplete, so an
+/// unknown feature causes only a warning.
+/// </summary>
+internal static class FeatureFlagValidator
+{
+    private const int FirstWithFeatures = 27;
+    private const int Newest = 34;
+
+    /// <summary>
+    /// The known features, each with the first and last 0.x minor release that supports it. <c>Newest</c> means that the feature has not
+    /// been removed.
+    /// </summary>
+    private static readonly (string Name, int First, int Last)[] Known =
+    [
+        ("alert-names-in-metrics", 31, Newest),
+        ("auto-gomaxprocs", 28, 32),
+        ("auto-gomemlimit", 28, Newest),
+        ("classic-mode", FirstWithFeatures, Newest),
+        ("event-recorder", 33, Newest),
+        ("group-key-in-metrics", 33, Newest),
+        ("receiver-name-in-metrics", FirstWithFeatures, Newest),
+        ("utf8-strict-mode", FirstWithFeatures, Newest),
+    ];
+
+    /// <param name="read">The spec with the API server's defaults.</param>
+    public static void Check(Fields spec, SpecNode read)
+    {
+        // Skip the check for releases outside the range of the feature table. The operator does not pass the flag to older releases, and
+        // newer releases may have features that the table does not list.
+        if (AdditionalArgsValidator.ReleaseOf(read) is not { Major: 0, Minor: >= FirstWithFeatures and <= Newest } version)
+        {
+            return;
+        }
+
+        // The flag is a comma-separated list, so one entry can contain several features.
+        var features = read["enableFeatures"].Texts.SelectMany(entry => entry.Split(',')).ToList();
+        var offered = Known
+            .Where(feature => feature.First <= version.Minor && version.Minor <= feature.Last)
+            .Select(feature => feature.Name);
+        if (features.Except(offered).FirstOrDefault() is { } unknown)
+        {
+            var hint = NearestName.Hint(unknown, [.. offered]);
+            spec.Warn(
+                "enableFeatures",
+                $"unknown feature {DisplayText.Quoted(unknown)} would prevent Alertmanager {version} from starting ({hint})",
+                AlertmanagerRules.RefusedByAlertmanager
+            );
+        }
+
+        if (features.Contains("classic-mode") && features.Contains("utf8-strict-mode"))
+        {
+            spec.Error(
+                "enableFeatures",
+                "Alertmanager cannot start with both classic-mode and utf8-strict-mode enabled. Remove one of these features",
+                AlertmanagerRules.RefusedByAlertmanager
+            );
+        }
+    }
+}

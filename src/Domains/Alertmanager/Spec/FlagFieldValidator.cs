@@ -1,0 +1,64 @@
+using System.Globalization;
+using System.Net;
+using System.Text;
+using GitOpsOperator.Servers.Spec;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+
+namespace GitOpsOperator.Domains.Alertmanager.Spec;
+
+/// <summary>Rejects field values that would become invalid flags and prevent Alertmanager from starting.</summary>
+internal static class FlagFieldValidator
+{
+    /// <summary>The maximum length of the cluster label, which the gossip library enforces.</summary>
+    private const int MaxLabelBytes = 255;
+
+    private static readonly AlertmanagerVersion FirstWithLabel = new(0, 26, 0);
+
+    /// <param name="read">The spec with the API server's defaults.</param>
+    public static void Check(Fields spec, SpecNode read)
+    {
+        var flags = new FlagValueValidator(spec, read, "alertmanager", AlertmanagerRules.RefusedByAlertmanager);
+        flags.Require("externalUrl", IsWebUrl, "Specify a URL such as https://alerts.example.org");
+        flags.Require("additionalPeers", peer => Split(peer) is not null, "Specify a host and port, such as alerts.example.org:9094");
+        flags.Require("clusterAdvertiseAddress", IsAddress, "Specify an IP address and port, such as 192.0.2.1:9094");
+        if (!AlertmanagerVersion.TryParse(read["version"].Text, out var version) || version >= FirstWithLabel)
+        {
+            flags.Require(
+                "clusterLabel",
+                label => Encoding.UTF8.GetByteCount(label) <= MaxLabelBytes,
+                $"Use at most {MaxLabelBytes} bytes"
+            );
+        }
+    }
+
+    private static bool IsWebUrl(string url) =>
+        (url.StartsWith("http:", StringComparison.OrdinalIgnoreCase) || url.StartsWith("https:", StringComparison.OrdinalIgnoreCase))
+        && FlagValueValidator.MayBeUrl(url);
+
+    /// <summary>
+    /// Returns true if the text is a valid advertise address. The host may be empty, in which case Alertmanager detects its own address.
+    /// </summary>
+    private static bool IsAddress(string text) =>
+        Split(text) is var (host, port)
+        && (host.Length == 0 || IPAddress.TryParse(host, out _))
+        && int.TryParse(port, CultureInfo.InvariantCulture, out _);
+
+    /// <summary>Splits an address into host and port. Returns null if the port is missing or an IPv6 address is not in brackets.</summary>
+    private static (string Host, string Port)? Split(string text)
+    {
+        var colon = text.LastIndexOf(':');
+        if (colon < 0)
+        {
+            return null;
+        }
+
+        var host = text[..colon];
+        if (host is ['[', .. var inner, ']'])
+        {
+            return (inner, text[(colon + 1)..]);
+        }
+
+        return host.Contains(':', StringComparison.Ordinal) ? null : (host, text[(colon + 1)..]);
+    }
+}

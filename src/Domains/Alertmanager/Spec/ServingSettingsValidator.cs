@@ -1,0 +1,103 @@
+using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Domains.Alertmanager.Spec;
+
+/// <summary>Finds web and TLS settings that would prevent Alertmanager replicas from starting or from connecting to each other.</summary>
+internal static class ServingSettingsValidator
+{
+    private const string Name = "Alertmanager";
+
+    /// <summary>The longest duration that Go can represent.</summary>
+    private const long MaxTimeoutSeconds = long.MaxValue / 1_000_000_000;
+
+    /// <summary>The first version that supports <c>--cluster.tls-config</c>.</summary>
+    private static readonly AlertmanagerVersion FirstWithClusterTls = new(0, 24, 0);
+
+    /// <summary>The first version that accepts HTTP headers in the web configuration.</summary>
+    private static readonly AlertmanagerVersion FirstWithHeaders = new(0, 25, 0);
+
+    /// <summary>
+    /// The first Alertmanager version that may support only cipher suites with forward secrecy. The supported suites depend on the Go
+    /// release that built Alertmanager.
+    /// </summary>
+    private static readonly AlertmanagerVersion ForwardSecrecyOnly = new(0, 27, 0);
+
+    public static void Check(Fields spec, SpecNode read)
+    {
+        var version = AlertmanagerVersion.TryParse(read["version"].Text, out var known) ? known : AlertmanagerVersion.Default;
+        var program = new TlsProgram(Name, AlertmanagerRules.RefusedByAlertmanager, HasOlderCiphers: version < ForwardSecrecyOnly);
+        ServerTlsValidator.CheckWeb(spec, program);
+        if (!read["web"]["httpConfig"]["headers"].IsBlank && version < FirstWithHeaders)
+        {
+            spec.Error(
+                "web",
+                $"httpConfig.headers: {Name} {version} does not support this field and would not start. Remove the field or use "
+                    + $"v{FirstWithHeaders} or later",
+                AlertmanagerRules.RefusedByAlertmanager
+            );
+        }
+
+        if (read["web"]["timeout"].WholeNumber is > MaxTimeoutSeconds or < -MaxTimeoutSeconds)
+        {
+            spec.Error(
+                "web",
+                $"timeout: the value is out of range, so {Name} would not start. Use a value from 0 to {MaxTimeoutSeconds} seconds",
+                AlertmanagerRules.RefusedByAlertmanager
+            );
+        }
+
+        if (spec.Mapping["clusterTLS"] is YamlMapping { Entries.Count: > 0 } cluster)
+        {
+            CheckCluster(spec, cluster, program with { IsProbed = false }, version);
+        }
+    }
+
+    private static void CheckCluster(Fields spec, YamlMapping cluster, TlsProgram program, AlertmanagerVersion version)
+    {
+        if (version < FirstWithClusterTls)
+        {
+            spec.Error(
+                "clusterTLS",
+                $"{Name} {version} does not support TLS between replicas. Use v{FirstWithClusterTls} or later",
+                program.Rule
+            );
+        }
+
+        if (cluster["server"] is YamlMapping server)
+        {
+            new ServerTlsValidator(server, "spec.clusterTLS.server", spec.Findings, program).Check();
+        }
+
+        if (cluster["client"] is not YamlMapping client)
+        {
+            return;
+        }
+
+        foreach (var (field, what) in ((string, string)[])[("cert", "{secret: {name: …, key: …}}"), ("keySecret", "{name: …, key: …}")])
+        {
+            if (client[field] is not YamlMapping { Entries.Count: > 0 })
+            {
+                spec.Findings.Error(
+                    client.Location,
+                    $"spec.clusterTLS.client.{field}",
+                    $"this field is required, because the replicas use mutual TLS. Set {field}: {what}",
+                    program.Rule
+                );
+            }
+        }
+
+        if (client["serverName"] is not YamlScalar { Text.Length: > 0 } && client["insecureSkipVerify"] is not YamlScalar { Text: "true" })
+        {
+            spec.Findings.Error(
+                client.Location,
+                "spec.clusterTLS.client.serverName",
+                "missing server name. Replicas connect to each other by pod IP, so certificate verification would fail without one. "
+                    + "Specify a name that is listed in the clusterTLS.server certificate",
+                program.Rule
+            );
+        }
+    }
+}

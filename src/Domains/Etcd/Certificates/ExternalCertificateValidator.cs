@@ -1,0 +1,100 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Etcd.Certificates;
+
+/// <summary>Validates an externally issued certificate against the private key and trust bundle in its Secret.</summary>
+internal static class ExternalCertificateValidator
+{
+    private const string ServerUse = "1.3.6.1.5.5.7.3.1";
+    private const string ClientUse = "1.3.6.1.5.5.7.3.2";
+
+    /// <param name="serves">Whether the certificate must also be valid for server authentication.</param>
+    /// <returns>The PEM certificate of the issuing CA if validation succeeds. Otherwise, an error message without a final period.</returns>
+    public static (string? Authority, string? Fault) Check(V1Secret secret, bool serves, DateTimeOffset now)
+    {
+        var name = $"Secret {secret.Metadata.Name}";
+        var (certificate, fault) = CertificateSecret.Open(secret);
+        using (certificate)
+        {
+            if (certificate is null)
+            {
+                return (null, fault);
+            }
+
+            if (FindError(certificate, serves, now) is { } itself)
+            {
+                return (null, $"the certificate in {name} {itself}");
+            }
+
+            var trusted = new X509Certificate2Collection();
+            try
+            {
+                trusted.ImportFromPem(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey) ?? "");
+                if (trusted.FirstOrDefault(authority => IsSignedBy(certificate, authority, now)) is not { } signer)
+                {
+                    return (null, $"the certificate in {name} is not signed by any CA in {CertificateSecret.TrustKey}");
+                }
+
+                return CertificateAuthority.FindError(signer) is { } wrong
+                    ? (null, $"the CA certificate ({CertificateSecret.TrustKey}) in {name} {wrong}")
+                    : (signer.ExportCertificatePem(), null);
+            }
+            catch (CryptographicException)
+            {
+                return (null, $"{CertificateSecret.TrustKey} in {name} contains invalid certificate data");
+            }
+            finally
+            {
+                foreach (var one in trusted)
+                {
+                    one.Dispose();
+                }
+            }
+        }
+    }
+
+    private static string? FindError(X509Certificate2 certificate, bool serves, DateTimeOffset now)
+    {
+        if (certificate.NotAfter <= now)
+        {
+            return "has expired";
+        }
+
+        if (certificate.NotBefore > now)
+        {
+            return "is not valid yet";
+        }
+
+        // A certificate without the extended key usage extension is valid for all purposes.
+        var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().SingleOrDefault()?.EnhancedKeyUsages.OfType<Oid>();
+        if (uses is null)
+        {
+            return null;
+        }
+
+        if (uses.All(use => use.Value != ClientUse))
+        {
+            return "does not have the clientAuth extended key usage, which is required to connect to etcd";
+        }
+
+        return serves && uses.All(use => use.Value != ServerUse) ? "does not have the serverAuth extended key usage" : null;
+    }
+
+    private static bool IsSignedBy(X509Certificate2 certificate, X509Certificate2 authority, DateTimeOffset now)
+    {
+        using var chain = new X509Chain
+        {
+            ChainPolicy =
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+                DisableCertificateDownloads = true,
+                VerificationTime = now.UtcDateTime,
+                CustomTrustStore = { authority },
+            },
+        };
+        return chain.Build(certificate) && chain.ChainElements.Count == 2;
+    }
+}

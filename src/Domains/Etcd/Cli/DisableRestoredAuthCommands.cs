@@ -1,0 +1,94 @@
+using System.CommandLine;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Access;
+using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Domains.Etcd.Cli;
+
+/// <summary>
+/// The commands that disable etcd authentication in restored data. The restore pod runs these commands if the cluster does not require
+/// client certificates. A snapshot may have authentication enabled, and a plaintext client cannot log in to disable it. The pod therefore
+/// starts a temporary etcd on loopback and connects as root with a single-use certificate.
+/// </summary>
+internal static class DisableRestoredAuthCommands
+{
+    public static IEnumerable<Command> Create() => [MakeKeys(), Open()];
+
+    private static OperatorCommand MakeKeys()
+    {
+        var folder = new Argument<string>("folder");
+        var command = new OperatorCommand(
+            "make-loopback-keys",
+            "Generate a certificate for root access to a temporary etcd server on localhost.",
+            OperatorCommand.Exit(ExitCode.Success, "the certificate was written")
+        )
+        {
+            folder,
+        };
+        command.Hidden = true;
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                await LoopbackKeys.WriteAsync(parsed.GetRequiredValue(folder), TimeProvider.System, cancellationToken);
+                return ExitCode.Success;
+            }
+        );
+        return command;
+    }
+
+    private static OperatorCommand Open()
+    {
+        var url = new Argument<string>("url");
+        var folder = new Argument<string>("folder");
+        var command = new OperatorCommand(
+            "open-restored",
+            "Disable etcd authentication in restored data.",
+            OperatorCommand.Exit(ExitCode.Success, "authentication is disabled")
+        )
+        {
+            url,
+            folder,
+        };
+        command.Hidden = true;
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                var served = await OpenAsync(
+                    parsed.GetRequiredValue(url),
+                    parsed.GetRequiredValue(folder),
+                    VerifySnapshotCommand.LongestStart,
+                    TimeProvider.System,
+                    cancellationToken
+                );
+                await VerifySnapshotCommand.WriteVerificationAsync(new(served, Object: null), cancellationToken);
+                return ExitCode.Success;
+            }
+        );
+        return command;
+    }
+
+    /// <summary>Waits until etcd responds, and then disables authentication if it is enabled.</summary>
+    /// <exception cref="CommandException">etcd did not respond in time. The message includes the last error.</exception>
+    internal static async Task<TestRestoreResult> OpenAsync(
+        string url,
+        string folder,
+        TimeSpan within,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var (pair, trust) = await LoopbackKeys.ReadAsync(folder, cancellationToken);
+        using var etcd = new EtcdEndpoint(url, EtcdEndpoints.DefaultDeadline, time, identity: new(pair, trust));
+        return await VerifySnapshotCommand.WhenServedAsync(
+            async () =>
+            {
+                await etcd.Users.DisableAsync(cancellationToken);
+                return await VerifySnapshotCommand.ReadAsync(etcd, cancellationToken);
+            },
+            within,
+            time,
+            cancellationToken
+        );
+    }
+}

@@ -1,0 +1,158 @@
+using System.CommandLine;
+using System.Text.Json;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Access;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Stores;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Domains.Etcd.Cli;
+
+/// <summary>
+/// The <c>prove-snapshot</c> command, which verifies a snapshot by querying a temporary etcd that serves a copy of the snapshot. The
+/// command uploads the snapshot only if the query succeeds, because an upload causes older snapshots to be deleted.
+/// </summary>
+internal static class VerifySnapshotCommand
+{
+    /// <summary>
+    /// The path of the container's termination message (see "Customizing the termination message" in the Kubernetes documentation).
+    /// </summary>
+    private const string TerminationLogPath = "/dev/termination-log";
+
+    /// <summary>
+    /// The time limit for etcd's startup. etcd reads its whole database before it responds. This takes about a minute at the maximum
+    /// supported database size of 8 GiB.
+    /// </summary>
+    internal static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    public static OperatorCommand Create()
+    {
+        var url = new Argument<string>("url");
+        var store = new Option<string?>("--store");
+        var file = new Option<string>("--file");
+        var folder = new Option<string>("--folder");
+        var purpose = new Option<string>("--purpose");
+        var keep = new Option<int>("--keep");
+        var retain = new Option<string?>("--retain");
+        var command = new OperatorCommand(
+            "prove-snapshot",
+            "Verify a snapshot by querying a temporary etcd server restored from it, then upload the snapshot.",
+            OperatorCommand.Exit(ExitCode.Success, "the snapshot was verified")
+        )
+        {
+            url,
+            store,
+            file,
+            folder,
+            purpose,
+            keep,
+            retain,
+        };
+        command.Hidden = true;
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                var served = await QueryAsync(parsed.GetRequiredValue(url), LongestStart, TimeProvider.System, cancellationToken);
+                var there = parsed.GetValue(store) is { } given ? SnapshotStoreCommands.Read(given) : null;
+                await WriteVerificationAsync(
+                    new(served, there is null ? null : await StoreAsync(there))
+                    {
+                        // Omit the CA bundle, because Kubernetes limits a termination message to 4 KiB.
+                        Store = there is null ? null : there with { Authorities = null },
+                    },
+                    cancellationToken
+                );
+                return ExitCode.Success;
+
+                async Task<string> StoreAsync(EtcdObjectStore there)
+                {
+                    using var snapshots = new SnapshotStore(there, TimeProvider.System);
+                    return await SnapshotStoreCommands.TranslateStoreErrorsAsync(() =>
+                        snapshots.PutAsync(
+                            parsed.GetRequiredValue(file),
+                            parsed.GetRequiredValue(folder),
+                            parsed.GetRequiredValue(purpose),
+                            parsed.GetRequiredValue(keep),
+                            parsed.GetValue(retain) is { } also
+                                ? JsonSerializer.Deserialize<SnapshotRetention>(also) ?? SnapshotRetention.None
+                                : SnapshotRetention.None,
+                            Console.Error.WriteLine,
+                            cancellationToken
+                        )
+                    );
+                }
+            }
+        );
+        return command;
+    }
+
+    /// <summary>Writes the verification result to the termination message, where the operator reads it.</summary>
+    internal static async Task WriteVerificationAsync(SnapshotVerification proof, CancellationToken cancellationToken)
+    {
+        var words = JsonSerializer.Serialize(proof);
+        Console.WriteLine(words);
+        if (File.Exists(TerminationLogPath))
+        {
+            await File.WriteAllTextAsync(TerminationLogPath, words, cancellationToken);
+        }
+    }
+
+    /// <summary>Waits until etcd serves linearizable reads, and then returns a summary of etcd's data.</summary>
+    /// <exception cref="CommandException">etcd did not serve a read in time. The message includes the last error.</exception>
+    internal static async Task<TestRestoreResult> QueryAsync(string url, TimeSpan within, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var etcd = new EtcdEndpoint(url, EtcdEndpoints.DefaultDeadline, time);
+        return await WhenServedAsync(() => ReadAsync(etcd, cancellationToken), within, time, cancellationToken);
+    }
+
+    /// <summary>Polls a starting etcd until it responds.</summary>
+    /// <inheritdoc cref="QueryAsync" path="/exception"/>
+    internal static async Task<TestRestoreResult> WhenServedAsync(
+        Func<Task<TestRestoreContent?>> ask,
+        TimeSpan within,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var begun = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                var content = await ask();
+                return new((int)time.GetElapsedTime(begun).TotalSeconds) { Content = content };
+            }
+            catch (EtcdCallException) when (time.GetElapsedTime(begun) < within)
+            {
+                // etcd has not started yet.
+            }
+            catch (EtcdCallException e)
+            {
+                throw new CommandException(
+                    $"The temporary etcd server did not serve the restored data within {within.TotalSeconds:0} s: {e.Message}"
+                );
+            }
+
+            await Task.Delay(Pause, time, cancellationToken);
+        }
+    }
+
+    internal static async Task<TestRestoreContent?> ReadAsync(EtcdEndpoint etcd, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var keys = await etcd.CountKeysAsync(cancellationToken);
+            var status = await etcd.StatusAsync(cancellationToken);
+            return EtcdVersion.TryParse(status.Version, out var version)
+                ? new(version, status.Revision, keys)
+                : throw new CommandException($"The server at {etcd.Url} reported an invalid etcd version: {status.Version}");
+        }
+        catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
+        {
+            // etcd checks permissions after the quorum read, so an authentication error proves that etcd serves reads.
+            return null;
+        }
+    }
+}

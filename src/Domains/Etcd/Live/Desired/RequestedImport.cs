@@ -1,0 +1,10 @@
+using GitOpsOperator.Domains.Etcd.Spec;
+
+namespace GitOpsOperator.Domains.Etcd.Live;
+
+/// <summary>The running etcd cluster that the manifest in Git specifies for import.</summary>
+/// <param name="MayCall">
+/// Returns whether the operator may connect to an address. This check is needed because the imported cluster can list arbitrary addresses
+/// for its members.
+/// </param>
+public sealed record RequestedImport(ExternalEtcd From, Predicate<string> MayCall);

@@ -1,0 +1,28 @@
+using System.Text.Json.Serialization;
+using GitOpsOperator.Domains.Etcd.Spec;
+
+namespace GitOpsOperator.Domains.Etcd.Live;
+
+/// <summary>The result of verifying a snapshot by starting an isolated, single-member etcd server on a copy of it.</summary>
+/// <param name="Seconds">The time from the start of the restore to the server's first response.</param>
+public sealed record TestRestoreResult(int Seconds)
+{
+    /// <summary>The data that the server reported, or null if authentication is enabled and prevented the query.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TestRestoreContent? Content { get; init; }
+}
+
+/// <summary>A summary of the data that an etcd server reports.</summary>
+/// <param name="By">The server's etcd version.</param>
+/// <param name="Revision">The latest revision.</param>
+/// <param name="Keys">The number of keys at that revision.</param>
+public sealed record TestRestoreContent(EtcdVersion By, long Revision, long Keys);
+
+/// <summary>The JSON termination message of the container that verifies a snapshot.</summary>
+/// <param name="Object">The snapshot's name in the object store, or null if the manifest specifies no object store.</param>
+internal sealed record SnapshotVerification(TestRestoreResult Served, string? Object)
+{
+    /// <inheritdoc cref="KeptSnapshot.Store"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public EtcdObjectStore? Store { get; init; }
+}

@@ -1,0 +1,17 @@
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Etcd.Live;
+
+/// <summary>
+/// The externally managed Secrets that a manifest references. Each value contains either the Secret or the reason why it could not be read.
+/// </summary>
+/// <param name="Issuer">
+/// A CA with its private key. Null if the manifest references <paramref name="Member"/> and <paramref name="Client"/> instead.
+/// </param>
+/// <param name="Member">The members' server certificate.</param>
+/// <param name="Client">The operator's client certificate.</param>
+internal sealed record ExternalSecrets(
+    (V1Secret? Secret, string? Fault)? Issuer,
+    (V1Secret? Secret, string? Fault)? Member = null,
+    (V1Secret? Secret, string? Fault)? Client = null
+);

@@ -1,0 +1,78 @@
+using System.Collections.Immutable;
+using System.Globalization;
+
+namespace GitOpsOperator.Domains.Etcd.Live;
+
+/// <summary>
+/// Compares the etcd member lists that individual members return. A linearizable read normally guarantees a correct list. However, a member
+/// that was forced into a single-member cluster has its own quorum and returns a different list.
+/// </summary>
+internal static class MemberListComparison
+{
+    /// <param name="given">
+    /// The member lists from the members that serve linearizable reads, most trusted first. A list is null if the member did not return
+    /// one.
+    /// </param>
+    /// <returns>The first available member list, and the members that did not return an identical list.</returns>
+    public static (MembershipLive? List, ImmutableArray<OtherListLive> Others) Compare(
+        IReadOnlyList<(int Index, MembershipLive? List)> given
+    )
+    {
+        var list = given.Select(answer => answer.List).FirstOrDefault(some => some is not null);
+        var others = given.Where(answer => !IsSame(answer.List, list)).OrderBy(answer => answer.Index);
+        return (list, [.. others.Select(answer => new OtherListLive(answer.Index, answer.List))]);
+    }
+
+    /// <summary>
+    /// Returns a copy of the cluster state that treats the specified etcd member list as authoritative. The list's entries are matched to
+    /// members by peer URL.
+    /// </summary>
+    public static EtcdLive WithAuthoritativeList(EtcdLive live, MembershipLive? list)
+    {
+        var names = new EtcdNames(live.Cluster);
+        var known = live.Members.Where(MemberHealth.HasObjects).Select(member => member.Index).ToHashSet();
+
+        // If a peer URL has an index that the operator has not assigned yet, the member was added externally and is treated as unknown.
+        var entries = (list?.Entries ?? []).ToLookup(entry =>
+            names.IndexOfPeerUrl(entry.PeerUrl) is { } index && (known.Contains(index) || index < (live.Record?.NextIndex ?? int.MaxValue))
+                ? index
+                : (int?)null
+        );
+        var indexes = known.Union(entries.Select(group => group.Key).OfType<int>()).Order();
+        return live with
+        {
+            Membership = list,
+            Members =
+            [
+                .. indexes.Select(index =>
+                    (live.Members.FirstOrDefault(member => member.Index == index) ?? new MemberLive(index)) with
+                    {
+                        Entry = entries[index].FirstOrDefault(),
+                    }
+                ),
+            ],
+            UnknownEntries = [.. entries[null].Where(entry => live.ForeignVoters.All(foreign => foreign.Id != entry.Id))],
+            Import =
+                list is null || live.Import is not { } import
+                    ? live.Import
+                    : import with
+                    {
+                        Members = import.Members.RemoveAll(foreign => list.Entries.All(entry => entry.Id != foreign.Id)),
+                    },
+        };
+    }
+
+    /// <summary>Returns a comparison key that consists of the cluster ID, the member IDs and their learner flags.</summary>
+    public static string Key(MembershipLive list)
+    {
+        var ids = list.Entries.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Id:x}{(entry.IsLearner ? "L" : "")}"));
+        return string.Create(CultureInfo.InvariantCulture, $"{list.ClusterId:x}: ") + string.Join(' ', ids.Order(StringComparer.Ordinal));
+    }
+
+    /// <summary>
+    /// Returns whether two etcd member lists match. Member names are ignored, because etcd lists a name only after the member's first
+    /// start.
+    /// </summary>
+    private static bool IsSame(MembershipLive? one, MembershipLive? other) =>
+        one is not null && other is not null && Key(one) == Key(other);
+}

@@ -1,0 +1,70 @@
+namespace GitOpsOperator.Domains.Etcd.Live;
+
+/// <summary>
+/// Measures two durations for an unresponsive member: the total time, and the time during which Kubernetes was running the member. The
+/// timer counts only observed time and uses the monotonic clock. An operator restart or a clock jump therefore never shortens a wait.
+/// </summary>
+internal sealed class UnresponsiveMemberTimer
+{
+    /// <summary>
+    /// The maximum number of consecutive container restarts that reset the grace period. Without this limit, a crash-looping member would
+    /// reset the timer forever if the kubelet's restart backoff is shorter than the grace period.
+    /// </summary>
+    private const int MaxFreshStarts = 3;
+
+    private readonly long _since;
+    private long? _countedSince;
+    private EtcdRun? _run;
+    private int _freshStarts;
+
+    /// <param name="run">The current run of the member's container, or null if Kubernetes is not running it.</param>
+    public UnresponsiveMemberTimer(EtcdRun? run, long now)
+    {
+        _since = now;
+        _run = run;
+        _countedSince = run is null ? null : now;
+    }
+
+    /// <summary>Records another observation in which the member was unresponsive, and returns the resulting endpoint state.</summary>
+    public EndpointLive RecordUnresponsiveObservation(EtcdRun? run, TimeSpan grace, long now, TimeProvider time)
+    {
+        if (run is null)
+        {
+            _countedSince = null;
+        }
+        else if (_countedSince is null || _run is not { } last || !run.Value.IsContinuationOf(last))
+        {
+            _countedSince = now;
+            _freshStarts = 0;
+        }
+        else if (run.Value.Restarts != last.Restarts && _freshStarts < MaxFreshStarts)
+        {
+            _countedSince = now;
+            _freshStarts = _freshStarts + 1;
+        }
+
+        _run = run;
+        var beyond = _countedSince is { } counted && time.GetElapsedTime(counted, now) >= grace;
+        return new EndpointLive.Unreachable(beyond) { CannotStart = !beyond && time.GetElapsedTime(_since, now) >= grace };
+    }
+}
+
+/// <summary>One run of a member's container on a ready node.</summary>
+/// <param name="NodeReadySince">
+/// The time at which the node became ready, as reported by the node. If this value changes, the node had an outage between two
+/// observations.
+/// </param>
+internal readonly record struct EtcdRun(string PodUid, int Restarts, DateTime? NodeReadySince)
+{
+    /// <summary>
+    /// Returns the current run of the member's container, or null if Kubernetes is not running the member or the node is not ready. Also
+    /// returns null for a ready pod. A member with a ready pod still responds to the kubelet, so its grace period timer must not run.
+    /// </summary>
+    public static EtcdRun? FromPod(PodLive? pod, DateTime? nodeReadySince) =>
+        pod is { WaitingReason: null, NodeNotReadyReason: null, Ready: false } ? new(pod.Uid, pod.Restarts, nodeReadySince) : null;
+
+    /// <summary>
+    /// Returns true if both runs belong to the same pod and the node remained ready between them. The container may have restarted.
+    /// </summary>
+    public bool IsContinuationOf(EtcdRun last) => PodUid == last.PodUid && NodeReadySince == last.NodeReadySince;
+}

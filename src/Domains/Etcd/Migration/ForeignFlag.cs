@@ -1,0 +1,45 @@
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Domains.Etcd.Migration;
+
+/// <summary>
+/// An etcd flag from a manifest that was written for another operator. That operator would pass the flag to etcd unchanged.
+/// </summary>
+/// <param name="Name">The flag's name without leading dashes.</param>
+/// <param name="Origin">The path of the field that sets the flag.</param>
+internal sealed record ForeignFlag(string Name, string Value, SourceLocation Location, string Origin)
+{
+    private const string Compaction = "auto-compaction-";
+    private const string Mode = Compaction + "mode";
+    private const string Retention = Compaction + "retention";
+
+    /// <summary>
+    /// Adds each flag to the spec as the equivalent option. If a flag is repeated, the last value wins, as it does in etcd.
+    /// </summary>
+    public static void Put(TranslatedSpec spec, IEnumerable<ForeignFlag> flags)
+    {
+        var given = flags.ToList();
+        foreach (var flag in given.Where(flag => flag.Name is Mode or Retention).Take(1).ToList())
+        {
+            // Start with etcd's defaults (server/embed/config.go): periodic mode and a retention of 0, which disables compaction.
+            given.InsertRange(0, [flag with { Name = Mode, Value = "periodic" }, flag with { Name = Retention, Value = "0" }]);
+        }
+
+        foreach (var flag in given)
+        {
+            string[] option = flag.Name switch
+            {
+                "quota-backend-bytes" => ["quotaBackendBytes"],
+                Mode or Retention => ["autoCompaction", flag.Name[Compaction.Length..]],
+                _ when EtcdOptions.Numbers.FirstOrDefault(number => number.Flag == flag.Name) is { } number => [number.Name],
+                _ => ["extraFlags", flag.Name],
+            };
+            var value =
+                option[0] == "extraFlags"
+                    ? TranslatedSpec.Text(flag.Location, flag.Value)
+                    : TranslatedSpec.Value(flag.Location, flag.Value);
+            spec.Put(value, flag.Origin, ["options", .. option]);
+        }
+    }
+}

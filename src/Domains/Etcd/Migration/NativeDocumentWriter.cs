@@ -1,0 +1,54 @@
+using System.Text.Json;
+using GitOpsOperator.Domains.Etcd.Spec;
+using YamlDotNet.Serialization;
+
+namespace GitOpsOperator.Domains.Etcd.Migration;
+
+/// <summary>Writes a cluster's manifest in this operator's own format.</summary>
+internal static class NativeDocumentWriter
+{
+    private static readonly ISerializer Yaml = new SerializerBuilder()
+        .WithQuotingNecessaryStrings(quoteYaml1_1Strings: true)
+        .WithIndentedSequences()
+        .DisableAliases()
+        .Build();
+
+    /// <summary>Returns the manifest as YAML, starting with the <c>---</c> separator.</summary>
+    public static string Write(EtcdClusterDocument document)
+    {
+        var kind = new EtcdClusterKind();
+        var metadata = new Dictionary<string, object> { ["name"] = document.Key.Name, ["namespace"] = document.Key.Namespace };
+        foreach (var (name, pairs) in new[] { ("labels", document.Labels), ("annotations", document.Annotations) })
+        {
+            if (!pairs.IsEmpty)
+            {
+                metadata[name] = pairs;
+            }
+        }
+
+        using var spec = JsonDocument.Parse(EtcdSpecFields.Write(document.Spec));
+        return "---\n"
+            + Yaml.Serialize(
+                new Dictionary<string, object?>
+                {
+                    ["apiVersion"] = kind.ApiVersion,
+                    ["kind"] = kind.Name,
+                    ["metadata"] = metadata,
+                    ["spec"] = Plain(spec.RootElement),
+                }
+            );
+    }
+
+    /// <summary>Converts JSON to plain dictionaries, lists and scalars for the YAML serializer.</summary>
+    private static object? Plain(JsonElement element) =>
+        element.ValueKind switch
+        {
+            JsonValueKind.Object => element.EnumerateObject().ToDictionary(field => field.Name, field => Plain(field.Value)),
+            JsonValueKind.Array => element.EnumerateArray().Select(Plain).ToList(),
+            JsonValueKind.String => element.GetString(),
+            JsonValueKind.Number => element.TryGetInt64(out var number) ? number : element.GetDouble(),
+            JsonValueKind.True => true,
+            JsonValueKind.False => false,
+            _ => null,
+        };
+}

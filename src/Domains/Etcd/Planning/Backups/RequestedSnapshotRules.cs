@@ -1,0 +1,157 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
+
+namespace GitOpsOperator.Domains.Etcd.Planning;
+
+/// <summary>
+/// Takes on-demand and scheduled snapshots. These snapshots are taken even if another change is in progress or blocked, and no other change
+/// waits for them.
+/// </summary>
+internal static class RequestedSnapshotRules
+{
+    /// <summary>Returns whether a snapshot has been requested and has no recorded result yet.</summary>
+    public static bool IsRequested(EtcdPlanningContext context) => context.Live.AskedSnapshot is { } file && !HasResult(context.Record, file);
+
+    public static bool HasResult(EtcdRecord record, string file) =>
+        BackupSchedule.TimeOf(file) is { } begun ? record.Scheduled?.Tried == begun : record.Answered?.File == file;
+
+    public static Decision<EtcdStep>? TakeRequestedSnapshot(EtcdPlanningContext context)
+    {
+        if (context.Record.ClusterId is null)
+        {
+            return null;
+        }
+
+        if (!IsRequested(context))
+        {
+            return DeleteFinishedPod(context) ?? ReplaceClaim(context);
+        }
+
+        var file = context.Live.AskedSnapshot!;
+        if (context.Accepted.Spec.Storage is not EtcdStorage.Persistent)
+        {
+            const string Ephemeral = "the cluster uses ephemeral storage, so it has no volume for snapshots";
+            return RecordResult(context, context.Record, file, Ephemeral);
+        }
+
+        return context.Live.Snapshot switch
+        {
+            null when context.Live.AskedSnapshotFault is { } fault => RecordResult(context, context.Record, file, fault),
+            null => Begin(context, file),
+            { Terminating: true } pod => KeptSnapshots.EndStuck(pod),
+            { Uid: var uid } when context.Live.SnapshotClaim is { Terminating: true } => new Act(new EtcdStep.EndSnapshot(uid)),
+            { File: var other } pod when other != file => DeleteOtherSnapshotPod(context, pod),
+            var pod => Follow(context, file, pod),
+        };
+    }
+
+    /// <summary>
+    /// Deletes the snapshot pod once the snapshot's result is recorded. The deletion does not wait for other work, because the pod runs an
+    /// etcd process on a full copy of the data.
+    /// </summary>
+    private static Act? DeleteFinishedPod(EtcdPlanningContext context) =>
+        context.Live.Snapshot is { Terminating: false, File: { } file, Uid: var uid } && HasResult(context.Record, file)
+            ? new(new EtcdStep.EndSnapshot(uid))
+            : null;
+
+    /// <summary>
+    /// Replaces the snapshot PVC if the last backup failed and a user has approved the replacement. Without this rule, the replacement
+    /// would wait until the next backup fails.
+    /// </summary>
+    private static Act? ReplaceClaim(EtcdPlanningContext context) =>
+        context is { Record.Scheduled.Fault: not null, Live: { Snapshot: null, SnapshotClaim.Terminating: false } }
+            ? KeptSnapshots.ReplaceClaim(context)
+            : null;
+
+    /// <summary>Starts the snapshot. Prefers a healthy follower as the source, ideally one that is not about to restart.</summary>
+    private static Decision<EtcdStep>? Begin(EtcdPlanningContext context, string file)
+    {
+        var member = context
+            .Voters.Where(voter => MemberHealth.IsHealthyVoter(voter) && voter.Index != context.Intent?.Index)
+            .OrderBy(voter => voter.Index == context.Leader?.Index)
+            .ThenBy(context.IsOutdated)
+            .FirstOrDefault();
+        return
+            member is { Pod.Image: { } image }
+            && MemberHealth.VersionOf(member) is { } of
+            && context.Live.SnapshotClaim is not { Terminating: true }
+            ? KeptSnapshots.Begin(context, KeptSnapshots.Take(context, file, member.Index, of, image))
+            : null;
+    }
+
+    /// <summary>
+    /// Deletes a pod that is taking a snapshot other than the requested one. If a version change needs the other snapshot, the pod is
+    /// allowed to finish unless that snapshot is blocked.
+    /// </summary>
+    private static Decision<EtcdStep>? DeleteOtherSnapshotPod(EtcdPlanningContext context, SnapshotLive pod)
+    {
+        var first = context.Record.SnapshotDue ? SnapshotRules.SnapshotFirst(context) : null;
+        return first switch
+        {
+            Act noted => noted,
+            Progress => null,
+            _ => new Act(new EtcdStep.EndSnapshot(pod.Uid)),
+        };
+    }
+
+    private static Decision<EtcdStep>? Follow(EtcdPlanningContext context, string file, SnapshotLive pod)
+    {
+        if (pod.State == SnapshotState.Verified)
+        {
+            // Record the lowest version that any member runs. The members may not have restarted with the accepted version yet.
+            var versions = VersionChangeRules.Listed(context).Select(member => VersionChangeRules.LastVersionOf(context, member));
+            var of = versions.OfType<EtcdVersion>().DefaultIfEmpty(context.Accepted.Spec.Version).Min();
+            return RecordResult(context, KeptSnapshots.WithKept(context, pod, of), file, fault: null);
+        }
+
+        return Fault(pod) is not { } fault ? null : KeptSnapshots.ReplaceClaim(context) ?? RecordResult(context, context.Record, file, fault);
+    }
+
+    /// <summary>Returns the reason that the snapshot failed, or null if it can still succeed.</summary>
+    private static string? Fault(SnapshotLive pod) =>
+        pod switch
+        {
+            { CannotStart: true, WaitingReason: { } reason } => reason.TrimEnd('.'),
+            { State: SnapshotState.Failed } => MemberDiagnostics.FatalLine(pod.Fault) ?? "the snapshot pod failed",
+            _ => null,
+        };
+
+    private static Decision<EtcdStep> RecordResult(EtcdPlanningContext context, EtcdRecord record, string file, string? fault) =>
+        BackupSchedule.TimeOf(file) is { } begun
+            ? RecordScheduledResult(context, record, begun, fault)
+            : RecordOnDemandResult(context, record, file, fault);
+
+    private static Decision<EtcdStep> RecordScheduledResult(EtcdPlanningContext context, EtcdRecord record, DateTimeOffset begun, string? fault)
+    {
+        var kept = fault is null ? begun : context.Record.Scheduled?.Kept;
+        return Write(
+            context,
+            record with
+            {
+                Scheduled = new(begun, kept, fault),
+            },
+            fault is null
+                ? $"scheduled snapshot {record.Snapshot?.File} was saved to PVC {context.Names.SnapshotClaim}"
+                : $"the scheduled snapshot failed: {fault}"
+        );
+    }
+
+    private static Decision<EtcdStep> RecordOnDemandResult(EtcdPlanningContext context, EtcdRecord record, string file, string? fault)
+    {
+        var place = fault is null && record.Snapshot?.File != file ? record.Snapshot?.File : null;
+        return Write(
+            context,
+            record with
+            {
+                Answered = new(file, fault) { Place = place },
+            },
+            fault is null
+                ? $"on-demand snapshot {record.Snapshot?.File} was saved to PVC {context.Names.SnapshotClaim}"
+                : $"on-demand snapshot {file} failed: {fault}"
+        );
+    }
+}

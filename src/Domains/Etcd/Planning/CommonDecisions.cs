@@ -1,0 +1,91 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
+
+namespace GitOpsOperator.Domains.Etcd.Planning;
+
+/// <summary>Builds decisions that many rules share.</summary>
+internal static class CommonDecisions
+{
+    /// <summary>
+    /// Checks <paramref name="step"/> against the quorum gate. If all checks pass, the decision is to run the step that
+    /// <paramref name="then"/> returns. By default, the checked step runs.
+    /// </summary>
+    public static Decision<EtcdStep> Gated<TGated>(EtcdPlanningContext context, TGated step, Func<EtcdStep>? then = null)
+        where TGated : EtcdStep, IGatedStep
+    {
+        var result = context.Gate(context, step);
+        var sentence = step.Describe(context.Live).Sentence;
+        return result switch
+        {
+            { Open: true } => new Act(then?.Invoke() ?? step),
+            { FirstBlocker: { Passes: true } soon } => new Progress($"safety checks to pass: {soon.Says} (next step: {sentence})"),
+            _ when context.Hindered is { IsEmpty: false } held => UnrunnableMemberRules.Hindered(context, held),
+            { FirstBlocker: { } blocker } => new Blocked(blocker.Rule, $"cannot {sentence}: {blocker.Says}", Remediation(blocker)),
+            _ => throw new InvalidOperationException("The quorum gate is closed but reports no blocker"),
+        };
+    }
+
+    /// <summary>
+    /// Returns the remedy for a failed gate check. An alarm remains active until it is disarmed, even if its member has left. Most other
+    /// conditions clear on their own.
+    /// </summary>
+    private static string Remediation(GateCheck blocker)
+    {
+        if (blocker.Rule == EtcdBlockers.NoAlarm)
+        {
+            return "The operator resumes automatically when the corrupt member has been replaced";
+        }
+
+        if (blocker.Rule == EtcdBlockers.OneClusterId)
+        {
+            return "Find and remove the source of the other cluster ID, such as a restored or copied volume";
+        }
+
+        return blocker.Rule == EtcdBlockers.NoOtherLearner
+            ? "The operator resumes automatically when the learner has been promoted or removed"
+            : "The operator resumes automatically when the members are reachable and healthy";
+    }
+
+    /// <summary>Returns the blocker that pauses an approved deletion of data until the approval can be read again.</summary>
+    /// <param name="what">The approved action, as a sentence without a final period.</param>
+    public static Blocked ApprovalUnread(EtcdPlanningContext context, string what) =>
+        new(
+            EtcdBlockers.ApprovalUnread,
+            $"{what}. The operator cannot confirm the approval, because {context.Desired.Source.Path} has been unreadable or invalid "
+                + "since the operator started. Data deletion is paused",
+            "Correct the manifest in Git. If the manifest still has the approval, the deletion continues. Otherwise, the remaining data "
+                + "is kept"
+        );
+
+    /// <summary>
+    /// Returns the step that writes the cluster record. Every write also updates the suspended flag, the list of encrypted peer addresses
+    /// and the Raft log position. The recorded position never decreases. The write also records whether a started change is complete and
+    /// which members do not run the accepted manifest yet.
+    /// </summary>
+    public static Decision<EtcdStep> Write(EtcdPlanningContext context, EtcdRecord record, string why)
+    {
+        if (context.CertainPosition is { } now && (record.Reached is not { } reached || !now.IsBehind(reached)))
+        {
+            record = record with { Reached = now };
+        }
+
+        if (record.Suspended is null && context.Desired.IsFromGit)
+        {
+            record = record with { Suspended = false };
+        }
+
+        if (context.Live.Membership is not null)
+        {
+            record = record with { Encrypted = EtcdTransport.Note(context.Live) };
+        }
+
+        if (record.HasBegun && !context.IsDisruptionLeft)
+        {
+            record = record with { HasBegun = false };
+        }
+
+        return new Act(new EtcdStep.WriteRecord(WaitingRules.Note(context, record), why));
+    }
+}

@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace GitOpsOperator.Domains.Etcd.Spec;
+
+/// <summary>Validates the values of etcd flags. etcd fails to start if a value is invalid.</summary>
+internal static partial class EtcdFlagValueValidator
+{
+    private const string V2Deprecation = "v2-deprecation";
+    private const string LogLevel = "log-level";
+
+    /// <summary>
+    /// The flags that accept a fixed set of values. Values are case-sensitive, except for log levels, which etcd parses with the zap
+    /// library.
+    /// </summary>
+    private static readonly ImmutableDictionary<string, ImmutableArray<string>> AllowedValues = new Dictionary<string, ImmutableArray<string>>
+    {
+        ["log-format"] = ["json", "console"],
+        [LogLevel] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"],
+        ["tls-min-version"] = ["TLS1.2", "TLS1.3"],
+        ["tls-max-version"] = ["TLS1.2", "TLS1.3"],
+    }.ToImmutableDictionary();
+
+    /// <summary>
+    /// Returns a description of the valid values if the release rejects the value. Returns null if the value is valid or the flag is
+    /// unknown.
+    /// </summary>
+    public static string? Refusal(string name, string value, EtcdVersion version) =>
+        name switch
+        {
+            EtcdFeatureGates.Flag => EtcdFeatureGates.Refusal(value, version),
+            V2Deprecation => OneOf(StagesOf(version), value),
+            "compact-hash-check-time" or "experimental-compact-hash-check-time" when IsNothing(value) =>
+                "Specify a duration greater than 0, such as 1m",
+            LogLevel when AllowedValues[name].Contains(value, StringComparer.OrdinalIgnoreCase) => null,
+            _ when AllowedValues.GetValueOrDefault(name) is { IsDefault: false } words => value.Length == 0 ? null : OneOf(words, value),
+            _ => RefusalByType(EtcdFlags.TypeOf(name), value),
+        };
+
+    /// <summary>Returns a warning if etcd accepts the value but the value is risky. Returns null if the value has no known risk.</summary>
+    public static string? Caveat(string name, string value) =>
+        name switch
+        {
+            "enable-v2" when IsOn(value) => "data written through the v2 API prevents etcd 3.6 from starting "
+                + "(https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/). Remove this flag after all clients have moved to the v3 API",
+            EtcdCipherSuites.Flag => EtcdCipherSuites.Caveat(value),
+            _ => null,
+        };
+
+    /// <summary>Returns whether Go's strconv.ParseBool accepts the value.</summary>
+    public static bool IsBoolean(string value) => Boolean().IsMatch(value);
+
+    /// <summary>Returns whether Go's strconv.ParseBool parses the value as true.</summary>
+    public static bool IsOn(string value) => value is "1" or "t" or "T" or "true" or "TRUE" or "True";
+
+    private static string? RefusalByType(string? type, string value) =>
+        type switch
+        {
+            "boolean" when !IsBoolean(value) => "Specify true or false",
+            "count" when !uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _) => "Specify a non-negative integer",
+            "integer" when !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _) =>
+                "Specify an integer",
+            "duration" when !Duration().IsMatch(value) => "Specify a duration such as 500ms or 5m",
+            _ => null,
+        };
+
+    /// <summary>Returns the values of <c>v2-deprecation</c> that the release accepts (server/etcdmain/config.go).</summary>
+    private static ImmutableArray<string> StagesOf(EtcdVersion version)
+    {
+        ImmutableArray<string> stages = ["write-only", "write-only-drop-data", "gone"];
+        if (version.Minor < 6)
+        {
+            stages = stages.Insert(0, "not-yet");
+        }
+
+        return HasSkipCheck(version) ? stages.Add("write-only-skip-check") : stages;
+    }
+
+    private static bool HasSkipCheck(EtcdVersion version) =>
+        version.Minor switch
+        {
+            5 => version >= new EtcdVersion(3, 5, 32),
+            6 => version >= new EtcdVersion(3, 6, 13),
+            var minor => minor > 6,
+        };
+
+    private static string? OneOf(ImmutableArray<string> words, string value) =>
+        words.Contains(value) ? null : $"Valid values: {string.Join(", ", words)}";
+
+    private static bool IsNothing(string value) => Duration().IsMatch(value) && !value.Any(digit => digit is >= '1' and <= '9');
+
+    /// <summary>Matches the values that Go's strconv.ParseBool accepts.</summary>
+    [GeneratedRegex(@"\A(?:1|0|t|f|T|F|true|false|TRUE|FALSE|True|False)\z", RegexOptions.CultureInvariant)]
+    private static partial Regex Boolean();
+
+    /// <summary>Matches a duration in the format of Go's time.ParseDuration.</summary>
+    [GeneratedRegex(@"\A-?(?:0|(?:[0-9]+(?:\.[0-9]*)?(?:ns|us|µs|ms|s|m|h))+)\z", RegexOptions.CultureInvariant)]
+    private static partial Regex Duration();
+}

@@ -1,0 +1,34 @@
+using System.Collections.Concurrent;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Domains.Etcd.Steps;
+
+/// <summary>
+/// Gives DNS time to publish the name of a joining member's pod. The operator does not query DNS, because the operator may run outside the
+/// Kubernetes cluster. An early query would also cache a negative response, which the member's peers would then receive. If the operator
+/// restarts, the wait simply starts again.
+/// </summary>
+internal sealed class PodDnsDelay(TimeProvider time)
+{
+    /// <summary>The time for a pod's IP address to propagate from the pod status to an EndpointSlice and then to DNS.</summary>
+    public static readonly TimeSpan TimeToPublish = TimeSpan.FromSeconds(2);
+
+    // A cluster has one joining member at a time.
+    private readonly ConcurrentDictionary<ClusterKey, (string PodUid, long Since)> _addressed = new();
+
+    /// <summary>
+    /// Records when the pod was first seen with an IP address, and returns whether <see cref="TimeToPublish"/> has passed since then.
+    /// </summary>
+    public bool HasHadTime(ClusterKey cluster, string podUid)
+    {
+        if (!_addressed.TryGetValue(cluster, out var seen) || seen.PodUid != podUid)
+        {
+            seen = (podUid, time.GetTimestamp());
+            _addressed[cluster] = seen;
+        }
+
+        return time.GetElapsedTime(seen.Since) >= TimeToPublish;
+    }
+
+    public void Forget(ClusterKey cluster) => _addressed.TryRemove(cluster, out _);
+}

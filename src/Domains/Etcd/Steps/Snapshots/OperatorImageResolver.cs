@@ -1,0 +1,46 @@
+using System.Net;
+using GitOpsOperator.Reconcile.Steps;
+using k8s;
+using k8s.Autorest;
+
+namespace GitOpsOperator.Domains.Etcd.Steps;
+
+/// <summary>Determines the operator's own container image, which is also used by the pods that upload and download snapshots.</summary>
+/// <param name="configured">The image from the configuration, or null to read the image from the operator's pod.</param>
+public sealed class OperatorImageResolver(IKubernetes client, string? configured)
+{
+    private const string NamespaceFile = "/var/run/secrets/kubernetes.io/serviceaccount/namespace";
+
+    internal const string UnknownReason =
+        "cannot determine the operator's image, which snapshot pods need to access the object store. "
+        + "Set etcd.image in the operator's configuration";
+
+    internal static readonly StepOutcome Unknown = new StepOutcome.NotYet(UnknownReason);
+
+    private string? _known = configured;
+
+    /// <summary>
+    /// Returns the configured image, or else the image of the operator's pod. Returns null if no image is configured and the operator
+    /// cannot read its own pod, for example because it runs outside Kubernetes.
+    /// </summary>
+    public async Task<string?> ReadAsync(CancellationToken cancellationToken)
+    {
+        if (_known is not null || !File.Exists(NamespaceFile))
+        {
+            return _known;
+        }
+
+        try
+        {
+            var space = (await File.ReadAllTextAsync(NamespaceFile, cancellationToken)).Trim();
+
+            // Kubernetes sets a container's host name to the pod name.
+            var pod = await client.CoreV1.ReadNamespacedPodAsync(Environment.MachineName, space, cancellationToken: cancellationToken);
+            return _known = pod.Spec.Containers[0].Image;
+        }
+        catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Live.Access;
+
+namespace GitOpsOperator.Domains.Prometheus.Configuration;
+
+/// <summary>
+/// Computes a digest of the text that each resource adds to the configuration or rule files of a Prometheus. Monitors are keyed by <c>Kind
+/// namespace/name</c>, and rules are keyed by file name.
+/// </summary>
+internal static class ResourceDigests
+{
+    /// <summary>Caches the digests, so that each set of files is parsed only once.</summary>
+    private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableSortedDictionary<string, string>> Known = [];
+
+    public static ImmutableSortedDictionary<string, string> GetDigests(PrometheusFiles files) => Known.GetValue(files, Read);
+
+    public static string DigestOfRule(string text) => Digests.Combine([text]);
+
+    private static ImmutableSortedDictionary<string, string> Read(PrometheusFiles files) =>
+        LastKnownGoodMonitors
+            .FromFiles(files)
+            .Select(monitor => KeyValuePair.Create(monitor.Key, DigestOf(monitor.Value.Jobs, monitor.Value.Assets)))
+            .Concat(
+                files
+                    .Rules.SelectMany(map => map.Files)
+                    .Where(file => file.Key != RuleFile.MarkerFile)
+                    .Select(file => KeyValuePair.Create(file.Key, DigestOfRule(file.Value)))
+            )
+            .Append(KeyValuePair.Create(SuspectResources.Own, DigestOfOwn(files.Shards[0])))
+            .ToImmutableSortedDictionary(StringComparer.Ordinal);
+
+    private static string DigestOf(IEnumerable<ConfigMapping> parts, IEnumerable<KeyValuePair<string, string>> assets) =>
+        Digests.Combine([.. parts.Select(ConfigWriter.Write), .. assets.SelectMany(asset => new[] { asset.Key, asset.Value })]);
+
+    /// <summary>
+    /// Returns the digest of the Prometheus resource's own settings. The lists of rule files and job files are excluded, because they
+    /// depend on the selected resources.
+    /// </summary>
+    private static string DigestOfOwn(MarkedText configuration)
+    {
+        var root = ConfigParser.Parse(configuration.Text) as ConfigMapping ?? [];
+        var jobs = (root["scrape_configs"] as ConfigSequence ?? [])
+            .OfType<ConfigMapping>()
+            .Where(job => RenderingWithValues.MonitorOf(JobText.NameOf(job)) is null && JobText.NameOf(job) != PrometheusMarkers.AgentJob);
+        ImmutableArray<ConfigMapping> own = [root.Without("scrape_configs").Without("scrape_config_files").Without("rule_files"), .. jobs];
+        var text = string.Concat(own.Select(ConfigWriter.Write));
+        return DigestOf(own, configuration.Assets.Where(asset => text.Contains($"/{asset.Key}", StringComparison.Ordinal)));
+    }
+}

@@ -1,0 +1,116 @@
+using System.Globalization;
+using System.Text.Json;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Prometheus.Live;
+
+/// <summary>
+/// Stores a Secret entry that may exceed the Kubernetes size limit. An oversized entry is split across additional Secrets, and the main
+/// Secret lists their names. The additional Secrets are written first and get names that the old content does not use. An interrupted write
+/// therefore leaves the old content intact.
+/// </summary>
+public static class ChunkedSecret
+{
+    /// <summary>
+    /// The key suffix of the entry that lists the additional Secrets. Those Secrets contain the parts of an oversized entry.
+    /// </summary>
+    private const string PartsSuffix = ".parts";
+
+    private static readonly string[] Sets = ["a", "b"];
+
+    /// <summary>
+    /// Returns the Secrets in the order in which they must be written, with the main Secret last. If the entry was split, the entry is
+    /// removed from the main Secret.
+    /// </summary>
+    /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
+    public static IReadOnlyList<V1Secret> Divide(V1Secret secret, string key, Func<string, V1Secret?> find)
+    {
+        if (
+            !secret.Data.TryGetValue(key, out var content)
+            || secret.Data.Sum(entry => entry.Value.Length) <= PrometheusLimits.ConfigurationBytes
+        )
+        {
+            return [secret];
+        }
+
+        var digest = Digests.HashBytes(content);
+        var before = ReadChunkList(find(secret.Metadata.Name), key);
+        secret.Data.Remove(key);
+        if (before is not null && before.Digest == digest && before.Names.All(name => find(name) is not null))
+        {
+            secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(before);
+            return [secret];
+        }
+
+        var set = Sets.First(set => before is null || !before.Names.Contains(NameOf(secret, set, 0)));
+        var parts = content
+            .Chunk(PrometheusLimits.ConfigurationBytes)
+            .Select((part, index) => Part(secret, key, part, NameOf(secret, set, index)))
+            .ToList();
+        secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(
+            new Parts(digest, [.. parts.Select(part => part.Metadata.Name)])
+        );
+        return [.. parts, secret];
+    }
+
+    /// <summary>
+    /// Returns the content of an entry, reassembled from several Secrets if necessary. Returns null if the entry is missing or incomplete.
+    /// </summary>
+    /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
+    public static byte[]? Read(V1Secret secret, string key, Func<string, V1Secret?> find)
+    {
+        if (secret.Data is not null && secret.Data.TryGetValue(key, out var whole))
+        {
+            return whole;
+        }
+
+        if (ReadChunkList(secret, key) is not { } parts)
+        {
+            return null;
+        }
+
+        byte[] content =
+        [
+            .. parts.Names.SelectMany(name => find(name)?.Data is { } data && data.TryGetValue(key, out var part) ? part : []),
+        ];
+        return Digests.HashBytes(content) == parts.Digest ? content : null;
+    }
+
+    private static string NameOf(V1Secret secret, string set, int index) =>
+        string.Create(CultureInfo.InvariantCulture, $"{secret.Metadata.Name}-{set}-{index}");
+
+    private static V1Secret Part(V1Secret secret, string key, byte[] content, string name) =>
+        new()
+        {
+            ApiVersion = secret.ApiVersion,
+            Kind = secret.Kind,
+            Metadata = new V1ObjectMeta
+            {
+                Name = name,
+                NamespaceProperty = secret.Metadata.NamespaceProperty,
+                Labels = secret.Metadata.Labels,
+            },
+            Type = secret.Type,
+            Data = new Dictionary<string, byte[]> { [key] = content },
+        };
+
+    private static Parts? ReadChunkList(V1Secret? secret, string key)
+    {
+        if (secret?.Data is null || !secret.Data.TryGetValue(key + PartsSuffix, out var bytes))
+        {
+            return null;
+        }
+
+        try
+        {
+            return JsonSerializer.Deserialize<Parts>(bytes);
+        }
+        catch (JsonException)
+        {
+            // A manual edit corrupted the list of additional Secrets. Treat the entry as missing, even though no rollback is then possible.
+            return null;
+        }
+    }
+
+    private sealed record Parts(string Digest, string[] Names);
+}

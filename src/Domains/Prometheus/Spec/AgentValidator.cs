@@ -1,0 +1,77 @@
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+
+namespace GitOpsOperator.Domains.Prometheus.Spec;
+
+/// <summary>Performs the validation that is specific to PrometheusAgent manifests.</summary>
+internal static class AgentValidator
+{
+    private const string DaemonSet = "DaemonSet";
+
+    /// <summary>The fields that prometheus-operator's CRD rejects in combination with <c>mode: DaemonSet</c>.</summary>
+    private static readonly string[] NotOnEachNode =
+    [
+        "additionalScrapeConfigs",
+        "persistentVolumeClaimRetentionPolicy",
+        "probeNamespaceSelector",
+        "probeSelector",
+        "replicas",
+        "scrapeConfigNamespaceSelector",
+        "scrapeConfigSelector",
+        "serviceMonitorNamespaceSelector",
+        "serviceMonitorSelector",
+        "shardingStrategy",
+        "storage",
+    ];
+
+    /// <summary>Returns the error message for a field that only servers support, or null for any other field.</summary>
+    public static string? GetServerOnlyFieldError(string path) =>
+        MonitoringFieldTable.Table.GetFields("PrometheusSpec").Any(field => path == $"spec.{field.Name}")
+            ? "PrometheusAgent does not support this field, because agents do not store data, evaluate rules or serve queries. "
+                + "Remove the field"
+            : null;
+
+    /// <param name="read">The spec with the API server's defaults applied.</param>
+    public static void Check(Fields spec, SpecNode read)
+    {
+        if (read["mode"].Text == DaemonSet)
+        {
+            foreach (var field in NotOnEachNode.Where(spec.Has))
+            {
+                Refuse(spec, field);
+            }
+
+            if (read["shards"].WholeNumber > 1)
+            {
+                Refuse(spec, "shards");
+            }
+        }
+
+        if (PrometheusVersion.TryParse(read["version"].Text, out var version) && version < PrometheusMode.AgentSince)
+        {
+            spec.Error(
+                "version",
+                $"Prometheus {version} does not support agent mode. Use {PrometheusMode.AgentSince} or later",
+                PrometheusRules.Agent
+            );
+        }
+
+        if (read["remoteWrite"].Count == 0)
+        {
+            spec.Findings.Warn(
+                spec.Location,
+                spec.PathOf("remoteWrite"),
+                "missing remote write endpoint. An agent does not store data, so all scraped samples would be lost. Add an endpoint",
+                PrometheusRules.Agent
+            );
+        }
+    }
+
+    private static void Refuse(Fields spec, string field) =>
+        spec.Error(
+            field,
+            $"cannot be used in {DaemonSet} mode. In this mode, each node runs one agent that has no storage and scrapes only "
+                + "the PodMonitor targets on that node. Remove this field or change the mode",
+            PrometheusRules.Agent
+        );
+}

@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary>The location of a local folder or file within its Git repository.</summary>
+internal sealed class FolderLocation
+{
+    private readonly string _path;
+    private readonly bool _isFile;
+    private readonly ImmutableArray<RepositoryConfiguration> _repositories;
+
+    /// <param name="path">The path relative to the repository's root. Empty for the root itself.</param>
+    /// <param name="repositories">The configuration entries that track the repository.</param>
+    private FolderLocation(string path, bool isFile, ImmutableArray<RepositoryConfiguration> repositories) =>
+        (_path, _isFile, _repositories) = (path, isFile, repositories);
+
+    /// <summary>The entries under <c>repositories</c> in the operator's configuration that refer to this Git repository.</summary>
+    public ImmutableArray<RepositoryConfiguration> Repositories => _repositories;
+
+    /// <summary>
+    /// True if the repository was guessed because the checkout matches no configured URL. The guess is the repository of a running cluster
+    /// whose manifest is in the folder.
+    /// </summary>
+    public bool IsGuessed { get; private init; }
+
+    /// <summary>The repository folders that the operator reads, formatted for messages.</summary>
+    public string Followed => string.Join(" and ", _repositories.Select(repository => $"{repository.Path}/").Distinct());
+
+    /// <summary>
+    /// Finds the folder's location in its Git checkout. If the checkout matches no configured repository, uses the location of a running
+    /// cluster whose manifest is in the folder.
+    /// </summary>
+    /// <param name="documents">The manifests in the folder.</param>
+    /// <param name="known">The running operator's cluster reports. Empty if the operator was not queried.</param>
+    /// <returns>The location, or null if the folder is not in a configured repository.</returns>
+    public static FolderLocation? Find(
+        string folder,
+        IEnumerable<RepositoryConfiguration> configured,
+        IEnumerable<ClusterDocument> documents,
+        IReadOnlyCollection<ClusterReportDto> known
+    )
+    {
+        var common = documents
+            .Join(
+                known,
+                document => document.Key.ToString(),
+                cluster => cluster.Cluster,
+                (document, cluster) => (document.Entry.Path, cluster)
+            )
+            .FirstOrDefault(pair => $"/{pair.cluster.Path}".EndsWith($"/{pair.Path}", StringComparison.Ordinal));
+        var copy = WorkingCopy.Find(folder);
+        var repositories = configured.Where(repository => copy?.IsOf(repository.Url) == true).ToImmutableArray();
+        var isGuessed = repositories.IsEmpty;
+        if (isGuessed && common.cluster is { } cluster)
+        {
+            repositories = [.. configured.Where(repository => cluster.Repository is null || repository.Name == cluster.Repository)];
+        }
+
+        if (repositories.IsEmpty)
+        {
+            return null;
+        }
+
+        var path = copy?.PathOf(folder) ?? common.cluster!.Path![..^common.Path.Length].TrimEnd('/');
+        return new(path, File.Exists(folder), repositories) { IsGuessed = isGuessed };
+    }
+
+    /// <summary>Returns whether the operator would read the given file in the folder.</summary>
+    public bool IsFollowed(string file) => FindRepository(file) is not null;
+
+    /// <summary>
+    /// Returns the configured repository whose <c>path</c> contains the given file, or null if the file is outside all configured paths.
+    /// </summary>
+    public RepositoryConfiguration? FindRepository(string file) =>
+        _repositories.FirstOrDefault(repository => repository.Scope.Contains(PathInRepository(file)));
+
+    /// <summary>Converts a path that is relative to the folder into a path from the repository's root.</summary>
+    public string PathInRepository(string file) => _isFile ? _path : TreePath.Join(_path, file) ?? file;
+
+    /// <summary>Returns whether a live cluster's manifest is expected to be in this folder.</summary>
+    public bool Has(ClusterReportDto cluster) =>
+        cluster.Path is { } file
+        && (_path.Length == 0 || file == _path || file.StartsWith($"{_path}/", StringComparison.Ordinal))
+        && _repositories.Any(repository =>
+            repository.Scope.Contains(file) && (cluster.Repository is null || cluster.Repository == repository.Name)
+        );
+}

@@ -1,0 +1,326 @@
+using System.Globalization;
+using System.Net;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Election;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Requests;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Operator.Commands.Running;
+
+/// <summary>
+/// A client that queries the running operator for its observations and decisions. The client reads the leader election Lease to find the
+/// active replica. It then connects to that replica directly or through the API server.
+/// </summary>
+/// <param name="named">The operator's name, in the form <c>NAMESPACE/ID</c>.</param>
+/// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
+internal sealed partial class OperatorClient(string named, Uri? server, string kubeconfig, string? context, TimeProvider time)
+    : IDisposable
+{
+    /// <summary>The polling interval while a command waits.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>
+    /// The namespace and name of the operator's Lease, or null if they must be derived from the operator's name. They are set from a
+    /// configuration file or from the Lease that all shards share.
+    /// </summary>
+    private (string Namespace, string Name)? _leaseAt;
+
+    private Kubernetes? _client;
+    private OperatorConnection? _connection;
+
+    /// <summary>The operator's name as the user specified it, in the form <c>NAMESPACE/ID</c>.</summary>
+    public string Name => named;
+
+    /// <summary>
+    /// True if the operator is discovered through its Lease. False if the user specified the operator's URL. In that case, the kubeconfig
+    /// may point to a Kubernetes cluster in which the operator does not run.
+    /// </summary>
+    public bool IsFoundByLease => server is null;
+
+    /// <summary>The timeout for each request to the operator or the API server.</summary>
+    public TimeSpan AnswerTimeout { get; init; } = KubernetesAccess.Timeout;
+
+    /// <summary>
+    /// The operator ID, which is used to label the Kubernetes objects that the operator manages. All shards of an operator have the same
+    /// ID.
+    /// </summary>
+    /// <exception cref="CommandException">The operator's name is not in the form <c>NAMESPACE/ID</c>.</exception>
+    public string Id => ShardEnding().Replace(Parts.Id, "");
+
+    /// <summary>
+    /// The Lease that the operator's replicas share. If the Lease has a custom name, users can specify that name instead of the operator
+    /// ID.
+    /// </summary>
+    public OperatorLease Lease =>
+        field ??= _leaseAt is var (@namespace, name)
+            ? new(named, @namespace, [name], () => Client, time)
+            : new(named, Parts.Namespace, [$"gitops-operator-{Parts.Id}", Parts.Id], () => Client, time);
+
+    private (string Namespace, string Id) Parts =>
+        named.Split('/') is [{ Length: > 0 } @namespace, { Length: > 0 } id]
+            ? (@namespace, id)
+            : throw new CommandException($"--operator: invalid value '{named}'. Use NAMESPACE/ID, such as gitops-operator-system/default");
+
+    /// <summary>Creates a client for the operator that a configuration describes.</summary>
+    public static OperatorClient FromConfiguration(OperatorConfiguration configuration) =>
+        new(
+            (configuration.LeaderElection.Namespace is { Length: > 0 } said ? said : OperatorOptions.Namespace)
+                + $"/{configuration.OperatorId}",
+            configuration.LeaderElection.Enabled != true
+            && !LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig)
+            && configuration.Http.Endpoint is { Port: > 0 } endpoint
+            && IPAddress.IsLoopback(endpoint.Address)
+                ? new UriBuilder(Uri.UriSchemeHttp, endpoint.Address.ToString(), endpoint.Port).Uri
+                : null,
+            configuration.Kubeconfig,
+            configuration.Context,
+            TimeProvider.System
+        )
+        {
+            _leaseAt = configuration.LeaderElection is { Name.Length: > 0 } own
+                ? (own.Namespace.Length > 0 ? own.Namespace : OperatorOptions.Namespace, own.Name)
+                : null,
+        };
+
+    /// <summary>The API client for the Kubernetes cluster in which the operator runs.</summary>
+    public Kubernetes Client => _client ??= new(KubernetesAccess.Configuration(kubeconfig, context));
+
+    private OperatorConnection Connection =>
+        _connection ??= new(
+            named,
+            server,
+            () => Lease,
+            () => KubernetesAccess.PodsOf(Client, kubeconfig, context, time),
+            AnswerTimeout,
+            time
+        );
+
+    /// <summary>
+    /// Returns the ConfigMap through which the operator receives requests. The ConfigMap's name is taken from the operator's status. If the
+    /// status is unavailable, the name of the Lease is used.
+    /// </summary>
+    public OperatorConfigMap ConfigMapOf(OperatorStatusDto? status) =>
+        status?.Operator?.ConfigMap?.Split('/') is [var @namespace, var name]
+            ? new(Client, @namespace, name)
+            : new(Client, Lease.Namespace, Lease.Name);
+
+    /// <summary>
+    /// Polls the operator's status until a condition is met. Polling continues while the operator starts or another replica takes over.
+    /// </summary>
+    /// <param name="revision">
+    /// An optional commit ID. If it is set, the status shows for each repository whether the applied history contains that commit.
+    /// </param>
+    /// <param name="whenUnanswered">A callback that runs each time the operator does not respond.</param>
+    /// <returns>False if the condition was not met before the timeout.</returns>
+    /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
+    public Task<bool> WaitAsync(
+        Func<OperatorStatusDto, bool> condition,
+        TimeSpan timeout,
+        CancellationToken cancellationToken,
+        string? revision = null,
+        Action? whenUnanswered = null
+    ) => RepeatAsync(async () => condition(await ReadAsync(cancellationToken, revision)), timeout, whenUnanswered, cancellationToken);
+
+    /// <param name="ask">Sends one request and returns true if the wait is over.</param>
+    private async Task<bool> RepeatAsync(
+        Func<Task<bool>> ask,
+        TimeSpan timeout,
+        Action? whenUnanswered,
+        CancellationToken cancellationToken
+    )
+    {
+        using var limit = new CancellationTokenSource(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using var timer = new PeriodicTimer(Interval, time);
+        while (true)
+        {
+            OperatorUnresponsiveException? unanswered = null;
+            try
+            {
+                if (await ask())
+                {
+                    return true;
+                }
+            }
+            catch (OperatorUnresponsiveException e)
+            {
+                unanswered = e;
+                whenUnanswered?.Invoke();
+            }
+
+            try
+            {
+                await timer.WaitForNextTickAsync(either.Token);
+            }
+            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            {
+                return unanswered is null ? false : throw unanswered;
+            }
+        }
+    }
+
+    /// <param name="revision">
+    /// An optional commit ID. If it is set, the status shows for each repository whether the applied history contains that commit.
+    /// </param>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    public async Task<OperatorStatusDto> ReadAsync(CancellationToken cancellationToken, string? revision = null)
+    {
+        var path = revision is null
+            ? ReportRoutes.Status
+            : $"{ReportRoutes.Status}?{ReportRoutes.Revision}={Uri.EscapeDataString(revision)}";
+        try
+        {
+            return JsonSerializer.Deserialize<OperatorStatusDto>(
+                    await QueryAsync(path, cancellationToken)
+                        ?? throw new CommandException(
+                            $"The operator at {Connection.Address} has no status endpoint. Either the operator is older than this CLI, or "
+                                + "http.page is false in its configuration"
+                        ),
+                    OperatorStatusDto.Json
+                ) ?? throw new JsonException("the response is empty");
+        }
+        catch (JsonException e)
+        {
+            throw new CommandException($"The server at {Connection.Address} did not return a valid operator status: {e.Message}");
+        }
+    }
+
+    /// <summary>
+    /// Returns the operator's explanation of a cluster's state, or null if the operator has not observed the cluster successfully.
+    /// </summary>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    public Task<string?> ExplainAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
+        QueryAsync(CommandRoutes.PathOf(cluster, CommandRoutes.Explanation), cancellationToken);
+
+    /// <summary>
+    /// Returns the operator settings that affect plans, as YAML. Returns null if the operator's version does not support this query.
+    /// </summary>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    public Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) => QueryAsync(CommandRoutes.Settings, cancellationToken);
+
+    /// <summary>
+    /// Returns the <c>plan</c> or <c>diff</c> output for a cluster. Returns null if the operator has not observed the cluster or is too old
+    /// to support the query.
+    /// </summary>
+    /// <param name="question"><see cref="CommandRoutes.Plan"/> or <see cref="CommandRoutes.Drift"/>.</param>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    public async Task<CommandResponse?> QueryAsync(ClusterKey cluster, string question, CancellationToken cancellationToken) =>
+        await QueryAsync(CommandRoutes.PathOf(cluster, question), cancellationToken) is { } answer
+            ? JsonSerializer.Deserialize<CommandResponse>(answer, OperatorStatusDto.Json)
+            : null;
+
+    /// <summary>Returns a client for each shard. For an unsharded operator, returns only this client.</summary>
+    /// <exception cref="CommandException">The operator has never run, or the user lacks permission to read its Lease.</exception>
+    public async Task<IReadOnlyList<(Shard Shard, OperatorClient Operator)>> FindShardsAsync(CancellationToken cancellationToken)
+    {
+        if (server is not null)
+        {
+            return [(Shard.Whole, this)];
+        }
+
+        await ApiServerProbe.QueryAsync(Client, AnswerTimeout, time, cancellationToken);
+        var lease = await Lease.ReadAsync(cancellationToken);
+        return [.. Shard.HoldingLease(lease.Spec?.HolderIdentity).Select(shard => (shard, shard.IsWhole ? this : FindShard(shard)))];
+    }
+
+    /// <summary>
+    /// Creates a client for one shard. The name of the shard's Lease is derived from the name of the Lease that all shards share.
+    /// </summary>
+    private OperatorClient FindShard(Shard shard) =>
+        new(shard.InstanceOf(named), null, kubeconfig, context, time)
+        {
+            AnswerTimeout = AnswerTimeout,
+            _leaseAt = (Lease.Namespace, shard.InstanceOf(Lease.Name)),
+        };
+
+    /// <summary>Requests an immediate poll of all repositories, so that the operator sees a commit that was just pushed.</summary>
+    /// <returns>False if the poll did not finish within a few seconds, or if the operator is too old to support the request.</returns>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    public async Task<bool> PollAsync(CancellationToken cancellationToken) =>
+        await RequestPollAsync(waited: TimeSpan.Zero, cancellationToken) == HttpStatusCode.OK;
+
+    /// <summary>Requests an immediate poll of all repositories and waits for it to finish, even if the Git server is slow.</summary>
+    /// <param name="whenUnfinished">A callback that runs after each check that finds the poll unfinished.</param>
+    /// <returns>
+    /// False if the poll did not finish before the timeout. If the operator is too old to support the request, returns true without
+    /// waiting.
+    /// </returns>
+    /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
+    public Task<bool> WaitForPollAsync(TimeSpan timeout, Action whenUnfinished, CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
+        return RepeatAsync(IsPolledAsync, timeout, whenUnfinished, cancellationToken);
+
+        async Task<bool> IsPolledAsync()
+        {
+            if (await RequestPollAsync(time.GetElapsedTime(began), cancellationToken) != HttpStatusCode.Accepted)
+            {
+                return true;
+            }
+
+            whenUnfinished();
+            return false;
+        }
+    }
+
+    /// <param name="waited">The time that has elapsed since the command first requested the poll.</param>
+    private Task<HttpStatusCode> RequestPollAsync(TimeSpan waited, CancellationToken cancellationToken) =>
+        Connection.SendAsync(
+            HttpMethod.Post,
+            string.Create(CultureInfo.InvariantCulture, $"{PollRoutes.Poll}?{PollRoutes.Waited}={(long)waited.TotalMilliseconds}"),
+            (answer, _) => Task.FromResult(answer.StatusCode),
+            cancellationToken
+        );
+
+    /// <returns>The response body, or null if the operator returns 404.</returns>
+    private Task<string?> QueryAsync(string path, CancellationToken cancellationToken) =>
+        Connection.SendAsync(
+            HttpMethod.Get,
+            path,
+            async (answer, token) =>
+                answer.StatusCode == HttpStatusCode.NotFound
+                    ? null
+                    : await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync(token),
+            cancellationToken
+        );
+
+    public void Dispose()
+    {
+        _connection?.Dispose();
+        _client?.Dispose();
+    }
+
+    /// <summary>Returns the pods of all replicas of the operator.</summary>
+    /// <exception cref="CommandException">The operator does not run in a pod, or the user lacks permission to list pods.</exception>
+    public async Task<IReadOnlyList<V1Pod>> PodsAsync(CancellationToken cancellationToken)
+    {
+        var (lease, holder) = await Lease.ReadLeaseAndHolderAsync(cancellationToken);
+        var @namespace = LeaseCalls.GetPodNamespace(lease);
+        var pods = await KubernetesRequest.QueryAsync(
+            $"list the pods for operator {named}",
+            () => Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken)
+        );
+        if (pods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.PodOf(holder)) is not { } active)
+        {
+            throw new CommandException(
+                $"Cannot find a pod for operator {named} ({holder}) in namespace {@namespace}. "
+                    + "If the operator runs outside Kubernetes, check the logs on its host"
+            );
+        }
+
+        var controller = active.GetController()?.Uid;
+        return [.. pods.Items.Where(pod => pod == active || (controller is not null && pod.GetController()?.Uid == controller))];
+    }
+
+    [GeneratedRegex(@"-shard-\d+$")]
+    private static partial Regex ShardEnding();
+}

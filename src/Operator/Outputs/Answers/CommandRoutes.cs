@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Outputs.StatusBranch;
+using GitOpsOperator.Operator.Outputs.Viewers;
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace GitOpsOperator.Operator.Outputs.Answers;
+
+/// <summary>
+/// Serves the results of the <c>plan</c>, <c>diff</c> and <c>explain</c> commands from the running operator's state. Also serves the
+/// operator's settings, so that a command can plan local manifests with the same settings.
+/// </summary>
+/// <param name="settings">
+/// Renders the settings as YAML. The first argument selects the repositories that the viewer may see. The second argument lists the
+/// namespaces of their clusters, or is null for all namespaces.
+/// </param>
+internal sealed class CommandRoutes(
+    OperatorState state,
+    IEnumerable<IClusterDomain> domains,
+    Func<Predicate<string>, IReadOnlySet<string>?, string> settings
+)
+{
+    public const string Settings = "/api/settings";
+    public const string Plan = "plan";
+    public const string Drift = "drift";
+    public const string Explanation = "explanation";
+
+    private const string Cluster = "/api/clusters/{domain}/{namespace}/{name}";
+
+    public static string PathOf(ClusterKey cluster, string question) =>
+        $"/api/clusters/{Uri.EscapeDataString(cluster.Domain)}/{Uri.EscapeDataString(cluster.Namespace)}/"
+        + $"{Uri.EscapeDataString(cluster.Name)}/{question}";
+
+    /// <summary>Renders a cluster's drift in every output format.</summary>
+    /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
+    public static CommandResponse DriftOf(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true) =>
+        new(
+            drifts.Any(DriftFiles.IsOpen) ? PlanVerdict.Changes : PlanVerdict.NothingToDo,
+            DriftFiles.Text(cluster, drifts, isConverged),
+            DriftFiles.Markdown(cluster, drifts, isConverged),
+            DriftFiles.Json(cluster, drifts)
+        );
+
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        routes.MapGet(Settings, (HttpContext context) => Results.Text(SettingsFor(ViewerFilter.GetViewer(context)), "application/yaml"));
+        routes.MapGet(
+            $"{Cluster}/{Explanation}",
+            (HttpContext context, string domain, string @namespace, string name) =>
+                Find(context, new(domain, @namespace, name))?.Explain(new(domain, @namespace, name)) is { } text
+                    ? Results.Text(text)
+                    : NotFound
+        );
+        routes.MapGet(
+            $"{Cluster}/{Plan}",
+            (HttpContext context, string domain, string @namespace, string name) =>
+                Find(context, new(domain, @namespace, name))?.Plan(new(domain, @namespace, name)) is { } plan
+                    ? Json(CommandResponse.FromPlan(plan))
+                    : NotFound
+        );
+        routes.MapGet(
+            $"{Cluster}/{Drift}",
+            (HttpContext context, string domain, string @namespace, string name) =>
+                IsSeen(ViewerFilter.GetViewer(context), new(domain, @namespace, name))
+                && state.Clusters.Find(new(domain, @namespace, name)) is var (_, report)
+                    ? Json(DriftOf(report.Cluster, report.Drifts, report.Phase == ClusterPhase.Converged))
+                    : NotFound
+        );
+    }
+
+    private static IResult NotFound => Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound);
+
+    private static IResult Json(CommandResponse answer) => Results.Json(answer, OperatorStatusDto.Json);
+
+    private string SettingsFor(Viewer viewer) => settings(viewer.Sees, viewer.Repositories is { } seen ? NamespacesOf(seen) : null);
+
+    /// <summary>Returns the namespaces that contain clusters of the given repositories.</summary>
+    private HashSet<string> NamespacesOf(IEnumerable<string> repositories) =>
+        [
+            .. repositories
+                .SelectMany(repository =>
+                    state
+                        .Clusters.ListByRepository(repository)
+                        .Select(report => report.Cluster)
+                        .Concat(state.Clusters.ListUnobserved(repository))
+                )
+                .Select(cluster => cluster.Namespace),
+        ];
+
+    private IClusterDomain? Find(HttpContext context, ClusterKey cluster) =>
+        IsSeen(ViewerFilter.GetViewer(context), cluster) ? domains.FirstOrDefault(domain => domain.Domain == cluster.Domain) : null;
+
+    /// <summary>
+    /// Returns whether the viewer may see the cluster. An unknown cluster is hidden from viewers who are limited to some repositories.
+    /// </summary>
+    private bool IsSeen(Viewer viewer, ClusterKey cluster) =>
+        viewer.SeesAll || (state.Clusters.Find(cluster) is var (repository, _) && viewer.Sees(repository));
+}

@@ -1,0 +1,41 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Specs;
+using k8s.Models;
+
+namespace GitOpsOperator.Operator.Outputs.CustomResources;
+
+/// <summary>Detects custom resources that a user created, and builds a message that explains why the operator ignores them.</summary>
+/// <param name="kind">The manifest kind that corresponds to the custom resources.</param>
+/// <param name="repositories">The manifest location and the restrictions of each configured repository.</param>
+internal sealed class UserCreatedObjects(DocumentKind kind, ImmutableArray<(string Place, DocumentPolicy Policy)> repositories)
+{
+    private static readonly FieldPath Spec = FieldPath.Root.Below("spec");
+
+    /// <summary>
+    /// Returns true if a user, Flux or Argo CD wrote the spec, and no other operator owns the resource. The owner label does not prove that
+    /// this operator created the resource, because users copy labels along with the rest of an object.
+    /// </summary>
+    public static bool IsHandMade(CustomObject live, OwnerId owner) =>
+        (live.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label
+        && (DeliveryTools.Manage(live) || !new FieldOwners(live.Metadata).IsOurs(Spec));
+
+    /// <summary>Returns a message that explains why a resource in this namespace is ignored and how to fix the problem.</summary>
+    public string MessageFor(string @namespace)
+    {
+        var places = repositories
+            .Where(repository => repository.Policy.Allows(kind.Name, @namespace))
+            .Select(entry => entry.Place)
+            .ToList();
+        return "The operator ignores this object. Clusters are defined in Git, and objects of this kind are only a read-only view. "
+            + (
+                places.Count > 0
+                    ? $"To create this cluster, commit a manifest of kind {kind.Name} with the same name, namespace and spec to "
+                        + $"{string.Join(" or ", places)}. Otherwise, delete this object"
+                    : $"No repository is allowed to define {kind.Name} manifests in this namespace "
+                        + "(see repositories[].allow in the operator's configuration). Delete this object"
+            );
+    }
+}

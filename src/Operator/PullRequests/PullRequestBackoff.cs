@@ -1,0 +1,19 @@
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.PullRequests;
+
+/// <summary>The backoff for one pull request after a failed review. Other pull requests are not affected.</summary>
+/// <param name="Head">The head commit at the time of the failure. A new head is reviewed immediately.</param>
+/// <param name="Failures">The number of consecutive failures.</param>
+internal sealed record PullRequestBackoff(string? Head, int Failures, DateTimeOffset Until)
+{
+    private static readonly Backoff Pause = new(TimeSpan.FromSeconds(30), TimeSpan.FromHours(1));
+
+    public static PullRequestBackoff After(PullRequestBackoff? before, string? head, DateTimeOffset now)
+    {
+        var failures = before is not null && before.Head == head ? before.Failures + 1 : 1;
+        return new(head, failures, now + Pause.After(failures));
+    }
+
+    public bool IsActive(string? head, DateTimeOffset now) => head == Head && now < Until;
+}

@@ -1,0 +1,168 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Files;
+
+namespace GitOpsOperator.Operator.Repositories;
+
+/// <summary>
+/// Finds clusters whose manifest may have been removed by accident, because the manifest's file still exists. Deleting a file makes the
+/// operator stop managing the file's clusters. In contrast, the operator keeps managing a cluster if the file is truncated, invalid or
+/// outside the configured folder. The same applies if the content was replaced by a pointer or template.
+/// </summary>
+internal static class LostManifests
+{
+    /// <param name="before">The file that defined each of the repository's clusters. The path is empty if the file is unknown.</param>
+    /// <param name="files">The files that were read from the revision.</param>
+    /// <param name="documents">The valid manifests in those files.</param>
+    /// <param name="findings">The findings for those files. An invalid manifest still counts as defining its cluster.</param>
+    /// <param name="exists">Returns whether a file exists in the revision, including outside the configured folder.</param>
+    /// <param name="isLetGo">Returns whether a cluster was already released before this revision.</param>
+    /// <param name="originOf">
+    /// Returns how a cluster's last manifest was included, or null if the manifest was read directly or is unknown.
+    /// </param>
+    public static IEnumerable<Finding> Find(
+        IReadOnlyDictionary<ClusterKey, string> before,
+        RepositoryScope scope,
+        RevisionPaths files,
+        ImmutableArray<ClusterDocument> documents,
+        ImmutableArray<Finding> findings,
+        Func<string, bool> exists,
+        Func<ClusterKey, bool> isLetGo,
+        TruncatedFiles truncated,
+        Func<ClusterKey, ManifestOrigin?> originOf
+    )
+    {
+        var unclear = findings
+            .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: null } || RevisionFiles.Read.IsSkipped(finding))
+            .DistinctBy(finding => finding.Location.Path)
+            .ToList();
+        var defining = documents.Select(document => document.Location.Path).ToHashSet();
+        var defined = documents.Select(document => document.Key).Concat(findings.Select(finding => finding.Subject).OfType<ClusterKey>());
+        return before
+            .ExceptBy(defined, entry => entry.Key)
+            .Where(entry => entry.Value.Length > 0)
+            .OrderBy(entry => entry.Key)
+            .Select(entry => Judge(entry.Key, entry.Value))
+            .OfType<Finding>();
+
+        Finding? Judge(ClusterKey cluster, string file)
+        {
+            if (files.IsReadWhole(file) && !defining.Contains(file))
+            {
+                return NothingDefined(cluster, file);
+            }
+
+            var sources = files.FindSources(file, searchesIncluded: !isLetGo(cluster));
+            if (sources.FirstOrDefault(source => IsCutOff(cluster, truncated.FindLostClusters(source))) is { } cut)
+            {
+                return Truncated(cluster, cut);
+            }
+
+            var origin = originOf(cluster);
+            var includers = origin?.Inputs.Paths ?? [file];
+            if (!isLetGo(cluster) && includers.FirstOrDefault(truncated.EndsAbruptly) is { } includer)
+            {
+                return Truncated(cluster, includer);
+            }
+
+            var cause =
+                unclear.Find(finding => $"{file}/".StartsWith($"{finding.Location.Path}/", StringComparison.Ordinal))
+                ?? findings.FirstOrDefault(finding =>
+                    finding.Severity == FindingSeverity.Error && (finding.Location.Path == file || sources.Contains(finding.Location.Path))
+                );
+            if (cause is not null && !isLetGo(cluster))
+            {
+                return MaybeDefined(cluster, file, cause);
+            }
+
+            // A Kustomize base is normally outside the configured folder, and it remains in the repository after an overlay stops including
+            // it.
+            return origin is null && !scope.Contains(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
+        }
+
+        // For a managed cluster, any lost manifest of the same workload type counts. The names may differ, because a Kustomize overlay can
+        // override the name and namespace.
+        bool IsCutOff(ClusterKey cluster, ImmutableHashSet<ClusterKey> lost) =>
+            lost.Contains(cluster) || (lost.Any(other => other.Domain == cluster.Domain) && !isLetGo(cluster));
+    }
+
+    /// <summary>Finds clusters whose manifests may have moved to an unreadable file, for example during a rename.</summary>
+    /// <param name="clusters">The previously managed clusters whose manifests have not been read since startup.</param>
+    /// <param name="documents">The valid manifests of the revision.</param>
+    /// <param name="findings">The findings for the revision.</param>
+    public static IEnumerable<Finding> FindMoved(
+        IEnumerable<ClusterKey> clusters,
+        ImmutableArray<ClusterDocument> documents,
+        ImmutableArray<Finding> findings
+    )
+    {
+        if (findings.FirstOrDefault(finding => finding is { Severity: FindingSeverity.Error, Subject: null }) is not { } unclear)
+        {
+            return [];
+        }
+
+        var errors = findings.Where(finding => finding.Severity == FindingSeverity.Error);
+        return clusters
+            .Except(documents.Select(document => document.Key))
+            .Except(errors.Select(error => error.Subject).OfType<ClusterKey>())
+            .Order()
+            .Select(cluster => MaybeMoved(cluster, unclear));
+    }
+
+    private static Finding MaybeMoved(ClusterKey cluster, Finding cause) =>
+        new(
+            FindingSeverity.Error,
+            new(cause.Location.Path, 1, 1),
+            "",
+            $"the manifest for {cluster} is missing and might be in this file, which cannot be read. "
+                + $"The cluster keeps its last accepted manifest. Correct the error at {cause.Location}: {cause.Message}",
+            RepositoryRules.NothingDefined.Id,
+            cluster
+        );
+
+    private static Finding NothingDefined(ClusterKey cluster, string file) =>
+        new(
+            FindingSeverity.Error,
+            new(file, 1, 1),
+            "",
+            $"this file used to define {cluster}, but no longer defines any cluster. The cluster keeps its last accepted manifest. "
+                + "Restore the manifest, or delete the file to stop managing the cluster",
+            RepositoryRules.NothingDefined.Id,
+            cluster
+        );
+
+    private static Finding Truncated(ClusterKey cluster, string file) =>
+        new(
+            FindingSeverity.Error,
+            new(file, 1, 1),
+            "",
+            $"the file appears to be truncated and no longer defines {cluster}. The cluster keeps its last accepted manifest. "
+            + "Restore the file. If you meant to stop managing the cluster, remove the trailing --- or add a comment as the first "
+            + "line, so that the file no longer looks truncated",
+            RepositoryRules.FileTruncated.Id,
+            cluster
+        );
+
+    private static Finding MaybeDefined(ClusterKey cluster, string file, Finding cause) =>
+        new(
+            FindingSeverity.Error,
+            new(file, 1, 1),
+            "",
+            $"the file that defined {cluster} now has an error, so the cluster keeps its last accepted manifest. Correct the error at "
+                + $"{cause.Location}: {cause.Message}",
+            RepositoryRules.NothingDefined.Id,
+            cluster
+        );
+
+    private static Finding OutsidePath(ClusterKey cluster, string file, string folder) =>
+        new(
+            FindingSeverity.Error,
+            new(file, 1, 1),
+            "",
+            $"the file that defines {cluster} is outside the configured path '{folder}'. The cluster keeps its last accepted manifest. "
+                + "Correct the configured path or move the file. To stop managing the cluster, delete the file",
+            RepositoryRules.OutsidePath.Id,
+            cluster
+        );
+}

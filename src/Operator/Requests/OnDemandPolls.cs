@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Operator.Webhooks;
+
+namespace GitOpsOperator.Operator.Requests;
+
+/// <summary>Polls repositories on demand, for callers that need to see a commit that was just pushed.</summary>
+/// <param name="time">The clock that <see cref="RepositorySnapshot.PollBegan"/> uses.</param>
+internal sealed class OnDemandPolls(PollHints hints, RepositorySnapshots repositories, TimeProvider time)
+{
+    /// <summary>Waits until each repository has completed a poll that started after this call.</summary>
+    /// <param name="names">The repository names from the configuration.</param>
+    /// <param name="waited">How long the caller has already waited. A poll that started within this period also counts.</param>
+    public async Task PollAsync(ImmutableArray<string> names, TimeSpan waited, CancellationToken cancellationToken)
+    {
+        var polls = new ChangeSignal();
+        void Notify(string repository) => polls.Notify();
+        var asked = time.GetTimestamp() - (long)(waited.TotalSeconds * time.TimestampFrequency);
+        repositories.Polled += Notify;
+        try
+        {
+            foreach (var repository in names)
+            {
+                await hints.HintAsync(repository, cancellationToken);
+            }
+
+            while (true)
+            {
+                var seen = polls.Count;
+
+                // A poll that started before the request may have missed the latest push.
+                if (names.All(repository => repositories[repository].PollBegan >= asked))
+                {
+                    return;
+                }
+
+                await polls.WaitAsync(seen, cancellationToken);
+            }
+        }
+        finally
+        {
+            repositories.Polled -= Notify;
+        }
+    }
+}

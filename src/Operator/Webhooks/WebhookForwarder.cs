@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Text;
+using GitOpsOperator.Operator.Outputs;
+using GitOpsOperator.Operator.State;
+using Microsoft.AspNetCore.Http;
+
+namespace GitOpsOperator.Operator.Webhooks;
+
+/// <summary>
+/// Forwards a verified webhook from a standby to the active replica. The forwarded request identifies only the repository. It is signed
+/// with the repository's webhook secret, which both replicas have.
+/// </summary>
+internal sealed class WebhookForwarder(LeadershipState leadership, TimeProvider time) : IDisposable
+{
+    private readonly LeaderClient _leader = new(time);
+
+    /// <returns>Whether the active replica accepted the request.</returns>
+    public async Task<bool> PassOnAsync(string repository, ImmutableArray<string> secrets, CancellationToken cancellationToken)
+    {
+        if (leadership.HolderPage is not { } leader)
+        {
+            return false;
+        }
+
+        using var call = new HttpRequestMessage(HttpMethod.Post, new Uri(leader, $"/webhooks/{Uri.EscapeDataString(repository)}"));
+        StandardWebhook.Sign(call, IdOf(repository), Keys(secrets), time.GetUtcNow());
+        return await _leader.QueryAsync(call, cancellationToken) is (HttpStatusCode.Accepted, _, _);
+    }
+
+    /// <summary>Returns whether the request has a valid signature from a standby replica.</summary>
+    public async Task<bool> FitsAsync(
+        HttpRequest request,
+        string repository,
+        ImmutableArray<string> secrets,
+        CancellationToken cancellationToken
+    ) =>
+        request.Headers[StandardWebhook.IdHeader] == IdOf(repository)
+        && await StandardWebhook.FitsAsync(request, Keys(secrets), time.GetUtcNow(), cancellationToken);
+
+    public void Dispose() => _leader.Dispose();
+
+    private static string IdOf(string repository) => $"standby:{repository}";
+
+    private static ImmutableArray<byte[]> Keys(ImmutableArray<string> secrets) => [.. secrets.Select(Encoding.UTF8.GetBytes)];
+}

@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Reconcile.Deciding;
+
+/// <summary>
+/// An annotation or command that the user can copy to clear a blocker. A <see cref="Remedy"/> embeds it in the remediation text.
+/// </summary>
+public abstract record BlockerFix
+{
+    /// <summary>The text that the user copies.</summary>
+    public abstract string Text { get; }
+
+    /// <inheritdoc/>
+    public sealed override string ToString() => Text;
+
+    /// <summary>A manifest annotation that approves a change that loses data.</summary>
+    /// <param name="Digest">One or more digests, separated by commas.</param>
+    public sealed record Approve(string Digest) : BlockerFix
+    {
+        /// <summary>The members that would lose their data. Empty if the loss affects all members or no member.</summary>
+        public ImmutableArray<string> Members { get; init; } = [];
+
+        /// <inheritdoc/>
+        public override string Text => $"{ClusterDocument.ApprovalAnnotation}: \"{Digest}\"";
+    }
+
+    /// <summary>
+    /// A manifest annotation that makes the operator delete the cluster with a specific UID. The annotation does not apply to a recreated
+    /// cluster with the same name.
+    /// </summary>
+    /// <param name="Uid">The UID of the cluster.</param>
+    public sealed record DeleteCluster(string Uid) : BlockerFix
+    {
+        /// <inheritdoc/>
+        public override string Text => $"{ClusterDocument.TombstoneAnnotation}: \"{Uid}\"";
+    }
+
+    /// <summary>A command that deletes a pod.</summary>
+    /// <param name="IsForced">Whether to delete the pod without waiting for the kubelet, because the node is permanently lost.</param>
+    public sealed record DeletePod(string Namespace, string Name, bool IsForced = false) : BlockerFix
+    {
+        /// <inheritdoc/>
+        public override string Text => $"kubectl --namespace {Namespace} delete pod {Name}{(IsForced ? " --force --grace-period=0" : "")}";
+    }
+}

@@ -1,0 +1,39 @@
+using System.Collections.Concurrent;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Reconcile.References;
+
+/// <summary>
+/// Tracks how long selected resources, such as monitors, have referenced a missing object. Users and tools may replace a Secret by deleting
+/// and recreating it. That brief absence should not remove scrape targets or alert receivers.
+/// </summary>
+public sealed class IncompleteResources(TimeProvider time)
+{
+    /// <summary>
+    /// How long the operator keeps the last known good version of a selected resource that references a missing object. Reinstalling a Helm
+    /// chart can take several minutes.
+    /// </summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromMinutes(5);
+
+    /// <summary>
+    /// The clause that messages use to state how long an object may be missing before the operator skips the resource that references the
+    /// object.
+    /// </summary>
+    public static readonly string Deadline = $"if the referenced object is still missing after {Grace.TotalMinutes} minutes";
+
+    private readonly ConcurrentDictionary<(ClusterKey Cluster, string Part), long> _since = [];
+
+    /// <summary>
+    /// Records whether a referenced object is missing. Returns true if the object has been missing for longer than the grace period.
+    /// </summary>
+    public bool IsOverdue(ClusterKey cluster, string part, bool isIncomplete)
+    {
+        if (!isIncomplete)
+        {
+            _since.TryRemove((cluster, part), out _);
+            return false;
+        }
+
+        return time.GetElapsedTime(_since.GetOrAdd((cluster, part), _ => time.GetTimestamp())) > Grace;
+    }
+}

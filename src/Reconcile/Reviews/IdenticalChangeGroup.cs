@@ -1,0 +1,41 @@
+using System.Collections.Immutable;
+
+namespace GitOpsOperator.Reconcile.Reviews;
+
+/// <summary>A group of clusters with identical changes, shown as one entry in a review.</summary>
+/// <param name="First">The cluster that represents the group.</param>
+/// <param name="Others">The other clusters in the group.</param>
+internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<ClusterReview> Others)
+{
+    /// <summary>Groups the clusters that have identical changes. The groups are ordered by their first cluster.</summary>
+    public static IEnumerable<IdenticalChangeGroup> Group(IEnumerable<ClusterReview> reviews) =>
+        reviews.GroupBy(Likeness, StringComparer.Ordinal).Select(alike => new IdenticalChangeGroup(alike.First(), [.. alike.Skip(1)]));
+
+    /// <summary>Returns the grouping key, which contains the displayed details of a cluster without the cluster's name.</summary>
+    private static string Likeness(ClusterReview review)
+    {
+        if (review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null })
+        {
+            return $"alone {review.Cluster}";
+        }
+
+        var fields = review.Fields.Where(field => field.Path != "metadata.name").Select(field => $"{field}");
+        var steps = (review.Plan?.Steps ?? []).Select(step =>
+            $"{step.Kind} {step.Symbol} {step.Sentence} {step.ClientImpact} {step.WayBack} "
+            + string.Join(' ', step.Figures.Select(figure => $"{figure.Before}>{figure.After}"))
+        );
+        string?[] said =
+        [
+            review.Cluster.Domain,
+            $"{review.Change}",
+            review.Error,
+            $"{review.Plan?.Verdict} {review.Plan?.Stop} {review.Plan?.Faults?.Verdict}",
+            .. review.Plan?.Warnings ?? [],
+            .. steps,
+        ];
+
+        // Do not mask the cluster's name in field values. For example, two images are different even if their names differ only in the
+        // cluster name.
+        return $"{string.Join('\n', said).Replace(review.Cluster.Name, "*", StringComparison.Ordinal)}\n{string.Join('\n', fields)}";
+    }
+}

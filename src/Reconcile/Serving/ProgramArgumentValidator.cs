@@ -1,0 +1,123 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Reconcile.Serving;
+
+/// <summary>A command-line flag that the operator sets itself.</summary>
+/// <param name="Field">The <c>spec</c> field that controls the flag. Empty if no field controls the flag.</param>
+/// <param name="IsGiven">
+/// Returns true if the operator sets the flag for a spec. The manifest may add the flag only if the result is false.
+/// </param>
+public sealed record ManagedFlag(string Field, Func<SpecNode, bool> IsGiven)
+{
+    public static ManagedFlag Always(string field = "") => new(field, _ => true);
+
+    public static ManagedFlag IfTrue(string field) => new(field, spec => spec[field].Boolean == true);
+
+    /// <param name="path">The path of the field. The operator sets the flag if this field has a value.</param>
+    public static ManagedFlag IfSet(params string[] path) =>
+        new(string.Join('.', path), spec => path.Aggregate(spec, (node, field) => node[field]).ScalarText is { Length: > 0 });
+}
+
+/// <summary>
+/// Validates <c>additionalArgs</c>, which a manifest appends to a program's command line. A duplicate or unknown flag makes the program
+/// exit immediately, which causes a crash loop. An argument that is certain to make the program exit is reported as an error. An argument
+/// that might make it exit is reported as a warning.
+/// </summary>
+/// <param name="rule">The validation rule to report.</param>
+public sealed class ProgramArgumentValidator(ProgramFlags flags, IReadOnlyDictionary<string, ManagedFlag> own, Rule rule)
+{
+    /// <summary>
+    /// True if the table of supported flags has been verified against the program itself. An unverified table may be incomplete, so an
+    /// argument that does not match such a table causes only a warning.
+    /// </summary>
+    public bool IsTableTried { get; init; }
+
+    /// <summary>Returns the reason why the program rejects a flag in its current mode, or null if the program accepts the flag.</summary>
+    public Func<string, string?> FindModeError { get; init; } = _ => null;
+
+    /// <param name="arguments">The list of names and values, as written in the manifest.</param>
+    /// <param name="path">The path of the list, for use in validation messages.</param>
+    /// <param name="spec">The spec with the API server's defaults applied.</param>
+    /// <param name="release">
+    /// The program's release, or null if the release is unknown. In that case, a flag causes a warning if every known release rejects the
+    /// flag.
+    /// </param>
+    public void Check(FindingList findings, YamlNode? arguments, string path, SpecNode spec, (int Major, int Minor)? release)
+    {
+        var before = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var (index, item) in ((arguments as YamlSequence)?.Items ?? []).Index())
+        {
+            if (item is not YamlMapping argument || argument["name"] is not YamlScalar { Text: var name } at)
+            {
+                continue;
+            }
+
+            var flag = name.Split('=')[0];
+            var hasValue = flag != name || argument["value"] is YamlScalar { Text.Length: > 0 };
+            var isFirst = before.Add(flags.NameOf(flag));
+            var field = $"{path}[{index}].name";
+            if ((FindError(flag, spec) ?? FindDuplicateError(flag, isFirst)) is { } fault)
+            {
+                findings.Error(at.Location, field, fault, rule);
+            }
+            else if (release is { } known && flags.Refusal(flag, hasValue, known) is { } refusal)
+            {
+                Report(at, field, refusal);
+            }
+            else if (release is null && flags.RefusalOfAll(flag, hasValue) is { } doubt)
+            {
+                findings.Warn(at.Location, field, doubt, rule);
+            }
+            else if (flag != name)
+            {
+                findings.Warn(at.Location, field, $"{DisplayText.Quoted(name)} includes a value. Use separate name and value fields", rule);
+            }
+        }
+
+        void Report(YamlScalar at, string field, string refusal)
+        {
+            if (IsTableTried)
+            {
+                findings.Error(at.Location, field, refusal, rule);
+            }
+            else
+            {
+                findings.Warn(at.Location, field, refusal, rule);
+            }
+        }
+    }
+
+    private string? FindError(string argument, SpecNode spec)
+    {
+        if (argument.StartsWith('-'))
+        {
+            return $"{DisplayText.Quoted(argument)} must not start with a dash. Use {DisplayText.Quoted(argument.TrimStart('-'))}";
+        }
+
+        var name = flags.NameOf(argument);
+        if (flags.TypeOf(name) == "end")
+        {
+            return $"--{argument} makes {flags.Program} exit instead of starting the server. Remove the flag";
+        }
+
+        if (FindModeError(name) is { } fault)
+        {
+            return $"--{argument} {fault}";
+        }
+
+        if (!own.TryGetValue(name, out var given) || !given.IsGiven(spec))
+        {
+            return null;
+        }
+
+        var instead = given.Field.Length == 0 ? "Remove the flag" : $"Set spec.{given.Field} instead";
+        return $"the operator already sets --{argument}, and {flags.Program} fails to start if a flag is repeated. {instead}";
+    }
+
+    private string? FindDuplicateError(string argument, bool isFirst) =>
+        isFirst || flags.TypeOf(flags.NameOf(argument)) is null or "list"
+            ? null
+            : $"duplicate flag --{argument} prevents {flags.Program} from starting. Remove one of the entries";
+}

@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace GitOpsOperator.Servers.Live;
+
+/// <summary>
+/// The selected resources that are suspected of making a server reject its configuration. These resources keep their last known good
+/// version. A selected resource is a manifest that contributes to the configuration, such as a monitor, a rule or an AlertmanagerConfig.
+/// </summary>
+public sealed record SuspectResources(ImmutableSortedDictionary<string, SuspectResource> ByName)
+{
+    /// <summary>The Secret key under which the operator stores the list of suspected resources.</summary>
+    public const string Entry = "suspects.json";
+
+    /// <summary>The key for the portion of the configuration that comes from the Prometheus or Alertmanager manifest itself.</summary>
+    public const string Own = "";
+
+    public static readonly SuspectResources None = new(ImmutableSortedDictionary.Create<string, SuspectResource>(StringComparer.Ordinal));
+
+    /// <summary>
+    /// The delay before a rejected resource is retried. A rejection can have a temporary cause, such as a full disk or a file that the
+    /// kubelet has not delivered yet.
+    /// </summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(30);
+
+    /// <summary>True if any resource was held back as part of a group of resources and has not been retried yet.</summary>
+    public bool IsAnyUntried => ByName.Values.Any(part => part.IsUntried);
+
+    /// <summary>Returns a copy in which the given suspected resources are added or replaced.</summary>
+    public SuspectResources With(IEnumerable<KeyValuePair<string, SuspectResource>> parts) => new(ByName.SetItems(parts));
+
+    /// <summary>
+    /// Returns a copy that marks resources for a retry if they were held back as part of a group and have not been retried yet.
+    /// </summary>
+    public SuspectResources Released() =>
+        With(
+            ByName.Where(part => part.Value.IsUntried).Select(part => KeyValuePair.Create(part.Key, part.Value with { IsReleased = true }))
+        );
+
+    /// <summary>Returns a copy without the resources whose retry delay has elapsed at the given time.</summary>
+    public SuspectResources AsOf(DateTimeOffset now) =>
+        new(ByName.RemoveRange(ByName.Where(part => now - part.Value.At >= Pause).Select(part => part.Key)));
+
+    /// <summary>Parses the Secret entry. Returns an empty collection if the entry is missing or invalid.</summary>
+    public static SuspectResources Read(byte[]? content)
+    {
+        try
+        {
+            return content is not null && JsonSerializer.Deserialize<Dictionary<string, SuspectResource>>(content) is { } parts
+                ? None.With(parts)
+                : None;
+        }
+        catch (JsonException)
+        {
+            return None;
+        }
+    }
+
+    /// <summary>Serializes the suspected resources. Returns null if there are no such resources.</summary>
+    public byte[]? Write() => ByName.IsEmpty ? null : JsonSerializer.SerializeToUtf8Bytes(ByName);
+}
+
+/// <param name="Digest">
+/// The digest of the rejected version of the resource. If a user edits the resource, it is no longer suspected.
+/// </param>
+/// <param name="Template">
+/// The template hash of the pods that rejected the resource. Pods with a different version, image or argument may accept the resource.
+/// </param>
+/// <param name="Error">The server's error message, or null if the resource was held back as part of a group.</param>
+public sealed record SuspectResource(string Digest, string Template, string? Error)
+{
+    public DateTimeOffset At { get; init; }
+
+    /// <summary>
+    /// The digest of the same resource when it is rendered with the Prometheus or Alertmanager manifest that is now in Git. Set only if the
+    /// rejected configuration was rendered with the previous version of that manifest.
+    /// </summary>
+    public string? DigestInGit { get; init; }
+
+    /// <summary>Whether the resource is included in the configuration again, to test whether a server accepts it.</summary>
+    public bool IsReleased { get; init; }
+
+    public bool IsOf(string digest) => digest == Digest || digest == DigestInGit;
+
+    [JsonIgnore]
+    public bool IsUntried => Error is null && !IsReleased;
+
+    [JsonIgnore]
+    public string Why =>
+        Error is null
+            ? "a replica rejected an update that changed several resources. The operator is isolating the resource that caused the error"
+            : $"a replica rejected this resource: {Error}";
+}

@@ -1,0 +1,116 @@
+using System.Globalization;
+using System.Text.Json;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>
+/// Validates a scalar value against its <c>FieldDefinition</c>. This class handles only fields that this operator defines.
+/// </summary>
+internal static class ScalarValidator
+{
+    /// <summary>
+    /// Writes the field's value as JSON, or writes null if the value is absent or unusable. An invalid string is reported and also written,
+    /// so that rules that involve several fields can detect that the field is set.
+    /// </summary>
+    public static void Write(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
+    {
+        switch (field.Type)
+        {
+            case FieldType.Simple { Type: SimpleType.Boolean }:
+                json.WriteRawValue(
+                    fields.Boolean(field.Name) switch
+                    {
+                        true => "true",
+                        false => "false",
+                        null => "null",
+                    }
+                );
+                break;
+            case FieldType.Simple { Type: SimpleType.Integer }:
+                json.WriteRawValue(ReadInteger(fields, field, rule) ?? "null");
+                break;
+            case FieldType.Simple { Type: SimpleType.Duration }:
+                json.WriteStringValue(ReadDuration(fields, field, rule));
+                break;
+            case FieldType.Simple { Type: SimpleType.Bytes }:
+                var quantity = ResourcesReader.ReadQuantity(fields, field.Name, ofBytes: true, zeroAllowed: false);
+                json.WriteStringValue(quantity is null ? null : fields.Mapping[field.Name].TextOf());
+                break;
+            default:
+                json.WriteStringValue(ReadText(fields, field, rule));
+                break;
+        }
+    }
+
+    private static string? ReadInteger(Fields fields, FieldDefinition field, Rule rule)
+    {
+        if (fields.Integer(field.Name, field.Advice) is not { } number)
+        {
+            return null;
+        }
+
+        var text = number.ToString(CultureInfo.InvariantCulture);
+        var (least, most) = GetRange(field);
+        if (number >= long.Parse(least, CultureInfo.InvariantCulture) && number <= long.Parse(most, CultureInfo.InvariantCulture))
+        {
+            return text;
+        }
+
+        var advice = field.Details.ShowsRange ? $"{field.Advice}, from {least} to {most}" : field.Advice;
+        fields.Error(field.Name, FindRefusal(field, text) ?? $"{DisplayText.Shorten(text)} is out of range. {DisplayText.AsSentence(advice)}", rule);
+        return null;
+    }
+
+    private static string? ReadDuration(Fields fields, FieldDefinition field, Rule rule)
+    {
+        if (fields.Text(field.Name, field.Advice) is not { } text)
+        {
+            return null;
+        }
+
+        var (least, most) = GetRange(field);
+        if (Duration.TryParse(text, out var duration) && duration >= ParseBound(least) && duration <= ParseBound(most))
+        {
+            return text;
+        }
+
+        fields.Error(field.Name, $"invalid duration {DisplayText.Quoted(text)}. {DisplayText.AsSentence(field.Advice)}", rule);
+        return null;
+    }
+
+    private static string? ReadText(Fields fields, FieldDefinition field, Rule rule)
+    {
+        var takesNumbers = field.Type is FieldType.Simple { Type: SimpleType.Scalar } or FieldType.Formatted { Format.TakesNumbers: true };
+        var text = takesNumbers ? fields.NumberOrText(field.Name, field.Advice) : fields.Text(field.Name, field.Advice);
+        if (text is not null && (FindRefusal(field, text) ?? FindError(field, text)) is { } message)
+        {
+            fields.Error(field.Name, message, rule);
+        }
+
+        return text;
+    }
+
+    private static string? FindRefusal(FieldDefinition field, string text) =>
+        field.Details.Refused is var (value, message) && value == text ? message : null;
+
+    private static string? FindError(FieldDefinition field, string text)
+    {
+        return field.Type switch
+        {
+            FieldType.Formatted { Format: var format } when !format.IsValid(text) => format.Explain?.Invoke(text, field.Advice)
+                ?? Describe(),
+            FieldType.Text { Allowed: var allowed } when field.Details.Fault is not null && !allowed.Contains(text) => Describe(),
+            _ => null,
+        };
+
+        string Describe() => $"{DisplayText.Quoted(text)} {field.Details.Fault}. {DisplayText.AsSentence(field.Advice)}";
+    }
+
+    private static (string Least, string Most) GetRange(FieldDefinition field) =>
+        field.Details.Range ?? throw new InvalidOperationException($"missing range for {field.Name} in the field table");
+
+    private static TimeSpan ParseBound(string text) =>
+        Duration.TryParse(text, out var bound) ? bound : throw new FormatException($"invalid duration {text} in the field table");
+}

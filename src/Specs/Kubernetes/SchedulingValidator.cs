@@ -1,0 +1,196 @@
+using System.Net;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>Validates selectors and scheduling constraints as the API server does.</summary>
+internal static class SchedulingValidator
+{
+    /// <returns>The validation errors, or null if this class does not handle the type.</returns>
+    public static IEnumerable<StructureError>? Find(string type, YamlMapping structure, string path) =>
+        type switch
+        {
+            "MatchExpression" => ValidateRequirement(structure, path),
+            "LabelSelector" when IsOfKubernetes(path) => ValidateLabels(structure),
+            "NetworkPolicyPeer" => ValidatePeer(structure),
+            "IPBlock" => ValidateExceptRanges(structure),
+            "PodAffinityTerm" => ValidateLabelKeys(structure).Concat(StructureValidator.ValidateFieldsNotEmpty(type, structure)),
+            "RequiredDuringSchedulingIgnoredDuringExecution" => StructureValidator.ValidateFieldsNotEmpty(type, structure),
+            "PreferredDuringSchedulingIgnoredDuringExecution" or "PreferredDuringSchedulingIgnoredDuringExecution2" =>
+                StructureValidator.ValidateNumbers(structure, 1, 100, "weight"),
+            "Toleration" => ValidateToleration(structure),
+            "TopologySpreadConstraint" => ValidateLabelKeys(structure)
+                .Concat(StructureValidator.ValidateFieldsNotEmpty(type, structure))
+                .Concat(StructureValidator.ValidateNumbers(structure, 1, int.MaxValue, "maxSkew", "minDomains")),
+            _ => null,
+        };
+
+    /// <summary>
+    /// Returns true if the API server validates the selector at this path. The selectors for monitors and rules never reach the API server,
+    /// because the operator evaluates them.
+    /// </summary>
+    private static bool IsOfKubernetes(string path) =>
+        path.Contains("ffinity", StringComparison.Ordinal)
+        || path.Contains("ephemeral.volumeClaimTemplate", StringComparison.Ordinal)
+        || path.Contains("networkPolicy", StringComparison.Ordinal)
+        || path.Contains("topologySpreadConstraints", StringComparison.Ordinal);
+
+    private static IEnumerable<StructureError> ValidateRequirement(YamlMapping condition, string path)
+    {
+        if (condition["operator"].TextOf() is not { } comparison)
+        {
+            yield break;
+        }
+
+        var isOfNodes = path.Contains("nodeAffinity", StringComparison.Ordinal);
+        var values = (condition["values"] as YamlSequence)?.Items ?? [];
+        var fault = comparison switch
+        {
+            _ when path.Contains("matchFields", StringComparison.Ordinal) => comparison is "In" or "NotIn"
+            && values.Count == 1
+            && condition["key"].TextOf() == "metadata.name"
+                ? default(StructureError?)
+                : StructureError.Value(
+                    condition,
+                    "key",
+                    "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value"
+                ),
+            "In" or "NotIn" when values.Count == 0 => StructureError.Value(
+                condition,
+                "values",
+                $"operator {comparison} requires at least one value. To check only whether the label is set, use Exists or DoesNotExist"
+            ),
+            "Exists" or "DoesNotExist" when values.Count > 0 => StructureError.Value(
+                condition,
+                "values",
+                $"must be empty if operator is {comparison}. To match specific values, use In or NotIn"
+            ),
+            "Gt" or "Lt" when !isOfNodes => StructureError.Value(
+                condition,
+                "operator",
+                $"{comparison} is valid only for node labels. Use one of In, NotIn, Exists, DoesNotExist"
+            ),
+            "Gt" or "Lt" when values.Count != 1 => StructureError.Value(
+                condition,
+                "values",
+                $"operator {comparison} requires a list with exactly one number, such as [\"4\"]"
+            ),
+            _ => null,
+        };
+        if (fault is { } found)
+        {
+            yield return found;
+        }
+
+        foreach (var value in isOfNodes ? values.Where(IsNoLabel) : [])
+        {
+            yield return NoLabel("values", value);
+        }
+    }
+
+    private static IEnumerable<StructureError> ValidateLabels(YamlMapping selector)
+    {
+        var equal = ((selector["matchLabels"] as YamlMapping)?.Entries ?? []).Select(pair => pair.Value);
+        var compared = ((selector["matchExpressions"] as YamlSequence)?.Items ?? [])
+            .OfType<YamlMapping>()
+            .SelectMany(condition => (condition["values"] as YamlSequence)?.Items ?? []);
+        return equal
+            .Where(IsNoLabel)
+            .Select(value => NoLabel("matchLabels", value))
+            .Concat(compared.Where(IsNoLabel).Select(value => NoLabel("matchExpressions", value)));
+    }
+
+    private static bool IsNoLabel(YamlNode value) => value.TextOf() is { } text && !KubernetesText.IsLabelValue(text);
+
+    private static StructureError NoLabel(string field, YamlNode value) =>
+        new(
+            field,
+            value,
+            $"invalid label value {DisplayText.Quoted(value.TextOf()!)}. Use at most 63 letters, digits, '-', '_' and '.', "
+                + "starting and ending with a letter or digit",
+            DocumentRules.FieldValue
+        );
+
+    private static IEnumerable<StructureError> ValidatePeer(YamlMapping peer)
+    {
+        var fields = peer.GetSetEntries().Count();
+        if (fields == 0)
+        {
+            return [StructureError.Value(peer, "podSelector", "the peer is empty. Specify a selector ({} matches all pods) or an ipBlock")];
+        }
+
+        return peer["ipBlock"] is YamlMapping && fields > 1
+            ? [StructureError.Value(peer, "ipBlock", "cannot be combined with a selector. Move the selector to a separate list item")]
+            : [];
+    }
+
+    /// <summary>Checks that each <c>except</c> range of an IP block is inside the block's CIDR range.</summary>
+    private static IEnumerable<StructureError> ValidateExceptRanges(YamlMapping block)
+    {
+        if (block["cidr"].TextOf() is not { } cidr || !KubernetesText.TryReadRange(cidr, out var address, out var bits))
+        {
+            return [];
+        }
+
+        return ((block["except"] as YamlSequence)?.Items ?? [])
+            .Where(item =>
+                item.TextOf() is { } text
+                && KubernetesText.TryReadRange(text, out var except, out var narrower)
+                && (narrower <= bits || !IsWithin(except, address, bits))
+            )
+            .Select(item => new StructureError(
+                "except",
+                item,
+                $"{DisplayText.Quoted(item.TextOf()!)} must be a strict subset of {cidr}",
+                DocumentRules.FieldValue
+            ));
+    }
+
+    private static bool IsWithin(IPAddress address, IPAddress of, int bits)
+    {
+        var left = address.GetAddressBytes();
+        var right = of.GetAddressBytes();
+        return left.Length == right.Length
+            && Enumerable.Range(0, bits).All(bit => ((left[bit / 8] ^ right[bit / 8]) & (0x80 >> (bit % 8))) == 0);
+    }
+
+    private static IEnumerable<StructureError> ValidateLabelKeys(YamlMapping term) =>
+        term["labelSelector"] is YamlMapping
+            ? []
+            : ((string[])["matchLabelKeys", "mismatchLabelKeys"])
+                .Where(field => term[field].HasItems())
+                .Select(field => StructureError.Value(term, field, "requires labelSelector, which is not set"));
+
+    private static IEnumerable<StructureError> ValidateToleration(YamlMapping toleration)
+    {
+        var comparison = toleration["operator"].TextOf();
+        var value = toleration["value"].TextOf() ?? "";
+        if (toleration["key"].TextOf() is null or "" && comparison != "Exists")
+        {
+            yield return StructureError.Value(
+                toleration,
+                "operator",
+                "must be Exists if the toleration has no key. Set key, or set operator: Exists to tolerate every taint"
+            );
+        }
+
+        if (comparison == "Exists" && value.Length > 0)
+        {
+            yield return StructureError.Value(
+                toleration,
+                "value",
+                "must be empty if operator is Exists. To match a value, set operator: Equal"
+            );
+        }
+
+        if (!KubernetesText.IsLabelValue(value))
+        {
+            yield return StructureError.Value(toleration, "value", $"invalid taint value {DisplayText.Quoted(value)}");
+        }
+
+        if (toleration["tolerationSeconds"].TextOf() is not null && toleration["effect"].TextOf() != "NoExecute")
+        {
+            yield return StructureError.Value(toleration, "tolerationSeconds", "can be set only if effect is NoExecute");
+        }
+    }
+}

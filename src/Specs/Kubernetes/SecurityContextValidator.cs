@@ -1,0 +1,72 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Yaml;
+using static GitOpsOperator.Specs.Kubernetes.StructureValidator;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>Validates the security contexts of pods and containers as the API server does.</summary>
+internal static partial class SecurityContextValidator
+{
+    public static IEnumerable<StructureError> ValidateContext(YamlMapping context) =>
+        [.. ValidateNumbers(context, 0, int.MaxValue, "runAsUser", "runAsGroup", "fsGroup"), .. ValidateGroups(context), .. ValidateSysctls(context)];
+
+    public static IEnumerable<StructureError> ValidateWindowsOptions(YamlMapping options) =>
+        [
+            .. ValidateOptionsNotEmpty(options, "gmsaCredentialSpec", "gmsaCredentialSpecName", "runAsUserName"),
+            .. ValidateText(options, "gmsaCredentialSpecName", KubernetesText.IsHost, "name", "use lowercase letters, digits, hyphens and dots"),
+            .. ValidateText(
+                options,
+                "runAsUserName",
+                WindowsUser().IsMatch,
+                "Windows user",
+                @"use USER or DOMAIN\USER, where USER has at most 104 characters and no special characters"
+            ),
+        ];
+
+    private static IEnumerable<StructureError> ValidateGroups(YamlMapping context) =>
+        ((context["supplementalGroups"] as YamlSequence)?.Items ?? [])
+            .Where(group => IsOutOfRange(group, 0, int.MaxValue))
+            .Select(group => new StructureError(
+                "supplementalGroups",
+                group,
+                $"invalid group ID {group.TextOf()}. Use a value from 0 to {int.MaxValue}",
+                DocumentRules.FieldValue
+            ));
+
+    private static IEnumerable<StructureError> ValidateSysctls(YamlMapping context)
+    {
+        var names = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var sysctl in ((context["sysctls"] as YamlSequence)?.Items ?? []).OfType<YamlMapping>())
+        {
+            if (sysctl["name"].TextOf() is not { } name)
+            {
+                continue;
+            }
+
+            if (name.Length > 253 || !SysctlName().IsMatch(name))
+            {
+                yield return new(
+                    "sysctls",
+                    sysctl,
+                    $"invalid sysctl name {DisplayText.Quoted(name)}. Use a name such as net.core.somaxconn",
+                    DocumentRules.FieldValue
+                );
+            }
+            else if (!names.Add(name))
+            {
+                yield return new(
+                    "sysctls",
+                    sysctl,
+                    $"duplicate sysctl {DisplayText.Quoted(name)}. Remove one of the entries",
+                    DocumentRules.FieldValue
+                );
+            }
+        }
+    }
+
+    [GeneratedRegex(@"\A([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?\z")]
+    private static partial Regex SysctlName();
+
+    [GeneratedRegex("""\A([^\\\x00-\x1F]{1,255}\\)?(?![. ]+\z)[^"/\\:;|=,+*?<>@\[\]\x00-\x1F]{1,104}\z""")]
+    private static partial Regex WindowsUser();
+}

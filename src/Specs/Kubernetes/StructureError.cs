@@ -1,0 +1,16 @@
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>An error for which the API server would reject a structure, even though all fields have the correct types.</summary>
+/// <param name="Field">The name of the invalid field.</param>
+/// <param name="At">The invalid value, or the enclosing structure if the field is missing.</param>
+/// <param name="Message">The problem and its fix.</param>
+internal readonly record struct StructureError(string Field, YamlNode At, string Message, Rule Rule)
+{
+    public static StructureError Value(YamlMapping structure, string field, string message) =>
+        new(field, structure[field] ?? structure, message, DocumentRules.FieldValue);
+
+    public static StructureError Missing(YamlMapping structure, string field, string message) =>
+        new(field, structure[field] ?? structure, $"missing required field. {DisplayText.AsSentence(message)}", DocumentRules.MissingField);
+}

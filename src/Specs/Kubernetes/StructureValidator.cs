@@ -1,0 +1,139 @@
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>Implements the API server's checks (<c>pkg/apis/core/validation</c>) that a field table cannot express.</summary>
+internal static class StructureValidator
+{
+    /// <param name="type">The name of the structure's type in the field table.</param>
+    public static IEnumerable<StructureError> Find(string type, YamlMapping structure, string path) =>
+        type switch
+        {
+            "Resources" => ValidateResources(structure),
+            "SecurityContext" or "SecurityContext2" => SecurityContextValidator.ValidateContext(structure),
+            "WindowsOptions" => SecurityContextValidator.ValidateWindowsOptions(structure),
+            "AppArmorProfile" => ValidateProfile(structure),
+            "Container" when path.Contains("podTemplate.spec.initContainers", StringComparison.Ordinal) => ValidateInitContainer(structure),
+            _ when structure["dnsPolicy"].TextOf() == "None" && !((structure["dnsConfig"] as YamlMapping)?["nameservers"]).HasItems() =>
+            [
+                StructureError.Value(structure, "dnsPolicy", "dnsPolicy: None requires at least one DNS server in dnsConfig.nameservers"),
+            ],
+            _ => SchedulingValidator.Find(type, structure, path) ?? VolumeValidator.Find(type, structure, path),
+        };
+
+    /// <summary>
+    /// Returns the text of a scalar. Returns null for any other node. A YAML null also returns null, because <c>SpecReader</c> drops null
+    /// values.
+    /// </summary>
+    public static string? TextOf(this YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : null;
+
+    /// <summary>Returns the entries whose value is not null. Only these entries are sent to Kubernetes.</summary>
+    public static IEnumerable<YamlEntry> GetSetEntries(this YamlNode? node) =>
+        ((node as YamlMapping)?.Entries ?? []).Where(entry => entry.Value is not YamlScalar { Type: ScalarType.Null });
+
+    public static bool HasItems(this YamlNode? node) => node is YamlSequence { Items.Count: > 0 };
+
+    /// <summary>Reports each of the integer fields whose value is out of range.</summary>
+    public static IEnumerable<StructureError> ValidateNumbers(YamlMapping structure, long least, long most, params string[] fields) =>
+        fields
+            .Where(field => IsOutOfRange(structure[field], least, most))
+            .Select(field =>
+                StructureError.Value(structure, field, $"{structure[field].TextOf()} is out of range. Use a value from {least} to {most}")
+            );
+
+    /// <summary>Reports a field whose text is invalid. Absent and empty fields are not reported.</summary>
+    /// <param name="noun">The noun for the field's content in the message, such as <c>path</c>.</param>
+    public static IEnumerable<StructureError> ValidateText(
+        YamlMapping structure,
+        string field,
+        Func<string, bool> isValid,
+        string noun,
+        string fix
+    ) =>
+        structure[field].TextOf() is { Length: > 0 } text && !isValid(text)
+            ? [StructureError.Value(structure, field, $"invalid {noun} {DisplayText.Quoted(text)}. {DisplayText.AsSentence(fix)}")]
+            : [];
+
+    public static bool IsOutOfRange(YamlNode? node, long least, long most) =>
+        node is YamlScalar { Type: ScalarType.Integer, Text: var text }
+        && !CoreSchema.IsAmbiguous(text)
+        && CoreSchema.IntegerOf(text) is var number
+        && (number < least || number > most);
+
+    /// <summary>
+    /// Reports empty strings in the given optional fields. For these fields, Kubernetes does not treat an empty string as absent.
+    /// </summary>
+    public static IEnumerable<StructureError> ValidateOptionsNotEmpty(YamlMapping source, params string[] fields) =>
+        fields
+            .Where(field => source[field].TextOf() is "")
+            .Select(field => StructureError.Value(source, field, "cannot be empty. Set a value, or remove the field"));
+
+    /// <summary>Reports empty strings and lists in required fields, for the types where Kubernetes treats them as missing.</summary>
+    public static IEnumerable<StructureError> ValidateFieldsNotEmpty(string type, YamlMapping source) =>
+        FieldTable
+            .Kubernetes.GetFields(type)
+            .Where(field => field.IsRequired && (source[field.Name].TextOf() is "" || source[field.Name] is YamlSequence { Items: [] }))
+            .Select(field =>
+                StructureError.Missing(source, field.Name, "set a non-empty value, because Kubernetes treats an empty value as missing")
+            );
+
+    private static IEnumerable<StructureError> ValidateResources(YamlMapping resources)
+    {
+        if (resources["claims"].HasItems())
+        {
+            yield return StructureError.Value(
+                resources,
+                "claims",
+                "is not supported, because pods created by the operator have no resourceClaims. Remove the field"
+            );
+        }
+
+        if (resources["requests"] is not YamlMapping requests || resources["limits"] is not YamlMapping limits)
+        {
+            yield break;
+        }
+
+        foreach (var (name, value) in requests.Entries)
+        {
+            if (
+                Quantity.TryParse(value.TextOf(), out var request)
+                && Quantity.TryParse(limits[name.Text].TextOf(), out var limit)
+                && QuantityValidator.ValidateRequest(name.Text, request, limit) is var (message, rule)
+            )
+            {
+                yield return new("requests", value, message, rule);
+            }
+        }
+    }
+
+    /// <summary>Checks a seccomp or AppArmor profile.</summary>
+    private static IEnumerable<StructureError> ValidateProfile(YamlMapping profile) =>
+        (profile["type"].TextOf() == "Localhost") == profile["localhostProfile"].TextOf() is { Length: > 0 }
+            ? []
+            : [StructureError.Value(profile, "localhostProfile", "must be set if type is Localhost, and must not be set for other types")];
+
+    private static IEnumerable<StructureError> ValidateInitContainer(YamlMapping container)
+    {
+        if (container["image"].TextOf() is null or "")
+        {
+            yield return StructureError.Missing(
+                container,
+                "image",
+                "specify an image, because this entry adds a new container instead of patching an existing one"
+            );
+        }
+
+        foreach (var probe in (string[])["livenessProbe", "readinessProbe", "startupProbe", "lifecycle"])
+        {
+            if (container[probe] is YamlMapping && container["restartPolicy"].TextOf() != "Always")
+            {
+                yield return StructureError.Value(
+                    container,
+                    probe,
+                    "an init container can use this field only if it runs as a sidecar. Set restartPolicy: Always"
+                );
+            }
+        }
+    }
+}

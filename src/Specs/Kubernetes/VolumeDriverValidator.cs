@@ -1,0 +1,156 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Yaml;
+using static GitOpsOperator.Specs.Kubernetes.StructureValidator;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>Validates the volume sources that attach storage, such as iSCSI, NFS and CSI.</summary>
+internal static partial class VolumeDriverValidator
+{
+    private const string IscsiNameFix =
+        "use iqn.YYYY-MM.DOMAIN:NAME, eui.ID (16 letters or digits) or naa.ID (32 letters or digits)";
+
+    public static IEnumerable<StructureError> Find(string type, YamlMapping source) =>
+        type switch
+        {
+            "AwsElasticBlockStore" or "GcePersistentDisk" => ValidateNumbers(source, 0, 255, "partition"),
+            "AzureDisk" => ValidateAzureDisk(source),
+            "Cinder" => ValidateSecretReference(source, "secretRef"),
+            "Csi" => ValidateCsi(source),
+            "Fc" => ValidateFibreChannel(source),
+            "FlexVolume" => ValidateFlexOptions(source),
+            "Flocker" => ValidateFlocker(source),
+            "Image" when source["reference"].TextOf() is null or "" =>
+            [
+                StructureError.Missing(source, "reference", "set the image to mount"),
+            ],
+            "Iscsi" => ValidateIscsi(source),
+            "Nfs" => ValidateText(source, "path", path => path.StartsWith('/'), "NFS path", "use an absolute path such as /exports/data"),
+            "Quobyte" => ValidateQuobyte(source),
+            "Storageos" => ValidateStorageOs(source),
+            _ => [],
+        };
+
+    private static IEnumerable<StructureError> ValidateAzureDisk(YamlMapping disk)
+    {
+        var start = disk["kind"].TextOf() == "Managed" ? "/subscriptions/" : "https://";
+        return
+        [
+            .. ValidateOptionsNotEmpty(disk, "cachingMode", "kind"),
+            .. ValidateText(
+                disk,
+                "diskURI",
+                uri => uri.StartsWith(start, StringComparison.Ordinal),
+                "disk URI",
+                $"use a URI that starts with {start} for this kind of disk"
+            ),
+        ];
+    }
+
+    private static IEnumerable<StructureError> ValidateCsi(YamlMapping csi) =>
+        [
+            .. ValidateText(
+                csi,
+                "driver",
+                name => name.Length <= 63 && KubernetesText.IsHost(name.ToLowerInvariant()),
+                "CSI driver name",
+                "use a domain name of at most 63 characters, such as ebs.csi.aws.com"
+            ),
+            .. ValidateSecretReference(csi, "nodePublishSecretRef"),
+        ];
+
+    private static IEnumerable<StructureError> ValidateFibreChannel(YamlMapping volume)
+    {
+        var byTarget = volume["targetWWNs"].HasItems();
+        if (byTarget == volume["wwids"].HasItems())
+        {
+            return [StructureError.Value(volume, "targetWWNs", "set either targetWWNs (with lun) or wwids, but not both")];
+        }
+
+        if (!byTarget)
+        {
+            return [];
+        }
+
+        return volume["lun"].TextOf() is null
+            ? [StructureError.Missing(volume, "lun", "set lun when you use targetWWNs")]
+            : ValidateNumbers(volume, 0, 255, "lun");
+    }
+
+    private static IEnumerable<StructureError> ValidateFlexOptions(YamlMapping volume) =>
+        volume["options"]
+            .GetSetEntries()
+            .Where(option => ReservedOption().IsMatch(option.Key.Text))
+            .Select(option => new StructureError(
+                "options",
+                option.Key,
+                $"invalid option {DisplayText.Quoted(option.Key.Text)}: the prefixes kubernetes.io and k8s.io are reserved. Remove the option",
+                DocumentRules.FieldValue
+            ));
+
+    private static IEnumerable<StructureError> ValidateFlocker(YamlMapping volume) =>
+        string.IsNullOrEmpty(volume["datasetName"].TextOf()) == string.IsNullOrEmpty(volume["datasetUUID"].TextOf())
+            ? [StructureError.Value(volume, "datasetName", "cannot identify the dataset. Set exactly one of datasetName and datasetUUID")]
+            : ValidateText(volume, "datasetName", name => !name.Contains('/', StringComparison.Ordinal), "dataset name", "remove the slashes");
+
+    private static List<StructureError> ValidateIscsi(YamlMapping iscsi)
+    {
+        List<StructureError> faults =
+        [
+            .. ValidateText(iscsi, "iqn", IscsiName().IsMatch, "iSCSI name", IscsiNameFix),
+            .. ValidateText(iscsi, "initiatorName", IscsiName().IsMatch, "iSCSI name", IscsiNameFix),
+            .. ValidateOptionsNotEmpty(iscsi, "initiatorName"),
+            .. ValidateNumbers(iscsi, 0, 255, "lun"),
+        ];
+        var usesChap = IsTrue(iscsi["chapAuthDiscovery"]) || IsTrue(iscsi["chapAuthSession"]);
+        if (usesChap && iscsi["secretRef"] is not YamlMapping)
+        {
+            faults.Add(
+                StructureError.Missing(iscsi, "secretRef", "specify the Secret that contains the credentials for CHAP authentication")
+            );
+        }
+
+        return faults;
+    }
+
+    private static IEnumerable<StructureError> ValidateQuobyte(YamlMapping volume) =>
+        [
+            .. ValidateText(
+                volume,
+                "registry",
+                list => list.Split(',').All(HostAndPort().IsMatch),
+                "registry",
+                "use HOST:PORT pairs separated by commas"
+            ),
+            .. ValidateText(volume, "tenant", tenant => tenant.Length <= 64, "tenant", "use a UUID of at most 64 characters"),
+        ];
+
+    private static IEnumerable<StructureError> ValidateStorageOs(YamlMapping volume) =>
+        [
+            .. ValidateText(volume, "volumeName", KubernetesText.IsDnsLabel, "volume name", VolumeValidator.DnsLabelFix),
+            .. ValidateText(volume, "volumeNamespace", KubernetesText.IsDnsLabel, "namespace", VolumeValidator.DnsLabelFix),
+            .. ValidateSecretReference(volume, "secretRef"),
+        ];
+
+    private static IEnumerable<StructureError> ValidateSecretReference(YamlMapping source, string field) =>
+        source[field] is YamlMapping reference && reference["name"].TextOf() is null or ""
+            ? [StructureError.Value(source, field, $"missing Secret name. Set {field}.name, or remove {field}")]
+            : [];
+
+    private static bool IsTrue(YamlNode? node) => node is YamlScalar { Type: ScalarType.Boolean, Text: ['t' or 'T', ..] };
+
+    /// <summary>
+    /// Matches an iSCSI name. Kubernetes accepts any separator after the prefixes <c>eui</c> and <c>naa</c>. It also accepts any text
+    /// between the prefix <c>iqn</c> and a valid IQN.
+    /// </summary>
+    [GeneratedRegex(
+        @"\A(eui.[0-9A-Za-z]{16}|naa.[0-9A-Za-z]{32}|(?=iqn)(?s:.*)iqn\.[0-9]{4}-[0-9]{2}\.[-.0-9A-Za-z]+:[^,;*&$| \t\n\f\r]+)\z"
+    )]
+    private static partial Regex IscsiName();
+
+    [GeneratedRegex(@"\A([^/]*\.)?(kubernetes|k8s)\.io(/|\z)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex ReservedOption();
+
+    [GeneratedRegex(@"\A(\[[^\[\]]*\]|[^:\[\]]*):[^:\[\]]*\z")]
+    private static partial Regex HostAndPort();
+}

@@ -1,0 +1,139 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Yaml;
+using static GitOpsOperator.Specs.Kubernetes.StructureValidator;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>Validates the paths, modes and contents of the files in a volume.</summary>
+internal static partial class VolumeFileValidator
+{
+    /// <summary>0777 in octal.</summary>
+    private const int HighestMode = 511;
+
+    private const int ShortestTokenSeconds = 600;
+    private const long LongestTokenSeconds = 1L << 32;
+
+    public static IEnumerable<StructureError> Find(string type, YamlMapping source) =>
+        type switch
+        {
+            "ConfigMap" or "DownwardAPI" or "Secret" => ValidateNumbers(source, 0, HighestMode, "defaultMode"),
+            "Projected" => ValidateNumbers(source, 0, HighestMode, "defaultMode").Concat(ValidateUniquePaths(source)),
+            "Item" => ValidateFile(source),
+            "Item2" => ValidateFile(source).Concat(ValidateDownwardFile(source)),
+            "ServiceAccountToken" => ValidateFilePath(source)
+                .Concat(ValidateNumbers(source, ShortestTokenSeconds, LongestTokenSeconds, "expirationSeconds")),
+            "FieldRef" => ValidatePodField(source),
+            "ResourceFieldRef" => ValidateResourceField(source),
+            "GitRepo" => ValidateText(source, "directory", IsInsideVolume, "directory", "use a relative path without \"..\""),
+            "HostPath" => ValidateText(source, "path", path => !HasParentStep(path), "host path", "use a path without \"..\""),
+            _ => [],
+        };
+
+    private static IEnumerable<StructureError> ValidateFile(YamlMapping file) => ValidateFilePath(file).Concat(ValidateNumbers(file, 0, HighestMode, "mode"));
+
+    /// <summary>
+    /// Validates the path of a file in a volume. The kubelet reserves names that start with two dots for its atomic updates.
+    /// </summary>
+    private static IEnumerable<StructureError> ValidateFilePath(YamlMapping file) =>
+        ValidateText(
+            file,
+            "path",
+            path => IsInsideVolume(path) && !path.StartsWith("..", StringComparison.Ordinal),
+            "file path",
+            "use a relative path that does not start with \"..\" and has no \"..\" segment"
+        );
+
+    private static bool IsInsideVolume(string path) => !path.StartsWith('/') && !HasParentStep(path);
+
+    private static bool HasParentStep(string path) => path.Split('/').Contains("..");
+
+    private static IEnumerable<StructureError> ValidateUniquePaths(YamlMapping projected)
+    {
+        var paths = new HashSet<string>(StringComparer.Ordinal);
+        var files = GetItems(projected["sources"])
+            .SelectMany(source => (YamlNode?[])[source["secret"], source["configMap"], source["downwardAPI"]])
+            .SelectMany(source => GetItems((source as YamlMapping)?["items"]));
+        foreach (var file in files)
+        {
+            if (file["path"].TextOf() is { Length: > 0 } path && !paths.Add(path))
+            {
+                yield return new(
+                    "sources",
+                    file,
+                    $"duplicate file path {DisplayText.Quoted(path)}. Use a different path for each item",
+                    DocumentRules.FieldValue
+                );
+            }
+        }
+    }
+
+    private static IEnumerable<YamlMapping> GetItems(YamlNode? list) => ((list as YamlSequence)?.Items ?? []).OfType<YamlMapping>();
+
+    private static IEnumerable<StructureError> ValidateDownwardFile(YamlMapping file) =>
+        (file["fieldRef"] is YamlMapping) == (file["resourceFieldRef"] is YamlMapping)
+            ?
+            [
+                StructureError.Value(
+                    file,
+                    "fieldRef",
+                    "cannot determine the file's content. Set exactly one of fieldRef and resourceFieldRef"
+                ),
+            ]
+            : [];
+
+    private static IEnumerable<StructureError> ValidatePodField(YamlMapping reference) =>
+        [
+            .. ValidateText(reference, "apiVersion", version => version == "v1", "API version", "use v1"),
+            .. ValidateText(
+                reference,
+                "fieldPath",
+                PodField().IsMatch,
+                "field path",
+                "use metadata.name, metadata.namespace, metadata.uid, metadata.labels or metadata.annotations. "
+                + "To select one label or annotation, append ['KEY']"
+            ),
+        ];
+
+    private static List<StructureError> ValidateResourceField(YamlMapping reference)
+    {
+        List<StructureError> faults =
+        [
+            .. ValidateText(
+                reference,
+                "resource",
+                ResourceField().IsMatch,
+                "resource",
+                "use limits.NAME or requests.NAME, where NAME is cpu, memory, ephemeral-storage or hugepages-SIZE"
+            ),
+        ];
+        if (reference["containerName"].TextOf() is null or "")
+        {
+            faults.Add(StructureError.Missing(reference, "containerName", "specify the container whose resource value to expose"));
+        }
+
+        var isCpu = reference["resource"].TextOf() is "limits.cpu" or "requests.cpu";
+        var fix = isCpu ? "use 1 or 1m" : "use 1 or a single unit such as 1k, 1M, 1Ki or 1Mi";
+        faults.AddRange(ValidateText(reference, "divisor", divisor => IsDivisor(divisor, isCpu), "divisor", fix));
+        return faults;
+    }
+
+    private static bool IsDivisor(string text, bool isCpu)
+    {
+        // Skip invalid quantities, which SpecReader reports. Also skip zero, which Kubernetes treats as absent.
+        if (!Quantity.TryParse(text, out var divisor) || divisor.Approximate == 0)
+        {
+            return true;
+        }
+
+        IEnumerable<double> units = isCpu
+            ? [0.001, 1]
+            : Enumerable.Range(0, 7).SelectMany(power => (double[])[Math.Pow(1000, power), Math.Pow(1024, power)]);
+        return units.Any(unit => Math.Abs((divisor.Approximate / unit) - 1) < 1e-12);
+    }
+
+    [GeneratedRegex(@"\Ametadata\.(name|namespace|uid|(labels|annotations)(\['.+'\])?)\z")]
+    private static partial Regex PodField();
+
+    [GeneratedRegex(@"\A(limits|requests)\.(cpu|memory|ephemeral-storage|hugepages-.*)\z")]
+    private static partial Regex ResourceField();
+}

@@ -1,0 +1,60 @@
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs.Reading;
+
+/// <summary>Validates quantities in any field.</summary>
+internal static class QuantityValidator
+{
+    public const string Allowed = "specify a quantity such as 500m, 2, 512Mi or 1.5Gi";
+
+    private static readonly Quantity Kibibyte = Quantity.TryParse("1Ki", out var quantity) ? quantity : default;
+
+    /// <param name="ofBytes">True if the quantity is a number of bytes. A fraction of a byte is then reported as a typo.</param>
+    /// <returns>The validation error, or null if the quantity is valid.</returns>
+    public static (string Message, Rule Rule)? Find(string text, bool ofBytes, bool zeroAllowed, out Quantity quantity)
+    {
+        if (!Quantity.TryParse(text, out quantity))
+        {
+            return ($"invalid quantity {DisplayText.Quoted(text)}. {DisplayText.AsSentence(Allowed)}", DocumentRules.QuantityFormat);
+        }
+
+        if (quantity < default(Quantity) || (!zeroAllowed && !quantity.IsPositive))
+        {
+            return (
+                $"{text} is too small. The value must be " + $"{(zeroAllowed ? "zero or greater" : "greater than zero")}",
+                DocumentRules.QuantityRange
+            );
+        }
+
+        if (quantity.Units > long.MaxValue)
+        {
+            return ($"{text} is too large for Kubernetes. {DisplayText.AsSentence(Allowed)}", DocumentRules.QuantityRange);
+        }
+
+        if (ofBytes && text[^1] is 'm' or 'u' or 'n')
+        {
+            return (
+                $"{text} uses a suffix that means fractions of a byte. Did you mean {text[..^1]}{(text[^1] == 'm' ? "Mi" : "Ki")}?",
+                DocumentRules.QuantityUnit
+            );
+        }
+
+        if (ofBytes && quantity.IsPositive && quantity < Kibibyte)
+        {
+            var meant = char.IsAsciiDigit(text[^1]) ? $". Did you mean {text}Gi?" : $". {DisplayText.AsSentence(Allowed)}";
+            return ($"{text} is probably a typo, because it is less than 1024 bytes{meant}", DocumentRules.QuantityUnit);
+        }
+
+        return null;
+    }
+
+    /// <param name="resource">The name of the resource, such as <c>memory</c>.</param>
+    /// <returns>The validation error, or null if the request does not exceed the limit.</returns>
+    public static (string Message, Rule Rule)? ValidateRequest(string resource, Quantity request, Quantity limit) =>
+        request > limit
+            ? (
+                $"the {resource} request of {request} exceeds the limit of {limit}, " + "so Kubernetes would reject the pod",
+                DocumentRules.RequestAboveLimit
+            )
+            : null;
+}

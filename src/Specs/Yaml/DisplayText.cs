@@ -1,0 +1,58 @@
+using System.Globalization;
+using System.Text;
+
+namespace GitOpsOperator.Specs.Yaml;
+
+/// <summary>
+/// Escapes and shortens manifest text for single-line messages. Findings appear in terminals, commits and pull requests. Without escaping,
+/// a manifest could forge operator output with line breaks, escape sequences or bidirectional marks.
+/// </summary>
+public static class DisplayText
+{
+    public static string Quoted(string text) => $"\"{Shorten(text)}\"";
+
+    /// <summary>
+    /// Capitalizes a suggested fix so that it can follow a period. A leading identifier, such as <c>spec.size</c>, keeps its case.
+    /// </summary>
+    public static string AsSentence(string advice)
+    {
+        var firstWord = advice.Split(' ', 2)[0];
+        var isPlainWord = firstWord.Length > 0 && firstWord.All(char.IsAsciiLetterLower);
+        return isPlainWord ? $"{char.ToUpperInvariant(advice[0])}{advice[1..]}" : advice;
+    }
+
+    public static string Shorten(string text, int longest = 60)
+    {
+        var shown = new StringBuilder();
+        foreach (var rune in text.EnumerateRunes())
+        {
+            if (shown.Length >= longest)
+            {
+                return shown.Append('…').ToString();
+            }
+
+            if (IsVisible(rune))
+            {
+                shown.Append(rune);
+            }
+            else
+            {
+                shown.Append(CultureInfo.InvariantCulture, $"\\u{{{rune.Value:X4}}}");
+            }
+        }
+
+        return shown.ToString();
+    }
+
+    public static bool IsVisible(Rune rune) =>
+        Rune.GetUnicodeCategory(rune)
+            is not (
+                UnicodeCategory.Control
+                or UnicodeCategory.Format
+                or UnicodeCategory.LineSeparator
+                or UnicodeCategory.ParagraphSeparator
+                or UnicodeCategory.PrivateUse
+                or UnicodeCategory.Surrogate
+                or UnicodeCategory.OtherNotAssigned
+            );
+}

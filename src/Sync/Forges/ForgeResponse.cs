@@ -1,0 +1,44 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace GitOpsOperator.Sync.Forges;
+
+/// <summary>An unparsed HTTP response from a Git provider.</summary>
+/// <param name="Links">The <c>Link</c> header (RFC 8288), or an empty string if the header is absent.</param>
+internal sealed partial record ForgeResponse(HttpStatusCode Status, byte[] Body, string Links, Redaction Redaction)
+{
+    /// <summary>The provider's error message with secrets redacted, or an empty string if the body contains no message.</summary>
+    public string Said
+    {
+        get
+        {
+            try
+            {
+                using var document = JsonDocument.Parse(Body);
+                return
+                    document.RootElement.ValueKind == JsonValueKind.Object
+                    && (
+                        document.RootElement.TryGetProperty("message", out var said)
+                        || document.RootElement.TryGetProperty("error", out said)
+                    )
+                    ? Redaction.Apply(said.ValueKind == JsonValueKind.String ? said.GetString()! : said.GetRawText())
+                    : "";
+            }
+            catch (JsonException)
+            {
+                // The body is probably a proxy's error page, so report only the status code.
+                return "";
+            }
+        }
+    }
+
+    /// <summary>
+    /// The query string of the next page, or null on the last page. The host and path in the <c>Link</c> header are ignored, because a
+    /// server behind a proxy may not know its public address.
+    /// </summary>
+    public string? NextQuery => Next().Match(Links) is { Success: true } next ? next.Groups[1].Value : null;
+
+    [GeneratedRegex("""<[^>?]*\?([^>]*)>\s*;[^,]*\brel="?next\b""", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
+    private static partial Regex Next();
+}

@@ -1,0 +1,25 @@
+using LibGit2Sharp;
+
+namespace GitOpsOperator.Sync.Git;
+
+/// <summary>Reports that the local mirror is corrupt. The operator recovers by fetching the repository again.</summary>
+internal sealed class CorruptMirrorException(string message, Exception? inner = null, SyncErrorKind kind = SyncErrorKind.Local)
+    : IOException(message, inner)
+{
+    public SyncErrorKind Kind => kind;
+
+    /// <summary>Converts a libgit2 error to an exception that distinguishes a disk problem from a corrupt mirror.</summary>
+    public static IOException FromError(string directory, LibGit2SharpException e) =>
+        LibGit2.IsResourceError(e.Message)
+            ? new IOException(
+                $"Cannot use the folder {directory}: "
+                    + $"{(e.Message == "no error" ? "writing a file failed" : Redaction.Printable(e.Message).TrimEnd('.'))}. "
+                    + "Check that the disk is not full and that stateDirectory is writable.",
+                e
+            )
+            : new CorruptMirrorException(
+                $"The local Git mirror in {directory} is corrupt: {Redaction.Printable(e.Message).TrimEnd('.')}. "
+                    + "The operator rebuilds the mirror automatically.",
+                e
+            );
+}
