@@ -185,7 +185,7 @@ public sealed class FaultsToldTests
         await run.ApplyAsync(less.ToJsonString(), Token);
         await run.CommitAsync(3, Version, Token, Options);
 
-        await BlockedAsync(run, "write-forbidden", "no members yet, blocked", "is forbidden: User ", "Grant the missing permission");
+        await BlockedAsync(run, "write-forbidden", "no members yet, blocked", "is forbidden: User ", "grant the permission");
 
         Assert.DoesNotContain(run.Lines, line => line.Contains("   at ", StringComparison.Ordinal) || line.Contains(" fail: "));
         await run.ApplyAsync(role.ToJsonString(), Token);

@@ -91,7 +91,7 @@ public sealed class OutsideTests
     {
         await scene.FaultAsync("stop", "orders-1-0");
         var silent = await scene.Commands.RunAsync(account, ["plan", scene.Documents], Token);
-        Assert.Contains("orders-1 does not respond to requests forwarded", silent.Output, StringComparison.Ordinal);
+        Assert.Contains("orders-1 is not responding to requests forwarded", silent.Output, StringComparison.Ordinal);
 
         // Nobody is left to be asked, and this account may not forward ports.
         await scene.KubectlAsync("-n", OperatorAccess.Namespace, "delete", "deployment", "gitops-operator", "--wait");

@@ -81,7 +81,7 @@ public sealed class PullRequestTests
         replacing.Dispose();
         await starting.UntilHeldAsync(cancellationToken);
         forge.Before = _ => null;
-        await CommentAsync(forge, Grow, "riskier than the reviewed plan [worse-than-reviewed]", cancellationToken);
+        await CommentAsync(forge, Grow, "riskier since the review [worse-than-reviewed]", cancellationToken);
         var record = await run.KubectlAsync(
             ["get", "configmap", "orders-record", "-o", @"jsonpath={.data.record\.json}"],
             cancellationToken

@@ -34,7 +34,7 @@ public sealed class PrometheusAgentTakeoverTests
         var account = await run.Outside.PlanAccountAsync(Token, "rbac.yaml", "secrets.yaml");
         var plan = await run.Outside.RunOnRepositoryAsync(account, ["explain", "prometheusagent/edge"], Token);
         Assert.Contains(
-            $"take over the pods{(onEachNode ? "" : " and volumes")} of prom-agent-edge",
+            $"take over prom-agent-edge's pods{(onEachNode ? "" : " and volumes")} from",
             plan.Output,
             StringComparison.Ordinal
         );

@@ -67,7 +67,7 @@ public sealed class PrometheusAgentTests
             run.Heard,
             line =>
                 line.Contains(
-                    "waiting for the other replicas of prom-agent-edge to start serving before restarting prom-agent-edge-0",
+                    "waiting for the other replicas in prom-agent-edge to start serving before restarting prom-agent-edge-0",
                     StringComparison.Ordinal
                 )
         );

@@ -18,7 +18,7 @@ public sealed class PrometheusLocalTests
         await run.UntilStatusAsync(
             "ready",
             text =>
-                text.Contains("ready and assumed to run", StringComparison.Ordinal)
+                text.Contains("ready, presumably with", StringComparison.Ordinal)
                 || text.Contains("ready, and will load", StringComparison.Ordinal),
             cancellationToken
         );

@@ -32,7 +32,7 @@ public sealed class PrometheusTakeoverTests
         );
         Assert.Contains("kubectl -n default patch prometheus main", blocked, StringComparison.Ordinal);
         var plan = await run.ExplainAsync("prometheus/main", cancellationToken);
-        Assert.Contains("take over the pods and volumes of prometheus-main", plan, StringComparison.Ordinal);
+        Assert.Contains("take over prometheus-main's pods and volumes", plan, StringComparison.Ordinal);
         Assert.Contains("2 to restart", plan, StringComparison.Ordinal);
         Assert.Equal(pods, await PodsAsync(run, cancellationToken));
 

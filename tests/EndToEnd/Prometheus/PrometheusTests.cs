@@ -178,7 +178,7 @@ public sealed class PrometheusTests
             run.Heard,
             line =>
                 line.Contains(
-                    "waiting for the other replicas of prometheus-main to start serving before restarting prometheus-main-0",
+                    "waiting for the other replicas in prometheus-main to start serving before restarting prometheus-main-0",
                     StringComparison.Ordinal
                 )
         );

@@ -53,7 +53,7 @@ public sealed partial class DeletionTests
         Assert.Empty(account.History.Lost(account.Stored));
 
         // Killed when it is half done: what is left to do is read from what is there.
-        var half = run.UntilHeardAsync("delete the StatefulSet and boot ConfigMap of orders-1", cancellationToken);
+        var half = run.UntilHeardAsync("delete the StatefulSet and boot ConfigMap for orders-1", cancellationToken);
         await run.CommitAsync(
             3,
             version,

@@ -13,7 +13,7 @@ public sealed class ImportTests
     public async Task A_cluster_of_one_is_taken_over_and_no_acknowledged_write_is_lost()
     {
         await using var run = await BeginAsync(1);
-        Assert.Contains("remove shop-0, an original member", await PlanAsync(run), StringComparison.Ordinal);
+        Assert.Contains("remove shop-0, one of the imported", await PlanAsync(run), StringComparison.Ordinal);
 
         await run.ConvergedAsync(await run.CommitAsync(1, Version, Token, From), 1, Token);
 
@@ -27,7 +27,7 @@ public sealed class ImportTests
         var id = await ClusterIdAsync(run, "shop-0");
 
         var commit = await run.CommitAsync(3, Version, Token, From);
-        foreach (var step in (string[])["add member orders-1 as a learner", "promote orders-2 to voter", "remove shop-1"])
+        foreach (var step in (string[])["add member orders-1 as a learner", "promote orders-2 to", "remove shop-1"])
         {
             await run.UntilHeardAsync([step], Token);
             await run.KillOperatorAsync();
