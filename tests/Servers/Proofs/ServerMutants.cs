@@ -31,7 +31,10 @@ internal static class ServerMutants
 
     public static Decision<ServerStep> RestartsWithoutWaiting(ServerWish wish, ServersLive live) =>
         wish.Decide(live) is Decision<ServerStep>.Progress progress
-        && progress.Expected.Contains("before restarting", StringComparison.Ordinal)
+        && (
+            progress.Expected.Contains("before restarting", StringComparison.Ordinal)
+            || progress.Expected.Contains("before that replica is restarted", StringComparison.Ordinal)
+        )
             ? RestartOutdated(wish, live, _ => true) ?? progress
             : wish.Decide(live);
 

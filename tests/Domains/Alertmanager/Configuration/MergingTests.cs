@@ -286,7 +286,7 @@ public sealed class MergingTests
 
         string CannotRead(string secret) =>
             answer == HttpStatusCode.Forbidden
-                ? $"cannot read Secret {secret}: the operator needs the get permission"
+                ? $"cannot read Secret {secret}: the operator needs permission to get"
                 : $"Kubernetes refused to read Secret {secret}: {(int)answer}";
     }
 
@@ -324,8 +324,8 @@ public sealed class MergingTests
         Assert.Equal([true, false, false, true], rendered.Selection.Select(config => config.IsIn));
         Assert.Equal([secrets["a"], secrets["c"]], rendered.Files!.Others.Values);
         Assert.Contains(
-            "clusters/main.yaml:17: AlertmanagerConfig big/hooks is skipped: this resource would make the configuration and its files "
-                + "exceed the Secret size limit of 1000 KiB",
+            "clusters/main.yaml:17: AlertmanagerConfig big/hooks is skipped: adding this resource would push the configuration "
+                + "and its files over the Secret size limit of 1000 KiB",
             rendered.Notes
         );
     }

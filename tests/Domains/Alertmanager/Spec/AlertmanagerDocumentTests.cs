@@ -86,7 +86,7 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("additionalArgs: [{name: cluster.reconnect-timeout, value: 1m}]", "spec.additionalArgs[0].name", "already sets")]
     [InlineData("additionalArgs: [{name: cluster.label, value: a}]", "spec.additionalArgs[0].name", "spec.clusterLabel")]
     [InlineData("logLevel: debug\nadditionalArgs: [{name: log.level, value: warn}]", "spec.additionalArgs[0].name", "spec.logLevel")]
-    [InlineData("additionalArgs: [{name: version}]", "spec.additionalArgs[0].name", "print output and exit")]
+    [InlineData("additionalArgs: [{name: version}]", "spec.additionalArgs[0].name", "exit instead of starting")]
     [InlineData("enableFeatures: ['classic-mode,utf8-strict-mode']", "spec.enableFeatures", "both classic-mode and utf8-strict-mode")]
     [InlineData("web: {timeout: 9223372037}", "spec.web", "out of range")]
     [InlineData("web: {timeout: -9223372037}", "spec.web", "out of range")]

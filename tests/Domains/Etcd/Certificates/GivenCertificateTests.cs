@@ -48,7 +48,7 @@ public sealed class GivenCertificateTests
             ["the certificate in Secret given is not signed by any CA in ca.crt"] = (Member, Other.Certificate, Now),
             ["the certificate in Secret given has expired"] = (Member, Authority.Certificate, Now.AddDays(2)),
             ["the certificate in Secret given is not valid yet"] = (Member, Authority.Certificate, Now.AddDays(-1)),
-            ["the certificate in Secret given lacks the serverAuth extended key usage"] = (client, Authority.Certificate, Now),
+            ["the certificate in Secret given does not have the serverAuth extended key usage"] = (client, Authority.Certificate, Now),
             ["the CA certificate (ca.crt) in Secret given has a 1024-bit RSA key, but the minimum is 2048 bits"] = Weak(),
         };
         foreach (var (expected, (pair, trust, at)) in cases)

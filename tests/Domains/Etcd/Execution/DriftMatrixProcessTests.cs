@@ -220,7 +220,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         var seen = drift.Report;
         await drift.UntilAsync(() => !ReferenceEquals(drift.Report, seen), "another look", Token);
         Assert.Equal(entry.FirstSeen, Find(target, path)?.FirstSeen);
-        Assert.Contains("mode is report", Find(target, path)?.Action, StringComparison.Ordinal);
+        Assert.Contains("mode is set to report", Find(target, path)?.Action, StringComparison.Ordinal);
 
         await drift.SetModeAsync(DriftMode.Correct, Token);
         await drift.UntilAsync(

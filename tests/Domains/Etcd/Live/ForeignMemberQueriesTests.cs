@@ -47,7 +47,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
         var none = await QueryAsync(record, asked: null);
 
         Assert.Empty(_called);
-        Assert.All([other, none], import => Assert.Contains("does not request", import!.Fault, StringComparison.Ordinal));
+        Assert.All([other, none], import => Assert.Contains("no longer points to", import!.Fault, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -158,7 +158,7 @@ public sealed class AlarmTests
         var refusing = live with { Hashes = live.Hashes! with { Refusals = new Dictionary<int, string> { [2] = "permission denied" } } };
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), refusing));
-        Assert.Contains("hash of orders-2: permission denied", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Contains("orders-2's data hash: permission denied", blocked.By.Reason, StringComparison.Ordinal);
     }
 
     [Theory]

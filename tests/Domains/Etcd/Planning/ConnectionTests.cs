@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>A new member is announced, and each voter refuses it for want of a connection to another one.</summary>
 public sealed class ConnectionTests
 {
-    private const string Waiting = "waiting for the voting members to reconnect so that etcd accepts a new member";
+    private const string Waiting = "waiting for the voting members to reconnect so that a new member can be added";
     private const string Blocked = "blocked [voters-disconnected]: cannot add a member";
     private const string Ring =
         "orders-0 has no connection to orders-1, orders-1 has no connection to orders-2, orders-2 has no connection to orders-0";
@@ -21,7 +21,7 @@ public sealed class ConnectionTests
             { 3, 1, false, true, "step: update the operator's record: orders-2 will be restarted to restore peer connections" },
             { 3, 2, false, true, "step: update the operator's record: orders-1 will be restarted to restore peer connections" },
             { 3, 3, false, false, $"{Blocked}: {Ring}. The problem persists after 3 member restarts" },
-            { 3, 0, true, true, $"{Blocked}: {Ring}. The operator will not restart a member, because the cluster uses ephemeral" },
+            { 3, 0, true, true, $"{Blocked}: {Ring}. The operator will not restart a member, because storage is ephemeral" },
             { 2, 0, false, false, $"{Waiting}: orders-0 has no connection to orders-1" },
             { 2, 0, false, true, $"{Blocked}: orders-0 has no connection to orders-1" },
         };

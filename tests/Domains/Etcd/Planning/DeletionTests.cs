@@ -32,15 +32,15 @@ public sealed class DeletionTests
 
         Assert.Equal(
             [
-                "update the operator's record: the tombstone annotation in etcd/orders.yaml requests the deletion of this cluster "
-                    + "and its volumes",
+                "update the operator's record: the tombstone annotation in etcd/orders.yaml marks this cluster "
+                    + "and its volumes for deletion",
                 "delete Service orders-client and the PodDisruptionBudget to stop client traffic",
-                "delete the StatefulSet and boot ConfigMap of orders-2",
-                "delete the PVC of orders-2",
-                "delete the StatefulSet and boot ConfigMap of orders-1",
-                "delete the PVC of orders-1",
-                "delete the StatefulSet and boot ConfigMap of orders-0",
-                "delete the PVC of orders-0",
+                "delete the StatefulSet and boot ConfigMap for orders-2",
+                "delete orders-2's PVC",
+                "delete the StatefulSet and boot ConfigMap for orders-1",
+                "delete orders-1's PVC",
+                "delete the StatefulSet and boot ConfigMap for orders-0",
+                "delete orders-0's PVC",
                 "delete Service orders-peers",
             ],
             steps.Select(step => step.Describe(end).Sentence)

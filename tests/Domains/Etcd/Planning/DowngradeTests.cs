@@ -36,7 +36,7 @@ public sealed class DowngradeTests
 
         var enabled = Scene.Until(Older, Scene.Running(3, version: "3.6.12"), live => TargetOf(live) is not null);
         Assert.Equal(
-            "etcd to migrate the data of orders-0, orders-1, orders-2 to version 3.5",
+            "etcd to migrate the data on orders-0, orders-1, orders-2 to version 3.5",
             Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Older, enabled)).Expected
         );
     }

@@ -92,7 +92,7 @@ public sealed class EtcdPlannerTests
             3,
             Scene.Until(Scene.Desired(5), Scene.Nothing, l => l.Record is not null),
             "accept-before-founding",
-            "WriteRecord: c0ffee03 is accepted"
+            "WriteRecord: c0ffee03 will be used to bootstrap"
         ),
         ["the seed alone has answered"] = new(
             3,
@@ -501,13 +501,13 @@ public sealed class EtcdPlannerTests
             5,
             Scene.Running(3),
             "accept-desired",
-            "WriteRecord: c0ffee05 is accepted: size 3 -> 5"
+            "WriteRecord: c0ffee05 was accepted: size 3 -> 5"
         ),
         ["a commit that shrinks in the middle of an addition"] = new(
             1,
             Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Record!.Intent is EtcdIntent.Add),
             "accept-desired",
-            "WriteRecord: c0ffee01 is accepted: size 4 -> 1"
+            "WriteRecord: c0ffee01 was accepted: size 4 -> 1"
         ),
         ["a commit with another version in the middle of an addition"] = new(
             4,
@@ -594,7 +594,7 @@ public sealed class EtcdPlannerTests
             3,
             Scene.Running(3),
             "accept-desired",
-            "WriteRecord: c0ffee03 is accepted: version 3.5.16 -> 3.5.30",
+            "WriteRecord: c0ffee03 was accepted: version 3.5.16 -> 3.5.30",
             "3.5.30"
         ),
         ["another version, and a wiped member"] = new(
@@ -610,7 +610,7 @@ public sealed class EtcdPlannerTests
             3,
             Due(Upgrading(Scene.Running(3)), SnapshotState.Verified),
             "roll",
-            "WriteRecord: 3.5.30 is saved as snapshot-1.db on PVC orders-snapshots",
+            "WriteRecord: 3.5.30 was saved as snapshot-1.db on PVC orders-snapshots",
             "3.5.30"
         ),
         ["another version accepted, a snapshot failed"] = new(
@@ -687,7 +687,7 @@ public sealed class EtcdPlannerTests
             3,
             FailedUpdate(),
             "accept-desired",
-            "WriteRecord: c0ffee03 is accepted: version 3.5.30 -> 3.5.16"
+            "WriteRecord: c0ffee03 was accepted: version 3.5.30 -> 3.5.16"
         ),
         ["a member came back with what git no longer reckoned with"] = new(
             3,
@@ -816,7 +816,7 @@ public sealed class EtcdPlannerTests
         var learner = Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Members.Any(m => m.Entry is { IsLearner: true }));
 
         AssertAnswer(
-            "WriteRecord: addition of orders-3, which etcd lists as a learner",
+            "WriteRecord: etcd lists orders-3 as a learner, so the operator will finish adding this member",
             Scene.Next(Scene.Desired(4), Recorded(learner, r => r with { Intent = null }))
         );
     }
@@ -837,7 +837,7 @@ public sealed class EtcdPlannerTests
 
         Assert.Equal(
             [
-                "WriteRecord: the manifest from commit c0ffee02 is accepted: size 3 -> 2",
+                "WriteRecord: the manifest from commit c0ffee02 was accepted: size 3 -> 2",
                 "WriteRecord: orders-2 will be removed",
                 "RemoveFromClientService 2",
                 "MoveLeader 2",

@@ -91,11 +91,11 @@ public sealed class ImportTests
         Assert.Equal(
             [
                 "add member orders-0 as a learner",
-                "promote orders-0 to voter",
+                "promote orders-0 to a voting member",
                 "add member orders-1 as a learner",
-                "promote orders-1 to voter",
+                "promote orders-1 to a voting member",
                 "add member orders-2 as a learner",
-                "promote orders-2 to voter",
+                "promote orders-2 to a voting member",
                 "remove shop-1",
                 "remove shop-2",
                 "move leadership from shop-0 to orders-0",

@@ -73,7 +73,7 @@ public sealed class ReviewedChangeTests
         var (decision, rule) = EtcdPlanner.Decide(desired with { Reviewed = null }, live with { Record = write.Record }, Scene.Hashes);
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(decision);
         Assert.Equal((ReconcileBlockers.WorseThanReviewed.Id, ReconcileBlockers.WorseThanReviewed.Id), (rule, blocked.By.Rule));
-        Assert.Contains("3 to restart instead of 0", blocked.By.Reason, StringComparison.Ordinal);
+        Assert.Contains("3 restarts instead of 0", blocked.By.Reason, StringComparison.Ordinal);
         Assert.Contains(Where, blocked.By.Reason, StringComparison.Ordinal);
         Assert.Equal(
             ReconcileBlockers.WorseThanReviewed.Id,

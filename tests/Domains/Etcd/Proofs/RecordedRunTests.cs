@@ -158,8 +158,8 @@ public sealed class RecordedRunTests
         var surplus = passes.ToList();
         surplus.Insert(before, Decided(passes[^1].Facts.Desired, gone));
 
-        Assert.Contains("promote orders-1 to voter", Assert.Single(EtcdPlans.Judge(without).Broken), StringComparison.Ordinal);
-        Assert.Contains("Kubernetes objects of orders-1", Assert.Single(EtcdPlans.Judge(surplus).Broken), StringComparison.Ordinal);
+        Assert.Contains("promote orders-1", Assert.Single(EtcdPlans.Judge(without).Broken), StringComparison.Ordinal);
+        Assert.Contains("Kubernetes objects for orders-1", Assert.Single(EtcdPlans.Judge(surplus).Broken), StringComparison.Ordinal);
     }
 
     [Fact]

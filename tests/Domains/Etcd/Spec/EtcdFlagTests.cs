@@ -136,6 +136,6 @@ public sealed partial class EtcdFlagTests
                 .Select(finding => finding.Message),
         ];
 
-    [GeneratedRegex(@"(?:is named |Did you mean |\. Use |\. Add )(?<flags>[a-z0-9-]+(?:: [^ ,]+)?)")]
+    [GeneratedRegex(@"(?:Did you mean |\. Use |\. Add )(?<flags>[a-z0-9-]+(?:: [^ ,]+)?)")]
     private static partial Regex Advice();
 }

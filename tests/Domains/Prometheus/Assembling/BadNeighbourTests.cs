@@ -250,8 +250,8 @@ public sealed class BadNeighbourTests
         Assert.Equal([false, true, true, true], rendered.Selection.Select(item => item.IsIn));
         Assert.Equal(2, rendered.Files!.Shards[0].Assets.Count);
         Assert.Contains(
-            "clusters/objects.yaml:1: ServiceMonitor monitoring/big is skipped: this resource would make the configuration and its "
-                + "certificates exceed the Secret size limit of 1000 KiB",
+            "clusters/objects.yaml:1: ServiceMonitor monitoring/big is skipped: adding this resource would push the configuration "
+                + "and its certificates over the Secret size limit of 1000 KiB",
             rendered.Notes
         );
 

@@ -231,8 +231,8 @@ public sealed class PrometheusAssemblyTests
 
         Assert.Contains("job_name: serviceMonitor/monitoring/open/0", rendered.Files!.Shards[0].Text, StringComparison.Ordinal);
         Assert.Equal(
-            "cannot read Secret monitoring/client: the operator needs the get permission for secrets in namespace monitoring, "
-                + "which ClusterRole gitops-operator-prometheus grants",
+            "cannot read Secret monitoring/client: the operator needs permission to get secrets in namespace monitoring. "
+                + "ClusterRole gitops-operator-prometheus grants this permission",
             Assert.Single(rendered.Selection, item => !item.IsIn).Reason
         );
     }

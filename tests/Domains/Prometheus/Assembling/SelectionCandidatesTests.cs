@@ -54,7 +54,7 @@ public sealed class SelectionCandidatesTests
                 "+ ServiceMonitor apps/chart (in the cluster): selected: serviceMonitorSelector is empty, so it selects all resources",
                 "+ ServiceMonitor monitoring/both (clusters/monitors.yaml:1): selected: serviceMonitorSelector is empty, "
                     + "so it selects all resources",
-                "- ServiceMonitor other/elsewhere (in the cluster): not selected: the labels of namespace other do not match "
+                "- ServiceMonitor other/elsewhere (in the cluster): not selected: the labels on namespace other do not match "
                     + "serviceMonitorNamespaceSelector (team=shop)",
             ],
             PrometheusExplanation.Lines(rendered).Where(line => line[0] != '!')
@@ -62,7 +62,7 @@ public sealed class SelectionCandidatesTests
 
         // Of what was not selected nothing is told; what cannot be read might have been.
         Assert.Contains(
-            "in the cluster: ServiceMonitors: spec.soon: unknown field",
+            "in-cluster resource ServiceMonitors: spec.soon: unknown field",
             rendered.Notes.Single(note => note.Contains("soon", StringComparison.Ordinal)),
             StringComparison.Ordinal
         );
@@ -80,7 +80,7 @@ public sealed class SelectionCandidatesTests
         var rendered = await RenderAsync(Cluster(watches: true), policy: new() { Namespaces = ["monitoring"] });
 
         Assert.Equal(["ServiceMonitor monitoring/both"], rendered.Selection.Select(item => item.Name));
-        Assert.DoesNotContain(rendered.Notes, note => note.Contains("in the cluster", StringComparison.Ordinal));
+        Assert.DoesNotContain(rendered.Notes, note => note.Contains("in-cluster", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -20,10 +20,10 @@ public sealed partial class PrometheusApprovalTests
     [InlineData("", "retention: 14d23h59m", "to 14d23h59m deletes")]
     [InlineData("", "retentionSize: 1GB", "from 15d to 15d or 1GB deletes")]
     [InlineData("retentionSize: 2GiB", "retentionSize: 2047MB", "to 15d or 2047MB deletes")]
-    [InlineData(Deleting, Deleting + "\nreplicas: 1", "data of prometheus-main-1, because persistentVolumeClaimRetentionPolicy")]
-    [InlineData(NoVolumes, NoVolumes + "\nreplicas: 1", "data of prometheus-main-1, because the replicas have no persistent volumes")]
-    [InlineData(NoVolumes, "", "moving to persistent volumes deletes the data of prometheus-main-0, prometheus-main-1")]
-    [InlineData("", "version: v2.53.3", "2.53.3 may fail to start if it cannot read the data written by version 3.5.3")]
+    [InlineData(Deleting, Deleting + "\nreplicas: 1", "data on prometheus-main-1, because persistentVolumeClaimRetentionPolicy")]
+    [InlineData(NoVolumes, NoVolumes + "\nreplicas: 1", "data on prometheus-main-1, because the replicas have no persistent volumes")]
+    [InlineData(NoVolumes, "", "moving to persistent volumes deletes the data on prometheus-main-0, prometheus-main-1")]
+    [InlineData("", "version: v2.53.3", "2.53.3 may be unable to read the data written by version 3.5.3")]
     public async Task Nothing_is_changed_until_it_is_approved_and_then_all_of_it_is(string before, string after, string loss)
     {
         var live = await (await RunningAsync(Desired(before))).SeenByAsync(Desired(after));
@@ -62,10 +62,10 @@ public sealed partial class PrometheusApprovalTests
     }
 
     [Theory]
-    [InlineData("retention: 5d", 12, 3600, "prometheus-main-0 stores 12 d of data in 3.5 GiB and would lose 7 d, or about 2.1 GiB")]
-    [InlineData("retention: 5d", 4, 3600, "prometheus-main-0 stores 4 d of data in 3.5 GiB and would not lose any data")]
-    [InlineData("retentionSize: 1GB", 12, 3600, "prometheus-main-0 stores 12 d of data in 3.5 GiB and would lose about 2.5 GiB")]
-    [InlineData("retentionSize: 1GB", 12, 20, "prometheus-main-0 stores 12 d of data in 20 MiB and would not lose any data")]
+    [InlineData("retention: 5d", 12, 3600, "prometheus-main-0 stores 12 d of data (3.5 GiB) and would lose 7 d, or about 2.1 GiB")]
+    [InlineData("retention: 5d", 4, 3600, "prometheus-main-0 stores 4 d of data (3.5 GiB) and would not lose any data")]
+    [InlineData("retentionSize: 1GB", 12, 3600, "prometheus-main-0 stores 12 d of data (3.5 GiB) and would lose about 2.5 GiB")]
+    [InlineData("retentionSize: 1GB", 12, 20, "prometheus-main-0 stores 12 d of data (20 MiB) and would not lose any data")]
     public async Task What_goes_is_told_in_days_and_bytes_of_each_replica(string after, int days, long mebibytes, string told)
     {
         var live = await (await RunningAsync(Desired(""))).SeenByAsync(Desired(after));
@@ -209,7 +209,7 @@ public sealed partial class PrometheusApprovalTests
     /// <summary>The volumes are still there, and nobody is left who could be asked what they hold.</summary>
     [Theory]
     [InlineData("retention: 5d", "from 15d to 5d deletes")]
-    [InlineData("version: v2.53.3", "2.53.3 may fail to start if it cannot read the data written by version 3.5.3")]
+    [InlineData("version: v2.53.3", "2.53.3 may be unable to read the data written by version 3.5.3")]
     [InlineData("retention: 30d", null)]
     public async Task What_was_kept_is_known_also_where_the_StatefulSet_and_all_pods_are_gone(string after, string? loss)
     {

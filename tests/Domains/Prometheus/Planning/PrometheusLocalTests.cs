@@ -28,7 +28,7 @@ public sealed class PrometheusLocalTests
         var report = PrometheusReport.Create(after, end, PrometheusPlanner.Next(after, end), null);
         var confirmed = Assert.Single(report.Conditions, condition => condition.Type == "Confirmed");
         Assert.Equal((null, "NotConfirmable"), (confirmed.Status, confirmed.Reason));
-        Assert.All(report.Members, member => Assert.Contains("cannot be verified", member.Detail, StringComparison.Ordinal));
+        Assert.All(report.Members, member => Assert.Contains("unverified", member.Detail, StringComparison.Ordinal));
     }
 
     [Theory]

@@ -41,7 +41,7 @@ public sealed class PrometheusReviewedTests
         {
             var blocked = Assert.IsType<Decision<ServerStep>.Blocked>(PrometheusPlanner.Next(who, live));
             Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, blocked.By.Rule);
-            Assert.Contains("2 to restart instead of 1", blocked.By.Reason, StringComparison.Ordinal);
+            Assert.Contains("2 restarts instead of 1", blocked.By.Reason, StringComparison.Ordinal);
             Assert.Contains(Where, blocked.By.Reason, StringComparison.Ordinal);
         }
 

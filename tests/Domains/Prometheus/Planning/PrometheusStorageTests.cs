@@ -100,7 +100,7 @@ public sealed class PrometheusStorageTests
         };
 
         Assert.Equal(
-            "cannot expand the volume of prometheus-main-0 from 1Gi to 2Gi: no space",
+            "cannot expand prometheus-main-0's volume from 1Gi to 2Gi: no space",
             PrometheusPlanner.Next(Desired(Larger), end).Blocker?.Reason
         );
 

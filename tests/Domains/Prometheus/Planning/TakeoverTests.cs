@@ -65,7 +65,7 @@ public sealed class TakeoverTests
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(agents, end));
         var take = Assert.Single(steps.OfType<ServerStep.TakeOver>());
         Assert.Equal(agents.OnEachNode, take.OnEachNode);
-        Assert.Contains($"take over the {taken} of prom-agent-edge", take.Describe(live).Sentence, StringComparison.Ordinal);
+        Assert.Contains($"take over prom-agent-edge's {taken} from", take.Describe(live).Sentence, StringComparison.Ordinal);
         Assert.Equal(live.Shards[0].Replicas.Length, steps.OfType<PrometheusStep.RestartReplica>().Count());
     }
 

@@ -17,7 +17,7 @@ public sealed class ThanosAdviceTests
         var after = Desired(Uploading);
         var live = await RunningAsync(before);
 
-        Assert.Contains(Warnings(after, live), line => line.Contains("disable local compaction", StringComparison.Ordinal));
+        Assert.Contains(Warnings(after, live), line => line.Contains("disables local compaction", StringComparison.Ordinal));
         var (_, steps) = Walk(after, await live.SeenByAsync(after));
         Assert.Equal(2, steps.OfType<PrometheusStep.RestartReplica>().Count());
     }
@@ -35,7 +35,7 @@ public sealed class ThanosAdviceTests
 
     [Theory]
     [InlineData("retention: 5h", "at least 6h")]
-    [InlineData("replicaExternalLabelName: \"\"", "Remove spec.replicaExternalLabelName")]
+    [InlineData("replicaExternalLabelName: \"\"", "remove spec.replicaExternalLabelName")]
     public async Task Settings_that_lose_or_damage_what_is_uploaded_are_told(string spec, string words)
     {
         var live = Uploads(await RunningAsync(Desired()));

@@ -59,7 +59,7 @@ public sealed class WebConfigurationTests
     public void Who_asks_for_nothing_has_no_such_file(string spec) => Assert.Null(PrometheusServer.Web(Desired(spec).Spec));
 
     [Theory]
-    [InlineData("keySecret: {name: a, key: k}", "spec.web.tlsConfig.keySecret", "has no certificate")]
+    [InlineData("keySecret: {name: a, key: k}", "spec.web.tlsConfig.keySecret", "without a certificate")]
     [InlineData("minVersion: TLS12", "spec.web.tlsConfig.cert", "cert or certFile")]
     [InlineData("certFile: /a", "spec.web.tlsConfig.keyFile", "missing private key")]
     [InlineData("certFile: /a, keyFile: /b, keySecret: {name: a, key: k}", "spec.web.tlsConfig.keyFile", "combined with keySecret")]

@@ -23,7 +23,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("{name: storage.tsdb.retention, value: 1d}", "version: v3.5.3", "removed after 2.55")]
     [InlineData("{name: web.enable-admin-apis}", "version: v3.5.3", "mean web.enable-admin-api?")]
     [InlineData("{name: web.enable-admin-api, value: 'true'}", "version: v3.5.3", "does not accept a value")]
-    [InlineData("{name: web.page-title}", "version: v3.5.3", "requires a value")]
+    [InlineData("{name: web.page-title}", "version: v3.5.3", "has no value")]
     [InlineData("{name: storage.agent.path, value: /data}", "version: v3.5.3", "only in agent mode")]
     [InlineData("{name: --web.cors.origin, value: a}", "", "start with a dash")]
     public void What_Prometheus_does_not_start_with_is_refused_where_it_stands(string argument, string field, string why)

@@ -154,9 +154,10 @@ public sealed class MonitoringDocumentTests
         );
         Assert.Equal(
             [
-                "input.yaml:5:3: warning: spec.allowOverlappingBlocks: this field is defined by prometheus-operator but has no effect "
-                    + "here. Remove it if possible [unsupported-field]",
-                "input.yaml:6:12: warning: spec.thanos.tag: is ignored, so the pods may run a different image than you intended. "
+                "input.yaml:5:3: warning: spec.allowOverlappingBlocks: this operator ignores this prometheus-operator field. "
+                    + "Remove the field if possible [unsupported-field]",
+                "input.yaml:6:12: warning: spec.thanos.tag: this field is ignored, so the pods may run a different image "
+                    + "than you intended. "
                     + "Set the full image reference in spec.thanos.image, such as registry.example.com/name:v1.2.3 [unsupported-field]",
             ],
             state.Findings.Select(finding => finding.ToString())
