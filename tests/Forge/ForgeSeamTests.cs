@@ -73,7 +73,7 @@ public sealed partial class ForgeSeamTests : IDisposable
             StringComparison.Ordinal
         );
         (pulls.Repository, pulls.Api, pulls.App) = ("group/clusters", "https://forge.example/api/v4/", new() { Id = "1" });
-        Assert.StartsWith("at.app.id: apps are not supported for nesting", Assert.Single(Errors()), StringComparison.Ordinal);
+        Assert.StartsWith("at.app.id: app authentication is not supported for nesting", Assert.Single(Errors()), StringComparison.Ordinal);
 
         IEnumerable<string> Errors() => PullRequestValidation.Errors(repository, pulls, "at", kinds);
     }

@@ -113,9 +113,9 @@ public sealed class GitAsAppTests : IAsyncLifetime
 
     [Theory]
     [Tier(Tier.Long)]
-    [InlineData("url: 'git@github.com:acme/clusters.git', sshKeyFile: /dev/null, knownHostsFile: /dev/null", "only over HTTPS")]
-    [InlineData("url: 'http://git.example/acme/clusters.git'", "only over HTTPS")]
-    [InlineData("url: 'https://github.com/acme/clusters.git', tokenFile: /dev/null", "the repository's tokenFile")]
+    [InlineData("url: 'git@github.com:acme/clusters.git', sshKeyFile: /dev/null, knownHostsFile: /dev/null", "over HTTPS")]
+    [InlineData("url: 'http://git.example/acme/clusters.git'", "over HTTPS")]
+    [InlineData("url: 'https://github.com/acme/clusters.git', tokenFile: /dev/null", "tokenFile: missing token file")]
     public void What_the_token_cannot_serve_is_refused(string remote, string reason)
     {
         var errors = Assert.Throws<ConfigurationException>(() => Read(remote, "https://api.github.com/", useForGit: true)).Errors;

@@ -17,7 +17,7 @@ public sealed partial class HeldBranchTests
         await repository.FollowAsync();
 
         Assert.StartsWith(
-            "Needs approval: 3 clusters are changed",
+            "Needs approval: 3 clusters would change",
             await ReviewAsync(repository, 1, Cluster("c", 5)),
             StringComparison.Ordinal
         );

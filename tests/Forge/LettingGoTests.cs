@@ -32,7 +32,7 @@ public sealed class LettingGoTests
         await repository.PassAsync();
 
         Assert.Contains(
-            "etcd/renamed is created as a new, empty cluster. etcd/orders keeps running with its data",
+            "etcd/renamed will be a new, empty cluster. etcd/orders keeps running with its data",
             repository.Comment(7),
             StringComparison.Ordinal
         );
@@ -54,8 +54,8 @@ public sealed class LettingGoTests
 
         Assert.Equal(
             [
-                ("pending", $"Needs approval: 3 clusters are changed {Excess}"),
-                ("pending", $"Needs approval: 3 clusters are removed from Git {Excess}"),
+                ("pending", $"Needs approval: 3 clusters would change {Excess}"),
+                ("pending", $"Needs approval: 3 clusters were removed from Git {Excess}"),
             ],
             repository.Forge.Statuses.Select(status => (status.State, status.Description))
         );

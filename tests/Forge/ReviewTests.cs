@@ -85,7 +85,7 @@ public sealed partial class ReviewTests
         var status = Assert.Single(repository.Forge.Statuses);
         Assert.Equal("success", status.State);
         Assert.StartsWith(
-            "Cannot be undone: restart orders-0 with 3.5.30, which irreversibly raises the cluster version",
+            "Cannot be undone: restart orders-0 with 3.5.30, which permanently raises the cluster version",
             status.Description,
             StringComparison.Ordinal
         );

@@ -31,7 +31,7 @@ public sealed class RefusedWriteTests
         "admission policy or webhook"
     )]
     [InlineData(403, "admission webhook \\\"own\\\" denied the request: no team", "admission policy or webhook")]
-    [InlineData(403, "pods is forbidden: User \\\"a\\\" cannot create resource \\\"pods\\\"", "missing permission")]
+    [InlineData(403, "pods is forbidden: User \\\"a\\\" cannot create resource \\\"pods\\\"", "grant the permission")]
     [InlineData(403, "User \\\"a\\\" cannot impersonate resource \\\"serviceaccounts\\\"", "gitops-operator check --config")]
     [InlineData(422, "Pod \\\"a\\\" is invalid: spec.containers: Required value", "rejected field")]
     [InlineData(

@@ -110,7 +110,7 @@ public sealed class SshTests : IDisposable
         );
         var notFound = Error(await missing.PollAsync(Token));
         Assert.Equal(SyncErrorKind.NotFound, notFound.Kind);
-        Assert.Contains("start with ~/", notFound.Message, StringComparison.Ordinal);
+        Assert.Contains("with ~/", notFound.Message, StringComparison.Ordinal);
 
         var options = Options(server);
         await server.DisposeAsync();

@@ -26,9 +26,9 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
         Assert.Equal(0, code);
         Assert.Matches(@"(?m)^ok +api-server: https?://\S+ runs Kubernetes v1\.", text);
-        Assert.Matches(@"(?m)^ok +rights: the current user has all \d+ permissions in deploy/rbac.yaml$", text);
+        Assert.Matches(@"(?m)^ok +rights: the current user has all \d+ permissions listed in deploy/rbac.yaml$", text);
         Assert.Matches($@"(?m)^warning +namespace {Namespace}: .+ does not exist\. .+ kubectl apply -k deploy$", text);
-        Assert.Matches(@"(?m)^warning +definitions: .+\. Apply deploy/definitions.yaml$", text);
+        Assert.Matches(@"(?m)^warning +definitions: .+ apply deploy/definitions.yaml$", text);
         Assert.Matches($@"(?m)^ok +repository platform: {world.RepositoryUrl} refs/heads/main is at {world.Head}$", text);
         Assert.Matches(@"(?m)^warning +operator: .+ has never run .+ kubectl apply -k deploy$", text);
     }

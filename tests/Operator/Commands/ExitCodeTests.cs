@@ -139,7 +139,7 @@ public sealed partial class ExitCodeTests : IDisposable
     [GeneratedRegex(@"case \$(code|\{\{ steps).*?esac", RegexOptions.Singleline)]
     private static partial Regex Verdict();
 
-    [GeneratedRegex(@"Exit code: ((?<code>\d) [^,.]+[,.] ?)+")]
+    [GeneratedRegex(@"Exit codes:( (?<code>\d):( [^\s:]+(?!\S))+)+")]
     private static partial Regex Said();
 
     [GeneratedRegex(@"^\| (?<code>\d) \| [^|]+ \| (?<commands>[^|]+) \|$", RegexOptions.Multiline)]

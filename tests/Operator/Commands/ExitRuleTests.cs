@@ -65,7 +65,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("two entries", "status OPERATOR", 0, "etcd/one"),
         ("two entries", "reconcile OPERATOR", 0, "repository second: at "),
         ("two entries", "plan OPERATOR", 1, "repository second: at "),
-        ("two entries", "plan FOLDER OPERATOR", 1, "reads only first/ and second/"),
+        ("two entries", "plan FOLDER OPERATOR", 1, "only first/ and second/ is read"),
         ("two entries", "plan FOLDER/first OPERATOR", 1, "etcd/one"),
         ("two entries", "validate FOLDER/orders.yaml --config CONFIG", 2, "outside the folders"),
         ("two entries", "plan --revision refs/heads/main --config CONFIG --documents-only", 2, "with --repository"),

@@ -95,7 +95,7 @@ public sealed class OperatorAnswersTests
         await ExpectAsync(
             ExitCode.Progressing,
             ExitCode.Progressing,
-            $"repository teams: commit {Commit} has not reached 2 of the clusters yet: wave 1 of 2 (canary): 0 of 3 clusters done"
+            $"repository teams: 2 clusters have not received commit {Commit} yet: wave 1 of 2 (canary): 0 of 3 clusters done"
         );
     }
 

@@ -104,7 +104,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         Assert.Matches(@"^etcd/orders: pods created before \S+Z will be restarted", text);
         var map = await client.CoreV1.ReadNamespacedConfigMapAsync("gitops-operator-default", "default", cancellationToken: Token);
         Assert.StartsWith("etcd/orders=", map.Metadata.Annotations["gitops-operator.dev/restart"], StringComparison.Ordinal);
-        Assert.Matches("^.+ has no cluster etcd/gone\\. ", (await RunAsync(world, host, "restart", "etcd/gone")).Text);
+        Assert.Matches("^.+ does not manage etcd/gone\\. ", (await RunAsync(world, host, "restart", "etcd/gone")).Text);
     }
 
     /// <summary>The request would be carried out on the day on which somebody lets the operator change the cluster again.</summary>
@@ -211,7 +211,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 
         Assert.Equal((2, "etcd/shop/orders has no pods. etcd/shop has no pods\n"), await RunAsync(world, host, "logs", "etcd/shop/orders"));
         Assert.Matches(
-            new Regex(@"^Cannot find a pod for operator default/default \(.+\) in namespace default\. .+ where it runs\n$"),
+            new Regex(@"^Cannot find a pod for operator default/default \(.+\) in namespace default\. .+ on its host\n$"),
             (await RunAsync(world, host, "logs", "--operator", "default/default")).Text
         );
     }

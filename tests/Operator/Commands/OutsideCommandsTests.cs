@@ -39,7 +39,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         (code, text) = await RunAsync(world, "plan", folder, "--config", config);
         Assert.Equal(3, code);
         Assert.Contains(
-            $"{config} differs from the settings of the operator default/default in etcd.tls. The values in the file take precedence",
+            $"{config} and operator default/default have different values for etcd.tls. The values in the file take precedence",
             text,
             StringComparison.Ordinal
         );
@@ -66,7 +66,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         Assert.StartsWith("etcd/orders: Progressing", (await RunAsync(world, "explain", "etcd/orders")).Text, StringComparison.Ordinal);
         Assert.Contains("clusters: etcd/orders", (await RunAsync(world, "explain", "etcd/other")).Text, StringComparison.Ordinal);
         Assert.Contains("\"cluster\": {", (await RunAsync(world, "plan", "-o", "json")).Text, StringComparison.Ordinal);
-        Assert.StartsWith("# Drift of", (await RunAsync(world, "diff", "-o", "markdown")).Text, StringComparison.Ordinal);
+        Assert.StartsWith("# Drift in", (await RunAsync(world, "diff", "-o", "markdown")).Text, StringComparison.Ordinal);
     }
 
     [Fact]

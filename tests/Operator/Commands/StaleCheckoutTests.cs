@@ -33,7 +33,7 @@ public sealed class StaleCheckoutTests
             checkout.Reset(ResetMode.Hard, first);
         }
 
-        var warning = $"this checkout is behind commit {followed[..8]}, which the operator follows";
+        var warning = $"this checkout is behind the operator's current commit ({followed[..8]}";
         var stale = await PlanAsync("text");
         Assert.Equal(current.Code, stale.Code);
         Assert.StartsWith($"Warning: {warning}", stale.Text, StringComparison.Ordinal);

@@ -13,7 +13,7 @@ public sealed class ValidateRepositoryTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [InlineData("https://git.example.com/other.git", "", 0, "settings of repository b. This repository is a guess")]
+    [InlineData("https://git.example.com/other.git", "", 0, "settings of repository b. The repository was inferred")]
     [InlineData("https://git.example.com/other.git", "--repository a", 4, "settings of repository a\n")]
     [InlineData(UrlOfA, "", 4, "settings of repository a\n")]
     [InlineData(UrlOfA, "--repository b", 0, "settings of repository b\n")]
@@ -58,16 +58,16 @@ public sealed class ValidateRepositoryTests : IDisposable
     }
 
     [Theory]
-    [InlineData("ServiceMonitor", "{selector: {}, endpoints: [{port: web}], namespaceSelector: {matchNames: [NAME]}}", "scraping targets")]
+    [InlineData("ServiceMonitor", "{selector: {}, endpoints: [{port: web}], namespaceSelector: {matchNames: [NAME]}}", "still scrape")]
     [InlineData(
         "Prometheus",
         "{podMonitorNamespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: [team-a, NAME]}]}}",
-        "No resources are selected"
+        "are ignored"
     )]
     [InlineData(
         "Alertmanager",
         "{alertmanagerConfigNamespaceSelector: {matchLabels: {kubernetes.io/metadata.name: NAME}}}",
-        "No resources are selected"
+        "are ignored"
     )]
     public async Task A_selector_that_names_another_teams_namespace_is_a_warning(string kind, string spec, string effect)
     {

@@ -127,7 +127,7 @@ public sealed class PlanSettingsTests : IDisposable
         Assert.Equal((url, "", DriftMode.Correct), (only.Url, only.Path, only.Mode));
         Assert.Empty(only.FormerUrls);
         Assert.Empty(only.Waves);
-        Assert.Equal(name == "platform", differing.Any(option => option.Contains("different repository", StringComparison.Ordinal)));
+        Assert.Equal(name == "platform", differing.Any(option => option.Contains("the URLs differ", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class HostileRepositoryTests : IDisposable
         ["one file of 100 MB"] = new(bare => With(bare).File("big.yaml", new string('a', 100 << 20)).Commit(), "big.yaml", Megabytes: 500),
         ["100,000 files"] = new(bare => Many(bare, 100_000).Commit(), "files"),
         ["a tree of a billion files"] = new(bare => With(bare).Entry("40000", "bomb", Bomb(bare)).Commit(), "files"),
-        ["folders nested 2,000 deep"] = new(bare => With(bare).Entry("40000", "deep", Deep(bare)).Commit(), "folder levels"),
+        ["folders nested 2,000 deep"] = new(bare => With(bare).Entry("40000", "deep", Deep(bare)).Commit(), "levels deep"),
         ["a cluster in a namespace of others"] = new(
             bare =>
                 With(bare)

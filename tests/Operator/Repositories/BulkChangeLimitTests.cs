@@ -52,7 +52,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
         Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept", "etcd/d with size 3", "etcd/e with size 1"], await world.PassAsync());
         var findings = world.Follower.Report.Findings.Where(finding => finding.Rule == "too-many-clusters-changed").ToList();
         Assert.Equal(["etcd/a", "etcd/b", "etcd/c"], findings.Select(finding => finding.Subject.ToString()));
-        Assert.Matches("^3 clusters are changed .* limit of 2 ", findings[0].Message);
+        Assert.Matches("^3 clusters would change .* limit of 2 ", findings[0].Message);
         var digest = Digest().Match(findings[0].Message).Groups[1].Value;
 
         // Not for anything else: one of them has moved on.

@@ -27,7 +27,7 @@ public sealed class KeptClustersTests
         var why = Refuse(OtherNamespaces, wasAccepted: true);
 
         Assert.StartsWith("Allow the namespace again", why.Remediation, StringComparison.Ordinal);
-        Assert.Contains("only for a new cluster", why.Reason, StringComparison.Ordinal);
+        Assert.Contains("new clusters only", why.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class KeptClustersTests
         var held = Refuse(OtherImages, wasAccepted: true);
 
         Assert.Equal(held.Remediation, Advise(DocumentPolicy.Everything));
-        Assert.Matches("forbid spec.image.+ cannot replace lost members or StatefulSets, or create other pods", Advise(OtherImages));
+        Assert.Matches("spec.image violates.+ cannot replace lost members.+StatefulSets.+other pods", Advise(OtherImages));
         Assert.Matches("forbid metadata.namespace .+ cannot repair", Advise(OtherNamespaces));
 
         string Advise(DocumentPolicy policy) =>

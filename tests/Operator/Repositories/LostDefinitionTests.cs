@@ -168,7 +168,7 @@ public sealed class LostDefinitionTests : IDisposable
         Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept", "etcd/d with size 1"], await repository.PassAsync());
         var held = repository.Errors;
         Assert.Equal(3, held.Length);
-        Assert.Matches("^3 clusters are removed .* limit of 2 ", held[0].Message);
+        Assert.Matches("^3 clusters were removed .* limit of 2 ", held[0].Message);
 
         var digest = held[0].Message.Split('"')[1];
         _repository.Commit("It is meant", ("d.yaml", Document("d", digest)));

@@ -112,7 +112,7 @@ public sealed class OwnershipTests : IDisposable
         {
             await using var b = new FollowedRepository("b", _b, life);
             Assert.Empty(await b.PassAsync());
-            Assert.Contains("formerUrls for repository 'b'", Assert.Single(b.Errors).Message, StringComparison.Ordinal);
+            Assert.Contains("formerUrls under repository 'b'", Assert.Single(b.Errors).Message, StringComparison.Ordinal);
         }
 
         await using var next = new OperatorLife(Made(_a), Scope("b", _b) with { FormerUrls = [_a.FileUrl] });

@@ -59,7 +59,7 @@ public sealed class ShardedRepositoryTests : IDisposable
 
         Assert.Equal(Names.Length, one.Errors.Length + other.Errors.Length);
         var message = Assert.Single(one.Errors.Concat(other.Errors).Select(error => error.Message).Distinct());
-        Assert.Matches("^8 clusters are changed .* limit of 7 ", message);
+        Assert.Matches("^8 clusters would change .* limit of 7 ", message);
     }
 
     private static ClusterKey Key(string name) => new("etcd", "default", name);

@@ -177,7 +177,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
         Assert.Equal("up == 0", ExpressionOf(Production, "production"));
         Assert.Contains(
-            "prometheus/monitoring/canary has an invalid selected resource",
+            "prometheus/monitoring/canary has selected an invalid resource",
             _domain.Held[Production].Reason,
             StringComparison.Ordinal
         );

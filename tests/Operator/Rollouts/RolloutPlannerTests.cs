@@ -232,7 +232,7 @@ public sealed class RolloutPlannerTests
         var waits = Follow(New);
 
         Assert.Empty(waits.Begins);
-        Assert.EndsWith("etcd/c00 has an invalid selected resource", waits.Held[Cluster(6)].Reason, StringComparison.Ordinal);
+        Assert.EndsWith("etcd/c00 has selected an invalid resource", waits.Held[Cluster(6)].Reason, StringComparison.Ordinal);
         _lacking.Clear();
         Assert.Equal(18, Follow(New).Begins.Length);
     }

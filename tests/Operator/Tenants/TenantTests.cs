@@ -91,7 +91,7 @@ public sealed class TenantTests
         await world.TeamBIsServedAsync();
 
         Assert.Equal(0, world.Server.Calls);
-        Assert.Contains("only after the merge", colleagues, StringComparison.Ordinal);
+        Assert.Contains("until this pull request is merged", colleagues, StringComparison.Ordinal);
         Assert.Contains("from a fork", strangers, StringComparison.Ordinal);
 
         world.Commit(TeamA, ("taken.yaml", document));

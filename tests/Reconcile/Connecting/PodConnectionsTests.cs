@@ -22,7 +22,7 @@ public sealed class PodConnectionsTests
         403,
         "this account does not have permission to port-forward to pods in namespace default. Grant get and create on pods/portforward"
     )]
-    [InlineData(404, "pod default/a-0 does not exist. Run the command again")]
+    [InlineData(404, "pod default/a-0 does not exist. Try again")]
     [InlineData(400, "the API server rejected port forwarding to pod default/a-0 (HTTP 400). Check that all proxies")]
     [InlineData(502, Node)]
     public async Task Why_a_member_is_not_reached_is_said_with_what_to_do(int code, string words)
@@ -49,7 +49,7 @@ public sealed class PodConnectionsTests
         Assert.Equal("served", await AskAsync(connections, "a-1"));
 
         connections.EnsureReached();
-        Assert.Equal("a-0 does not respond to requests forwarded through the API server", connections.DescribeUnresponsive(["a-0"]));
+        Assert.Equal("a-0 is not responding to requests forwarded through the API server", connections.DescribeUnresponsive(["a-0"]));
         Assert.Null(connections.DescribeUnresponsive([]));
     }
 

@@ -60,8 +60,8 @@ public sealed class SharedBudgetTests
         _budget["orders"].Claim().Set(120 * Mebibyte);
 
         Assert.Equal(
-            "only 30 MiB of the disk budget (limits.diskBytes) is available. The repository uses 120 MiB, "
-                + "and its guaranteed share is 100 MiB of 800 MiB",
+            "only 30 MiB of the disk budget (limits.diskBytes) is available. This repository uses 120 MiB "
+                + "and is guaranteed 100 MiB of the 800 MiB total",
             _budget["orders"].Describe(_budget["orders"].Room)
         );
     }

@@ -61,7 +61,7 @@ public sealed partial class OverviewTests
         var text = await page.GetAsync("/");
         var clusters = text.IndexOf("<h1>Clusters</h1>", StringComparison.Ordinal);
         Assert.InRange(text.IndexOf("Cannot sync repository teams", StringComparison.Ordinal), 0, clusters);
-        Assert.InRange(text.IndexOf("status branch of repository platform", StringComparison.Ordinal), 0, clusters);
+        Assert.InRange(text.IndexOf("status branch for repository platform", StringComparison.Ordinal), 0, clusters);
 
         var ledger = await page.GetAsync("/clusters/etcd/default/ledger");
         Assert.Contains("Correct clusters/ledger.yaml:9:12", ledger, StringComparison.Ordinal);

@@ -44,7 +44,8 @@ internal sealed class PageSample
     public PageSample WithTroubles(string unchangedTitle = "Five members for orders", string invalidTitle = "Upgrade <b>billing</b> to 3.6")
     {
         State.NotWritten["platform"] =
-            "The branch gitops-status/default cannot be pushed: the token may read and not write. Give it the right to write contents";
+            "Cannot write the status to branch gitops-status/default of https://github.com/example/platform.git: "
+            + "the server rejected the request. If a push was rejected, check the branch protection rules and server hooks.";
         State.Repositories.Set(
             State.Repositories["platform"] with
             {
@@ -59,8 +60,8 @@ internal sealed class PageSample
                             FindingSeverity.Error,
                             new("clusters/ledger.yaml", 9, 12),
                             "spec.version",
-                            "'3.5' is no version; give one as 3.5.16",
-                            "version",
+                            "\"3.5\" is not a valid etcd version. Specify a full etcd version, such as 3.6.17",
+                            "etcd-version",
                             new("etcd", "default", "ledger")
                         ),
                     ]
@@ -71,7 +72,13 @@ internal sealed class PageSample
             State.Repositories["teams"] with
             {
                 IsPolled = true,
-                Report = new("teams", null, "/srv/git/teams.git: the folder is no git repository; correct repositories[].url", []),
+                Report = new(
+                    "teams",
+                    null,
+                    "Cannot read /srv/git/teams.git: repository not found. "
+                        + "Check that the URL is correct and that the credentials have access to the repository.",
+                    []
+                ),
             }
         );
         State.PullRequests.Set(
@@ -88,8 +95,8 @@ internal sealed class PageSample
                             FindingSeverity.Error,
                             new("clusters/billing.yaml", 7, 3),
                             "spec.version",
-                            "3.5.16 has to come before 3.6.4",
-                            "version-skip"
+                            "cannot upgrade from 3.5.16 to 3.6: all members must first run 3.5.32 or later",
+                            "version-floor"
                         ),
                     ])
                 ),
@@ -104,7 +111,7 @@ internal sealed class PageSample
             Cluster = new(number % 7 == 3 ? "prometheus" : "etcd", "default", name),
             Revision = Commit,
             Path = $"clusters/{name}.yaml",
-            Desired = number % 7 == 3 ? "2 replicas of 3.5.3" : "3 members of 3.5.16",
+            Desired = number % 7 == 3 ? "2 replicas, version 3.5.3" : "3 members, etcd 3.5.16",
             Phase = ClusterPhase.Converged,
             Since = Day.AddHours(-number - 2),
             Summary = number % 7 == 3 ? "2/2 healthy" : "3/3 healthy",
@@ -116,14 +123,14 @@ internal sealed class PageSample
             Cluster = new("etcd", "default", "orders"),
             Revision = revision,
             Path = "clusters/orders.yaml",
-            Desired = "5 members of 3.5.16",
+            Desired = "5 members, etcd 3.5.16",
             Phase = ClusterPhase.Progressing,
             Since = Now.AddMinutes(-7),
             Summary = "3/3 healthy, scaling 3→5",
             CurrentStep = "waiting for orders-3 to catch up with the leader",
             StepSince = Now.AddSeconds(-42),
             Progress = new(1, 4),
-            Remaining = ["promote orders-3 to a voting member", "add orders-4 as a learner", "promote orders-4 to a voting member"],
+            Remaining = ["promote orders-3 to a voting member", "add member orders-4 as a learner", "promote orders-4 to a voting member"],
             Members =
             [
                 Member("orders-0", "leader", 1.21, 7, 0),
@@ -133,16 +140,16 @@ internal sealed class PageSample
             ],
             Conditions =
             [
-                new("Ready", true, "QuorumHealthy", "3 of 3 voting members are healthy") { Since = Now.AddDays(-12) },
-                new("Progressing", true, "PromoteMember", "scaling from 3 to 5 members") { Since = Now.AddMinutes(-7) },
+                new("Ready", true, "Quorum", "3 of 3 voting members are healthy. Quorum requires 2") { Since = Now.AddDays(-12) },
+                new("Progressing", true, "Progressing", "A change is in progress") { Since = Now.AddMinutes(-7) },
             ],
-            LastIncident = new("orders-1", Now.AddHours(-4), "the node n7 is not ready", Now.AddHours(-4).AddMinutes(3), "healthy again"),
+            LastIncident = new("orders-1", Now.AddHours(-4), "node n7 is not ready", Now.AddHours(-4).AddMinutes(3), "healthy again"),
             Backup = new(Now.AddHours(-3), Now.AddHours(3)),
             History =
             [
-                new(Now.AddHours(-4), true, "MemberLost", "orders-1 is lost: the node n7 is not ready"),
+                new(Now.AddHours(-4), true, "MemberLost", "orders-1 is lost: node n7 is not ready"),
                 new(Now.AddHours(-4).AddMinutes(3), false, "MemberRecovered", "orders-1: healthy again"),
-                new(Now.AddMinutes(-7), false, "AddLearner", "add orders-3 as a learner"),
+                new(Now.AddMinutes(-7), false, "AddLearner", "add member orders-3 as a learner"),
             ],
             Drifts =
             [
@@ -160,7 +167,7 @@ internal sealed class PageSample
                     Now.AddMinutes(-18),
                     null,
                     "reverted",
-                    "after the change that is under way"
+                    "at the next reconcile"
                 ),
             ],
         };
@@ -189,14 +196,14 @@ internal sealed class PageSample
             Cluster = new("etcd", "default", "billing"),
             Revision = Commit,
             Path = "clusters/billing.yaml",
-            Desired = "3 members of 3.5.16",
+            Desired = "3 members, etcd 3.5.16",
             Phase = ClusterPhase.Blocked,
             Since = Now.AddMinutes(-31),
             Summary = "1/3 healthy, no quorum",
             Blocker = new(
                 new("quorum-lost"),
-                "2 of 3 members do not answer, and without a quorum nothing of the cluster can be changed",
-                "Bring back billing-1 or billing-2: their nodes n4 and n5 are not ready"
+                "cannot read the member list: billing-1, billing-2 have not responded within the grace period",
+                "Recover enough members to form a quorum. The operator then resumes automatically"
             ),
             BlockedSince = Now.AddMinutes(-31),
         };

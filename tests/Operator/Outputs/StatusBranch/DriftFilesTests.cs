@@ -32,7 +32,7 @@ public sealed class DriftFilesTests
             Noon,
             null,
             "reverted",
-            "at the next pass"
+            "at the next reconcile"
         ),
         new(
             new(
@@ -40,15 +40,15 @@ public sealed class DriftFilesTests
                 "8e9e05c52164694d",
                 DriftClass.Domain,
                 null,
-                "a learner at http://stray.example:2380",
+                "learner at http://stray.example:2380",
                 null,
                 Reverts: false,
                 ""
             ),
             Noon,
             null,
-            "removed, since git names no such member",
-            "at the next pass"
+            "removed, because the member never started",
+            "at the next reconcile"
         ),
         new(
             new(
@@ -63,14 +63,14 @@ public sealed class DriftFilesTests
             ),
             Noon,
             null,
-            "left alone",
+            "ignored: Git does not declare this field",
             null
         ),
         new(
             new("Service/orders-peers", "spec.clusterIP", DriftClass.Immutable, "None", "10.0.0.9", null, Reverts: false, ""),
             Noon,
             Noon.AddMinutes(1),
-            "nothing more: live state matches the desired state again",
+            "resolved: the live state matches the desired state again",
             null
         ),
     ];
