@@ -49,9 +49,7 @@ internal static class IdleBench
         }
 
         await CompareAsync(repository, followed, running);
-        Console.WriteLine(
-            $"\n### One idle hour with {LoadBench.Clusters} clusters\n\n| measurement | value |\n|---|--:|"
-        );
+        Console.WriteLine($"\n### One idle hour with {LoadBench.Clusters} clusters\n\n| measurement | value |\n|---|--:|");
         GC.Collect();
         var before = running.Processor;
         calls.Reset();
@@ -86,9 +84,7 @@ internal static class IdleBench
         var clone = repository.Folder("clone");
         await ProgramRun.OutputAsync(["git", "clone", "-q", repository.FileUrl, clone], null, CancellationToken.None);
         string[] diff = [TurnedOperator.Kubectl, "--kubeconfig", running.Kubeconfig, "diff", "-f", Path.Combine(clone, "clusters")];
-        Console.WriteLine(
-            $"\n### Syncing {LoadBench.Clusters} unchanged clusters\n\n| case | CPU | ratio |\n|---|--:|--:|"
-        );
+        Console.WriteLine($"\n### Syncing {LoadBench.Clusters} unchanged clusters\n\n| case | CPU | ratio |\n|---|--:|--:|");
         var before = running.Processor;
         await ProgramRun.OutputAsync(["git", "-C", clone, "fetch", "-q"], null, CancellationToken.None);
         await ProgramRun.OutputAsync(diff, null, CancellationToken.None);

@@ -57,7 +57,7 @@ internal static class PrometheusBench
             return string.Create(
                 CultureInfo.InvariantCulture,
                 $"{bytes / 1e6:0.0} MB in {done.Jobs.Length + 1} Secrets, "
-                + $"{done.Rules.Length} rule {(done.Rules.Length == 1 ? "ConfigMap" : "ConfigMaps")}"
+                    + $"{done.Rules.Length} rule {(done.Rules.Length == 1 ? "ConfigMap" : "ConfigMaps")}"
             );
         }
     }

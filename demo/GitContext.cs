@@ -69,7 +69,7 @@ internal class GitContext(Terminal terminal, DesiredStateClone clone)
         {
             throw new DemoFailedException(
                 $"Timed out after {StepDeadline.TotalSeconds} s waiting for {expected}. "
-                + (seen is null ? $"The status branch has no file {path}." : $"Contents of {path}:\n{seen}")
+                    + (seen is null ? $"The status branch has no file {path}." : $"Contents of {path}:\n{seen}")
             );
         }
     }

@@ -225,7 +225,7 @@ public static class InClusterDemo
         await context.Environment.GoesOnWritingAsync(cancellationToken);
         context.Terminal.Good(
             $"{before.Pods.Count} members were {context.Environment.Killing} and restarted with the same {before.Volumes.Count} "
-            + "volumes and the same member IDs. The client is still writing"
+                + "volumes and the same member IDs. The client is still writing"
         );
     }
 

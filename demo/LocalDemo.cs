@@ -80,7 +80,7 @@ public static partial class LocalDemo
                 options.All
                     ? "The demo has twelve steps and takes about six minutes."
                     : "The demo has four steps and takes about two minutes. Use `make demo ALL=1` to run all twelve steps, "
-                    + "or `make demo KEEP=1` to keep the demo running afterward."
+                        + "or `make demo KEEP=1` to keep the demo running afterward."
             );
             terminal.Say(
                 $"The operator reads manifests from the Git repository at {environment.Git} and applies them to a local sandbox cluster."

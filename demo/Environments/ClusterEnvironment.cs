@@ -236,7 +236,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         {
             throw new DemoFailedException(
                 $"Cannot run the demo, because these resources already exist: {found.Trim().ReplaceLineEndings(", ")}. "
-                + "The demo would modify and delete them. Use a different Kubernetes cluster."
+                    + "The demo would modify and delete them. Use a different Kubernetes cluster."
             );
         }
     }

@@ -206,13 +206,7 @@ public sealed record DocumentPolicy
             .Select(named => (named.Field, named.Namespace, Effect: "Resources in that namespace are ignored"));
         var scraped = document
             .ScrapedNamespaces.Where(named => !Matches(Namespaces, named.Namespace))
-            .Select(named =>
-                (
-                    named.Field,
-                    named.Namespace,
-                    Effect: "However, targets in that namespace can still be scraped"
-                )
-            );
+            .Select(named => (named.Field, named.Namespace, Effect: "However, targets in that namespace can still be scraped"));
         return selected
             .Concat(scraped)
             .DistinctBy(named => named.Field)

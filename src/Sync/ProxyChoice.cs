@@ -26,7 +26,7 @@ public static class ProxyChoice
 
         return proxy.UserInfo.Length > 0
             ? "the proxy URL must not contain credentials, because they could be exposed. "
-            + "Set the HTTPS_PROXY environment variable from a Secret instead"
+                + "Set the HTTPS_PROXY environment variable from a Secret instead"
             : null;
     }
 

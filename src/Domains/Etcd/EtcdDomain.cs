@@ -105,7 +105,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         && !record.IsCarriedOut((EtcdClusterDocument)document);
 
     /// <inheritdoc/>
-    protected override string Explain(EtcdDesired desired, EtcdLive live) => EtcdExplanation.Write(desired, live, DescribeUnresponsive(live));
+    protected override string Explain(EtcdDesired desired, EtcdLive live) =>
+        EtcdExplanation.Write(desired, live, DescribeUnresponsive(live));
 
     /// <inheritdoc/>
     protected override EtcdLive Steady(EtcdLive live) => live with { Settled = true };

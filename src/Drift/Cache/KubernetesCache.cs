@@ -68,7 +68,15 @@ public sealed class KubernetesCache
             changed,
             isAlwaysWatched: true,
             (all, show) =>
-                new CollectionSource<T>(_reflectors, all with { LabelSelector = label }, item => Pruning.PruneUnlessOwned(item, Owner), show)
+                new CollectionSource<T>(
+                    _reflectors,
+                    all with
+                    {
+                        LabelSelector = label,
+                    },
+                    item => Pruning.PruneUnlessOwned(item, Owner),
+                    show
+                )
         );
 
     /// <summary>Registers all objects of a kind. The kind is watched only while it is in use.</summary>

@@ -32,7 +32,7 @@ public sealed partial class MissingKinds(ILogger logger)
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The API server does not serve {Kind} in API group {Group} (404). The operator continues without this kind. "
-        + "It checks again every {Minutes} minutes and logs a message when the kind becomes available"
+            + "It checks again every {Minutes} minutes and logs a message when the kind becomes available"
     )]
     private partial void LogMissing(string kind, string group, double minutes);
 

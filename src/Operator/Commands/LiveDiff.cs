@@ -44,7 +44,8 @@ internal static class LiveDiff
                     continue;
                 }
 
-                var left = DescribeApprovableBlocker(plan.Stop) ?? plan.Stop?.Reason ?? "run gitops-operator plan to see the remaining steps";
+                var left =
+                    DescribeApprovableBlocker(plan.Stop) ?? plan.Stop?.Reason ?? "run gitops-operator plan to see the remaining steps";
                 waiting.Add($"{document.Key}: not yet in sync with Git: {left}");
             }
             catch (SecretsDeniedException denied)
@@ -86,5 +87,6 @@ internal static class LiveDiff
     }
 
     /// <summary>Returns the reason for a blocker and its fix if an approval can unblock the cluster. Otherwise, returns null.</summary>
-    public static string? DescribeApprovableBlocker(Blocker? stop) => stop?.OffersApproval() == true ? $"{stop.Reason}. {stop.Remediation}" : null;
+    public static string? DescribeApprovableBlocker(Blocker? stop) =>
+        stop?.OffersApproval() == true ? $"{stop.Reason}. {stop.Remediation}" : null;
 }

@@ -54,7 +54,10 @@ internal static class PlanSettings
         return new SerializerBuilder()
             .WithNamingConvention(CamelCaseNamingConvention.Instance)
             .WithTypeConverter(new DurationConverter())
-            .WithTypeInspector(inner => new Selection(new DomainSections(inner, () => configuration.Modules), [.. ExportedOperatorOptions, .. sections]))
+            .WithTypeInspector(inner => new Selection(
+                new DomainSections(inner, () => configuration.Modules),
+                [.. ExportedOperatorOptions, .. sections]
+            ))
             .ConfigureDefaultValuesHandling(DefaultValuesHandling.OmitNull)
             .DisableAliases()
             .Build()

@@ -23,7 +23,8 @@ internal sealed partial class StartReport(
     /// Starts the first request to the API server in the background. The first connection is slow, so the HTTP endpoints are created in the
     /// meantime.
     /// </summary>
-    public void StartProbe(CancellationToken cancellationToken) => _asked = Task.Run(() => QueryAsync(cancellationToken), cancellationToken);
+    public void StartProbe(CancellationToken cancellationToken) =>
+        _asked = Task.Run(() => QueryAsync(cancellationToken), cancellationToken);
 
     /// <summary>
     /// Logs the startup information and waits until the API server responds. The watches start only afterward, so an API server outage is

@@ -79,7 +79,7 @@ internal sealed partial class Reviewer(
         return
         [
             $"whether this repository may manage the clusters on other shards ({names}). "
-            + "After the merge, the operator will not compare the plans for those clusters with this review",
+                + "After the merge, the operator will not compare the plans for those clusters with this review",
         ];
     }
 

@@ -40,6 +40,6 @@ internal static class KeptClusters
     private static string Advise(Finding error) =>
         error.Rule == DocumentRules.NamespaceNotAllowed.Id
             ? "Allow the namespace again in the operator's configuration. Do not change the manifest's namespace, "
-            + "because that would create a new, empty cluster"
+                + "because that would create a new, empty cluster"
             : "Correct the manifest in Git";
 }

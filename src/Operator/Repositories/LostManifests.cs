@@ -138,8 +138,8 @@ internal static class LostManifests
             new(file, 1, 1),
             "",
             $"the file appears to be truncated and no longer defines {cluster}. The cluster keeps its last accepted manifest. "
-            + "Restore the file. If you meant to stop managing the cluster, remove the trailing --- or add a comment as the first "
-            + "line, so that the file no longer looks truncated",
+                + "Restore the file. If you meant to stop managing the cluster, remove the trailing --- or add a comment as the first "
+                + "line, so that the file no longer looks truncated",
             RepositoryRules.FileTruncated.Id,
             cluster
         );

@@ -143,7 +143,7 @@ public static class ReconcileBlockers
         new(
             AcceptedNotAllowed,
             $"{what} is blocked, because the last accepted manifest violates the repository's allow settings: "
-            + $"{violation.Field}: {violation.Message}",
+                + $"{violation.Field}: {violation.Message}",
             "Commit a manifest that the repository's allow settings permit, or change those settings in the operator's configuration. "
                 + "Until then, the operator does not change running workloads"
         );

@@ -95,7 +95,11 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     private Pass<TDesired, TLive, TStep> Postpone(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denied)
     {
         var meanwhile = step.Describe(pass.Live).IsDisruptive
-            ? domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, other => _services.Admission.Admit(Request(pass.Live, other)) is null)
+            ? domain.DecideWhilePostponed(
+                pass.Target.Desired,
+                pass.Live,
+                other => _services.Admission.Admit(Request(pass.Live, other)) is null
+            )
             : null;
         if (meanwhile is not ({ } decision, var rule) || FindViolation(pass, decision) is not null)
         {

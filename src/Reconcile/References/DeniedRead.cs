@@ -12,6 +12,6 @@ public static class DeniedRead
         var account = Impersonation.Account is { } impersonated ? $"service account {impersonated}" : "the operator";
         var (resource, role) = item.IsSecret ? ("secrets", secretsRole) : ("configmaps", "gitops-operator");
         return $"cannot read {item}: {account} needs permission to get {resource} in namespace {item.Namespace}. "
-        + $"ClusterRole {role} grants this permission";
+            + $"ClusterRole {role} grants this permission";
     }
 }

@@ -67,7 +67,10 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
     /// Returns true if the operator skips a container entry because the entry patches a container that only prometheus-operator runs.
     /// </summary>
     internal static bool IsLeftOut(YamlMapping container, string[] running) =>
-        !HasImage(container) && container["name"] is YamlScalar { Text: var name } && UpstreamContainerNames.Contains(name) && !running.Contains(name);
+        !HasImage(container)
+        && container["name"] is YamlScalar { Text: var name }
+        && UpstreamContainerNames.Contains(name)
+        && !running.Contains(name);
 
     private static bool HasImage(YamlMapping container) => container["image"] is YamlScalar { Type: not ScalarType.Null, Text.Length: > 0 };
 

@@ -104,7 +104,7 @@ public sealed record ClusterReport
 
             return Phase == ClusterPhase.Progressing
                 ? "The operator continues automatically. You only need to intervene if the current step reports "
-                + "a missing object or a rejected request"
+                    + "a missing object or a rejected request"
                 : null;
         }
     }
@@ -205,7 +205,7 @@ public sealed record ClusterReport
                     false,
                     "Orphaned",
                     "The manifest was removed from Git. If you restore the manifest, "
-                    + "the operator resumes managing the cluster from its current state"
+                        + "the operator resumes managing the cluster from its current state"
                 ),
                 .. CertificateValidity.ConditionsOf(certificates),
             ],

@@ -293,10 +293,10 @@ internal static class ClusterReviewMarkdown
             { Plan: { Verdict: PlanVerdict.Waits, Stop: { } stop } } =>
                 $"If you merge now, the operator runs only the steps shown and then waits. {Escape(stop.Remediation)}.",
             { CannotBeUndone: true } => "Review the irreversible steps carefully, because merging this pull request approves them. "
-            + "After the merge, "
+                + "After the merge, "
                 + "the operator recomputes the plan from the live state and runs one step at a time.",
             { Plan.Verdict: PlanVerdict.NothingToDo } => "You can merge this pull request. The cluster needs no changes.",
             _ => "To apply the change, merge this pull request. "
-            + "The operator then recomputes the plan from the live state and runs one step at a time.",
+                + "The operator then recomputes the plan from the live state and runs one step at a time.",
         };
 }

@@ -72,7 +72,7 @@ public static class PlanReview
             ReconcileBlockers.WorseThanReviewed,
             $"the change is on hold, because the current plan is riskier than the plan reviewed in {reviewed.ReviewedIn}: {worse}",
             "The operator resumes automatically when these additional risks no longer apply. To proceed sooner, "
-            + "commit another change to the manifest. The earlier review does not apply to the new commit"
+                + "commit another change to the manifest. The earlier review does not apply to the new commit"
         );
 
     private static bool Completes(PlanForecast plan) => plan.Verdict is PlanVerdict.NothingToDo or PlanVerdict.Changes;

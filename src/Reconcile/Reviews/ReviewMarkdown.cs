@@ -63,7 +63,9 @@ public static class ReviewMarkdown
 
     private static void WriteClusters(StringBuilder text, Review review, int longest, ReviewLinks links)
     {
-        var byGravity = IdenticalChangeGroup.Group(review.Clusters.OrderByDescending(GetSeverityRank).ThenBy(cluster => cluster.Cluster)).ToArray();
+        var byGravity = IdenticalChangeGroup
+            .Group(review.Clusters.OrderByDescending(GetSeverityRank).ThenBy(cluster => cluster.Cluster))
+            .ToArray();
         if (byGravity.Length > 0)
         {
             text.Append("\n| cluster | change | risk |\n|---|---|---|\n");
@@ -82,7 +84,7 @@ public static class ReviewMarkdown
         text.Append(
             rows < byGravity.Length
                 ? $"\nA comment is limited to {longest} characters, so the table omits {withoutRow} of {all} changed clusters. "
-                + $"Details are omitted for {withoutDetails} of the {all} clusters. "
+                    + $"Details are omitted for {withoutDetails} of the {all} clusters. "
                 : $"\nA comment is limited to {longest} characters, so details are omitted for {withoutDetails} of {all} clusters. "
         );
         text.Append("Only the riskiest changes are shown. Run `gitops-operator plan --revision` to see all changes.\n");

@@ -32,7 +32,8 @@ public sealed record LocalServer(int Port)
     public static bool HasLoaded(V1Pod pod, DateTime? writtenAt, DateTimeOffset now) =>
         writtenAt is not { } at || pod.Metadata.CreationTimestamp > at || now - at >= LoadedWithin;
 
-    public V1ExecAction CreateProbe(string path) => new() { Command = ["sh", "-c", Request($"http://{Address}{path}", curl: "", wget: "")] };
+    public V1ExecAction CreateProbe(string path) =>
+        new() { Command = ["sh", "-c", Request($"http://{Address}{path}", curl: "", wget: "")] };
 
     /// <param name="server">The server's container.</param>
     /// <param name="reload">The URL path of the reload endpoint.</param>

@@ -62,7 +62,11 @@ public static partial class PodMessages
         )
         {
             return $"init container {initial.Name}: "
-                + (EndOf(initial) is { } failed ? DescribeTermination(failed) : DescribeWaiting(initial.State.Waiting, ImageOf(pod, initial.Name)));
+                + (
+                    EndOf(initial) is { } failed
+                        ? DescribeTermination(failed)
+                        : DescribeWaiting(initial.State.Waiting, ImageOf(pod, initial.Name))
+                );
         }
 
         return

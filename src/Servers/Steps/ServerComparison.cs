@@ -287,7 +287,8 @@ public abstract class ServerComparison
     public bool IsTemplateAsDesired(ShardLive shard) =>
         shard.Set is { } set && (IsUnchanged(set) || set.TemplateHash == TemplateHash(shard.Index));
 
-    private bool IsUnchanged(ShardSetLive set) => IsAppliedAsDesired(set) && !Desired.RollsForRendering && set.Layout.Covers(Desired.Layout);
+    private bool IsUnchanged(ShardSetLive set) =>
+        IsAppliedAsDesired(set) && !Desired.RollsForRendering && set.Layout.Covers(Desired.Layout);
 
     /// <summary>
     /// The configuration to publish. If a server rejected the configuration in Git, this is <c>Fallback</c>. Null if there is no

@@ -59,7 +59,11 @@ internal static class ScalarValidator
         }
 
         var advice = field.Details.ShowsRange ? $"{field.Advice}, from {least} to {most}" : field.Advice;
-        fields.Error(field.Name, FindRefusal(field, text) ?? $"{DisplayText.Shorten(text)} is out of range. {DisplayText.AsSentence(advice)}", rule);
+        fields.Error(
+            field.Name,
+            FindRefusal(field, text) ?? $"{DisplayText.Shorten(text)} is out of range. {DisplayText.AsSentence(advice)}",
+            rule
+        );
         return null;
     }
 

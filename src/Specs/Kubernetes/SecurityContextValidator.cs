@@ -8,12 +8,22 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static partial class SecurityContextValidator
 {
     public static IEnumerable<StructureError> ValidateContext(YamlMapping context) =>
-        [.. ValidateNumbers(context, 0, int.MaxValue, "runAsUser", "runAsGroup", "fsGroup"), .. ValidateGroups(context), .. ValidateSysctls(context)];
+        [
+            .. ValidateNumbers(context, 0, int.MaxValue, "runAsUser", "runAsGroup", "fsGroup"),
+            .. ValidateGroups(context),
+            .. ValidateSysctls(context),
+        ];
 
     public static IEnumerable<StructureError> ValidateWindowsOptions(YamlMapping options) =>
         [
             .. ValidateOptionsNotEmpty(options, "gmsaCredentialSpec", "gmsaCredentialSpecName", "runAsUserName"),
-            .. ValidateText(options, "gmsaCredentialSpecName", KubernetesText.IsHost, "name", "use lowercase letters, digits, hyphens and dots"),
+            .. ValidateText(
+                options,
+                "gmsaCredentialSpecName",
+                KubernetesText.IsHost,
+                "name",
+                "use lowercase letters, digits, hyphens and dots"
+            ),
             .. ValidateText(
                 options,
                 "runAsUserName",

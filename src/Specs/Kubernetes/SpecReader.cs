@@ -55,7 +55,13 @@ public sealed partial class SpecReader(
                 if (value is not YamlRefused)
                 {
                     var hint = WordsOfOthers?.Invoke(below) ?? NearestName.Hint(key.Text, [.. fields.Select(known => known.Name)]);
-                    findings.Add(unknown, key.Location, below, $"unknown field. {DisplayText.AsSentence(hint)}", DocumentRules.UnknownField);
+                    findings.Add(
+                        unknown,
+                        key.Location,
+                        below,
+                        $"unknown field. {DisplayText.AsSentence(hint)}",
+                        DocumentRules.UnknownField
+                    );
                 }
             }
             else if (isPatch && value is YamlScalar { Type: ScalarType.Null })

@@ -7,8 +7,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <summary>Validates the volume sources that attach storage, such as iSCSI, NFS and CSI.</summary>
 internal static partial class VolumeDriverValidator
 {
-    private const string IscsiNameFix =
-        "use iqn.YYYY-MM.DOMAIN:NAME, eui.ID (16 letters or digits) or naa.ID (32 letters or digits)";
+    private const string IscsiNameFix = "use iqn.YYYY-MM.DOMAIN:NAME, eui.ID (16 letters or digits) or naa.ID (32 letters or digits)";
 
     public static IEnumerable<StructureError> Find(string type, YamlMapping source) =>
         type switch
@@ -91,7 +90,13 @@ internal static partial class VolumeDriverValidator
     private static IEnumerable<StructureError> ValidateFlocker(YamlMapping volume) =>
         string.IsNullOrEmpty(volume["datasetName"].TextOf()) == string.IsNullOrEmpty(volume["datasetUUID"].TextOf())
             ? [StructureError.Value(volume, "datasetName", "cannot identify the dataset. Set exactly one of datasetName and datasetUUID")]
-            : ValidateText(volume, "datasetName", name => !name.Contains('/', StringComparison.Ordinal), "dataset name", "remove the slashes");
+            : ValidateText(
+                volume,
+                "datasetName",
+                name => !name.Contains('/', StringComparison.Ordinal),
+                "dataset name",
+                "remove the slashes"
+            );
 
     private static List<StructureError> ValidateIscsi(YamlMapping iscsi)
     {

@@ -29,7 +29,8 @@ internal static partial class VolumeFileValidator
             _ => [],
         };
 
-    private static IEnumerable<StructureError> ValidateFile(YamlMapping file) => ValidateFilePath(file).Concat(ValidateNumbers(file, 0, HighestMode, "mode"));
+    private static IEnumerable<StructureError> ValidateFile(YamlMapping file) =>
+        ValidateFilePath(file).Concat(ValidateNumbers(file, 0, HighestMode, "mode"));
 
     /// <summary>
     /// Validates the path of a file in a volume. The kubelet reserves names that start with two dots for its atomic updates.
@@ -90,7 +91,7 @@ internal static partial class VolumeFileValidator
                 PodField().IsMatch,
                 "field path",
                 "use metadata.name, metadata.namespace, metadata.uid, metadata.labels or metadata.annotations. "
-                + "To select one label or annotation, append ['KEY']"
+                    + "To select one label or annotation, append ['KEY']"
             ),
         ];
 

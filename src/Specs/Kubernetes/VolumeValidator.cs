@@ -23,7 +23,8 @@ internal static class VolumeValidator
             "Volume" => ValidateVolume(structure, path),
             "KeySelector" when path.EndsWith("KeyRef", StringComparison.Ordinal) => ValidateName(structure),
             "ClusterTrustBundle" or "PodCertificate" => [],
-            _ when IsInVolume(path) && FieldTable.Kubernetes.Has(type) => ValidateFieldsNotEmpty(type, structure).Concat(ValidateSource(type, structure)),
+            _ when IsInVolume(path) && FieldTable.Kubernetes.Has(type) => ValidateFieldsNotEmpty(type, structure)
+                .Concat(ValidateSource(type, structure)),
             _ => [],
         };
 
@@ -53,7 +54,11 @@ internal static class VolumeValidator
         var name = volume["name"].TextOf();
         if (name is not null && path.Contains("podTemplate", StringComparison.Ordinal) && !KubernetesText.IsDnsLabel(name))
         {
-            yield return StructureError.Value(volume, "name", $"invalid volume name {DisplayText.Quoted(name)}. {DisplayText.AsSentence(DnsLabelFix)}");
+            yield return StructureError.Value(
+                volume,
+                "name",
+                $"invalid volume name {DisplayText.Quoted(name)}. {DisplayText.AsSentence(DnsLabelFix)}"
+            );
         }
 
         if (
@@ -66,7 +71,7 @@ internal static class VolumeValidator
                 volume,
                 "name",
                 "the volume name is too long. If iscsi.initiatorName is set, the name and the target portal (NAME:TARGETPORTAL) "
-                + $"must not exceed {LongestIscsiInterface} characters in total"
+                    + $"must not exceed {LongestIscsiInterface} characters in total"
             );
         }
     }

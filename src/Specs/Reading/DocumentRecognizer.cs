@@ -80,7 +80,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         if (_related.FirstOrDefault(related => related.Group == group && related.Kinds.Contains(kind)) is { } related)
         {
             return (
-                $"this operator ignores {kind} resources, which belong to {related.Project}. " + $"{DisplayText.AsSentence(related.WayOver)}",
+                $"this operator ignores {kind} resources, which belong to {related.Project}. "
+                    + $"{DisplayText.AsSentence(related.WayOver)}",
                 DocumentRules.OtherOperator
             );
         }

@@ -31,7 +31,12 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
     public void Warn(string name, string message, Rule rule) => findings.Warn(ValueLocation(name), PathOf(name), message, rule);
 
     public void Missing(string name, string allowed) =>
-        findings.Error(LocationOf(name), PathOf(name), $"missing required field. {DisplayText.AsSentence(allowed)}", DocumentRules.MissingField);
+        findings.Error(
+            LocationOf(name),
+            PathOf(name),
+            $"missing required field. {DisplayText.AsSentence(allowed)}",
+            DocumentRules.MissingField
+        );
 
     public BigInteger? Integer(string name, string allowed)
     {

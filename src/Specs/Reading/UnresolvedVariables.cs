@@ -30,7 +30,7 @@ internal static partial class UnresolvedVariables
                     scalar.Location,
                     field,
                     $"unresolved variable {DisplayText.Shorten(variable.Value)} is treated as literal text, because no Flux Kustomization "
-                    + "defines it. Replace the variable with its value, "
+                        + "defines it. Replace the variable with its value, "
                         + "or point the operator to the folder that contains the Flux Kustomization",
                     DocumentRules.UnresolvedVariable
                 );

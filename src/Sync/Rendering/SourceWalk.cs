@@ -148,7 +148,7 @@ internal sealed class SourceWalk
                 manifest,
                 path: "",
                 "the sources are generated at run time, so the operator cannot read them. If they contain manifests for this operator, "
-                + "add each folder under repositories in the operator's configuration"
+                    + "add each folder under repositories in the operator's configuration"
             );
         }
 

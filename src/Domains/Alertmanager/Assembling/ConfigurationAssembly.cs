@@ -71,7 +71,9 @@ internal sealed class ConfigurationAssembly(
 
     private static bool IsBaseSuspect(RenderedConfiguration rendered, AlertmanagerLive live) =>
         live.Confirmed is { } confirmed
-        && (rendered.Files is null || live.HasRefusal || (rendered.MissingBase is not null && !BaseConfiguration.UsesDefaultBase(confirmed)));
+        && (
+            rendered.Files is null || live.HasRefusal || (rendered.MissingBase is not null && !BaseConfiguration.UsesDefaultBase(confirmed))
+        );
 
     /// <summary>
     /// Merges the AlertmanagerConfigs in Git into the last known good base configuration. Returns null if that base is unknown.
@@ -167,7 +169,8 @@ internal sealed class ConfigurationAssembly(
             : new(files, null, configs.Verdicts, [.. configs.Notes]) { MissingBase = @base.Missing };
 
         async Task<BaseConfiguration> RenderBaseAsync() =>
-            await ServingFileValidator.FindErrorAsync(document, objects => contents.RequireAsync(objects, cancellationToken)) is { } unserved
+            await ServingFileValidator.FindErrorAsync(document, objects => contents.RequireAsync(objects, cancellationToken))
+                is { } unserved
                 ? throw new InvalidDataException(unserved)
                 : await rendering.RenderBaseAsync(known, cancellationToken);
 
@@ -191,7 +194,7 @@ internal sealed class ConfigurationAssembly(
         {
             configs.Note(
                 "alertmanagerConfigNamespaceSelector matches no namespaces, because a namespace-scoped operator cannot read "
-                + "namespace labels. Select namespaces by name (kubernetes.io/metadata.name) instead"
+                    + "namespace labels. Select namespaces by name (kubernetes.io/metadata.name) instead"
             );
         }
 

@@ -26,7 +26,9 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
     /// <param name="known">The AlertmanagerConfigs that <c>spec.alertmanagerConfiguration</c> can reference.</param>
     /// <exception cref="InvalidDataException">The base configuration is missing or invalid.</exception>
     public Task<BaseConfiguration> RenderBaseAsync(IEnumerable<AlertmanagerConfigDocument> known, CancellationToken cancellationToken) =>
-        document.Spec["alertmanagerConfiguration"].IsBlank ? ReadBaseFromSecretAsync(cancellationToken) : ReadBaseFromConfigAsync(known, cancellationToken);
+        document.Spec["alertmanagerConfiguration"].IsBlank
+            ? ReadBaseFromSecretAsync(cancellationToken)
+            : ReadBaseFromConfigAsync(known, cancellationToken);
 
     private async Task<BaseConfiguration> ReadBaseFromSecretAsync(CancellationToken cancellationToken)
     {
@@ -39,7 +41,10 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
         );
     }
 
-    private async Task<BaseConfiguration> ReadBaseFromConfigAsync(IEnumerable<AlertmanagerConfigDocument> known, CancellationToken cancellationToken)
+    private async Task<BaseConfiguration> ReadBaseFromConfigAsync(
+        IEnumerable<AlertmanagerConfigDocument> known,
+        CancellationToken cancellationToken
+    )
     {
         var given = document.Spec["alertmanagerConfiguration"];
         var name = $"{document.Key.Namespace}/{given["name"].Text}";

@@ -24,7 +24,10 @@ internal static class LastKnownGoodBase
         }
 
         var route = root["route"] as ConfigMapping ?? [];
-        var @base = root.With("route", Keep(route, "routes", routes => routes.Where(one => !ResourceDigests.ReceiversIn(one).Any(IsMerged))));
+        var @base = root.With(
+            "route",
+            Keep(route, "routes", routes => routes.Where(one => !ResourceDigests.ReceiversIn(one).Any(IsMerged)))
+        );
         @base = Keep(@base, "receivers", receivers => receivers.Where(one => !IsMerged(one["name"])));
         @base = Keep(@base, "mute_time_intervals", intervals => intervals.Where(one => !IsMerged(one["name"])));
         @base = Keep(@base, "inhibit_rules", rules => rules.SkipLast(sources.Values.Sum(source => source.Inhibitions)));

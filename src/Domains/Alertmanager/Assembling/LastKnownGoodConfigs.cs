@@ -46,7 +46,9 @@ internal sealed class LastKnownGoodConfigs(
             else if (isMissing || refusal is not null)
             {
                 configs.Postpone(config);
-                lacking.Add(new(config, refusal ?? missing, isMissing ? $". The resource will be skipped {IncompleteResources.Deadline}" : ""));
+                lacking.Add(
+                    new(config, refusal ?? missing, isMissing ? $". The resource will be skipped {IncompleteResources.Deadline}" : "")
+                );
             }
         }
 

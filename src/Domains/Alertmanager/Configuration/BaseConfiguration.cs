@@ -97,7 +97,12 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
 
     /// <summary>Builds the base from <c>spec.alertmanagerConfiguration</c>.</summary>
     /// <exception cref="InvalidDataException">The top-level receiver has no supported integration.</exception>
-    public static BaseConfiguration FromConfig(ConfigRendering config, SpecNode given, AlertmanagerVersion version, ReferencedEntries entries)
+    public static BaseConfiguration FromConfig(
+        ConfigRendering config,
+        SpecNode given,
+        AlertmanagerVersion version,
+        ReferencedEntries entries
+    )
     {
         if (config.Fault is { } fault)
         {

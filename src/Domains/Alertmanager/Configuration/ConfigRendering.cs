@@ -101,7 +101,12 @@ internal sealed partial record ConfigRendering(
     /// The receivers without a supported integration. Alerts for such a receiver are sent to the parent route's receiver instead.
     /// </param>
     /// <returns>The rendered route. Null if neither this route nor any child route has a usable receiver.</returns>
-    private static ConfigMapping? RouteOf(AlertmanagerConfigDocument config, ReceiverRendering parts, SpecNode route, HashSet<string> silent)
+    private static ConfigMapping? RouteOf(
+        AlertmanagerConfigDocument config,
+        ReceiverRendering parts,
+        SpecNode route,
+        HashSet<string> silent
+    )
     {
         var isSilent = silent.Contains(route["receiver"].Text ?? "");
         var routes = route["routes"].Items.Select(child => RouteOf(config, parts, child, silent)).OfType<ConfigMapping>().ToArray();

@@ -27,7 +27,9 @@ internal static class ResourceDigests
         var inhibitions = new Queue<ConfigMapping>(Items(root, "inhibit_rules"));
         var sources = files.Sources ?? ImmutableSortedDictionary<string, ConfigSource>.Empty;
         foreach (
-            var (owner, count) in sources.Select(source => (source.Key, source.Value.Inhibitions)).Prepend((SuspectResources.Own, CountBaseInhibitions()))
+            var (owner, count) in sources
+                .Select(source => (source.Key, source.Value.Inhibitions))
+                .Prepend((SuspectResources.Own, CountBaseInhibitions()))
         )
         {
             for (var i = 0; i < count && inhibitions.Count > 0; i++)

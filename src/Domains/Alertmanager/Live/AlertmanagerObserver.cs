@@ -87,7 +87,9 @@ public sealed class AlertmanagerObserver(
                     : [await ShardAsync(desired, operated, Ours(set), budget, published, pods, cancellationToken)],
             Confirmed = confirmed is null ? null : ConfirmedConfiguration.Read(confirmed),
             Rejected = confirmed is null ? null : ConfirmedConfiguration.Rejection(confirmed)?.AsOf(time.GetUtcNow()),
-            Suspects = SuspectResources.Read(confirmed?.Data?.AsReadOnly().GetValueOrDefault(SuspectResources.Entry)).AsOf(time.GetUtcNow()),
+            Suspects = SuspectResources
+                .Read(confirmed?.Data?.AsReadOnly().GetValueOrDefault(SuspectResources.Entry))
+                .AsOf(time.GetUtcNow()),
             Reached = confirmed?.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
             KeptVersion = ConfirmedConfiguration.ReadKeptVersion(confirmed),
             Held = HeldChange.Read(confirmed?.GetAnnotation(HeldChange.Annotation)),

@@ -15,13 +15,13 @@ internal static class WebAdvice
         if (desired.ListensLocally && asked.Count > 0)
         {
             yield return "after the restart, each replica will listen only on localhost, so alerts must be sent through a "
-            + "proxy sidecar defined in spec.containers";
+                + "proxy sidecar defined in spec.containers";
         }
         else if (asked.Exists(address => encrypts != (address.CertificateFile is not null)))
         {
             yield return $"after the restart, each replica will serve only {(encrypts ? "HTTPS" : "plain HTTP")}, so update all "
-            + "clients that send alerts. In a Prometheus manifest, "
-            + $"set scheme: {(encrypts ? "https" : "http")} under spec.alerting.alertmanagers";
+                + "clients that send alerts. In a Prometheus manifest, "
+                + $"set scheme: {(encrypts ? "https" : "http")} under spec.alerting.alertmanagers";
         }
     }
 }

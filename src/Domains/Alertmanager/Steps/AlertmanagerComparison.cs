@@ -70,7 +70,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
                 return (
                     live.Rendered.Refusal ?? "cannot render the configuration",
                     "Correct the manifest, Secret or permission named in the error. Until then, the operator leaves the base "
-                    + "configuration and the pods unchanged"
+                        + "configuration and the pods unchanged"
                 );
             }
 
@@ -146,7 +146,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override int ShardsIn(ServerFiles files) => 1;
 
     /// <inheritdoc/>
-    public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) => ResourceDigests.GetDigests((ConfigurationFiles)files);
+    public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) =>
+        ResourceDigests.GetDigests((ConfigurationFiles)files);
 
     /// <summary>
     /// Returns true if a replica is serving, has synchronized its state, and is connected to all replicas with the same gossip settings.

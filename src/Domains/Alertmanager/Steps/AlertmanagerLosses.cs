@@ -23,8 +23,8 @@ internal static class AlertmanagerLosses
             AlertmanagerBlockers.SilencesInPod,
             string.Join(". ", losses.Select(loss => loss.Loss)),
             $"To keep the silences, export them (amtool silence query -o json), then delete StatefulSet {context.Names.Set}. "
-            + "When the new pods are ready, import the silences (amtool silence import). "
-            + $"Alternatively, revert the change. {approval.Remediation}"
+                + "When the new pods are ready, import the silences (amtool silence import). "
+                + $"Alternatively, revert the change. {approval.Remediation}"
         )
         {
             Approval = digest,

@@ -101,7 +101,12 @@ internal static class VerifySnapshotCommand
 
     /// <summary>Waits until etcd serves linearizable reads, and then returns a summary of etcd's data.</summary>
     /// <exception cref="CommandException">etcd did not serve a read in time. The message includes the last error.</exception>
-    internal static async Task<TestRestoreResult> QueryAsync(string url, TimeSpan within, TimeProvider time, CancellationToken cancellationToken)
+    internal static async Task<TestRestoreResult> QueryAsync(
+        string url,
+        TimeSpan within,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
         using var etcd = new EtcdEndpoint(url, EtcdEndpoints.DefaultDeadline, time);
         return await WhenServedAsync(() => ReadAsync(etcd, cancellationToken), within, time, cancellationToken);

@@ -65,7 +65,7 @@ internal static class FaultMessages
     private static IEnumerable<string> Details(FaultFindings found)
     {
         yield return $"The simulation injected one fault at a time at {Count(found.Moments, "point")} in the plan. It tested a crash, "
-        + "data loss and node loss for each member, and an operator crash during each step";
+            + "data loss and node loss for each member, and an operator crash during each step";
         yield return $"The simulation explored {Count(found.States, "state")} ({found.Served} with quorum)"
             + (found.IsComplete ? "" : " before it reached its limit");
 

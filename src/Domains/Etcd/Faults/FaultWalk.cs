@@ -94,7 +94,8 @@ internal sealed class FaultWalk(
         foreach (var member in live.Members.Where(member => member is { Pod: not null, Entry.Started: true }))
         {
             foreach (
-                var fault in (Func<MemberLive, MemberLive>[])[UnresponsiveMember.MakeUnresponsive, MemberFaults.WithoutData, MemberFaults.WithoutNode]
+                var fault in (Func<MemberLive, MemberLive>[])
+                    [UnresponsiveMember.MakeUnresponsive, MemberFaults.WithoutData, MemberFaults.WithoutNode]
             )
             {
                 yield return EtcdModel.Elect(EtcdModel.Change(live, member.Index, fault)) with

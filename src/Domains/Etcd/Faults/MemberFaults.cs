@@ -15,7 +15,10 @@ internal static class MemberFaults
                 m =>
                     UnresponsiveMember.MakeUnresponsive(m) with
                     {
-                        Pod = UnresponsiveMember.MakeUnresponsive(m).Pod! with { TerminationMessage = "cannot fetch cluster info from peer urls" },
+                        Pod = UnresponsiveMember.MakeUnresponsive(m).Pod! with
+                        {
+                            TerminationMessage = "cannot fetch cluster info from peer urls",
+                        },
                     }
             );
             yield return (
@@ -35,7 +38,11 @@ internal static class MemberFaults
         {
             yield return (
                 "cannot be started",
-                m => UnresponsiveMember.MakeUnresponsive(m) with { Pod = UnresponsiveMember.MakeUnresponsive(m).Pod! with { WaitingReason = "ErrImagePull" } }
+                m =>
+                    UnresponsiveMember.MakeUnresponsive(m) with
+                    {
+                        Pod = UnresponsiveMember.MakeUnresponsive(m).Pod! with { WaitingReason = "ErrImagePull" },
+                    }
             );
         }
 

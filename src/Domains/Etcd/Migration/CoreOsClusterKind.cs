@@ -129,7 +129,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
                 claim,
                 name,
                 "not supported, because only a volume's size and storage class can be configured (spec.storage: "
-                + "{size: …, storageClassName: …}). Remove this field"
+                    + "{size: …, storageClassName: …}). Remove this field"
             );
         }
     }

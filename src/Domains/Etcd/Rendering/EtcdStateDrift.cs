@@ -78,8 +78,7 @@ internal static class EtcdStateDrift
                 null,
                 null,
                 false,
-                "once a quorum confirms that the member was removed, the operator deletes its Kubernetes objects and adds a "
-                + "new member"
+                "once a quorum confirms that the member was removed, the operator deletes its Kubernetes objects and adds a " + "new member"
             );
         }
 

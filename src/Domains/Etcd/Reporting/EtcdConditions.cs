@@ -67,7 +67,7 @@ internal static class EtcdConditions
                 false,
                 "NoDisruptionBudgets",
                 "No PodDisruptionBudget protects the members, because policy/v1 requires Kubernetes 1.21 or later. "
-                + "Drain one node at a time"
+                    + "Drain one node at a time"
             ),
         ];
     }

@@ -70,7 +70,8 @@ public static class EtcdExplanation
                 { Intent: null, Import.From.Endpoint: var from, Accepted: var accepted } =>
                     $"  record: {Accepted(accepted)}, in progress: importing the etcd cluster at {from}\n",
                 { Intent: null, Accepted: var accepted } => $"  record: {Accepted(accepted)}, no operation in progress\n",
-                { Intent: var intent, Accepted: var accepted } => $"  record: {Accepted(accepted)}, in progress: {DescribeIntent(intent, live)}\n",
+                { Intent: var intent, Accepted: var accepted } =>
+                    $"  record: {Accepted(accepted)}, in progress: {DescribeIntent(intent, live)}\n",
             }
         );
         foreach (var member in report.Members)

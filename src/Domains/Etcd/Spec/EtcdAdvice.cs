@@ -58,7 +58,7 @@ internal static class EtcdAdvice
             spec.Warn(
                 "resources",
                 "no memory request is set, so etcd pods are among the first to be killed when a node runs out of memory. "
-                + "Set a request, such "
+                    + "Set a request, such "
                     + "as {requests: {memory: 512Mi}}",
                 EtcdRules.MemoryRequest
             );

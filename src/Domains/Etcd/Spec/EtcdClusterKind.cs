@@ -137,7 +137,7 @@ public sealed class EtcdClusterKind : DocumentKind
             spec.Warn(
                 "size",
                 $"a {size}-member cluster tolerates no more failures ({(size / 2) - 1}) than a {size - 1}-member cluster, "
-                + $"but needs a larger quorum for every write. Set size to {size - 1} or {size + 1}",
+                    + $"but needs a larger quorum for every write. Set size to {size - 1} or {size + 1}",
                 EtcdRules.SizeEven
             );
         }

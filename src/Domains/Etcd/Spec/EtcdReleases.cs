@@ -130,7 +130,7 @@ public static class EtcdReleases
             new(3, 6, 0),
             new(3, 6, 3),
             "removing a member that joined as a learner makes the remaining members crash on restart "
-            + "(https://github.com/etcd-io/etcd/issues/20340). This bug affects every member that the operator adds"
+                + "(https://github.com/etcd-io/etcd/issues/20340). This bug affects every member that the operator adds"
         ),
     ];
 

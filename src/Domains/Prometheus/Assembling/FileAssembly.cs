@@ -153,7 +153,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         {
             notes = notes.Add(
                 $"promtool {promtool.Reader(input.Version)} may not recognize all Prometheus {input.Version} settings, so the operator "
-                + $"leaves validation to Prometheus and ignores this promtool error: {fault.Text}"
+                    + $"leaves validation to Prometheus and ignores this promtool error: {fault.Text}"
             );
         }
 

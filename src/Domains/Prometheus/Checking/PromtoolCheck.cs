@@ -146,7 +146,9 @@ public sealed class PromtoolCheck : IDisposable
         await _few.WaitAsync(cancellationToken);
         try
         {
-            areGood = await ConfigurationTool.ReadAsync(ProgramOf(reader), texts, command, SingleResourceLimits, cancellationToken) is (true, null);
+            areGood =
+                await ConfigurationTool.ReadAsync(ProgramOf(reader), texts, command, SingleResourceLimits, cancellationToken)
+                    is (true, null);
         }
         finally
         {

@@ -27,7 +27,8 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
     }
 
     /// <summary>Works like <see cref="ResolveForJob"/>, but treats empty TLS settings as absent.</summary>
-    public static TlsSettings ResolveForJobUnlessBlank(SpecNode tls, SpecNode scrapeClass) => ResolveForJob(tls.IsBlank ? default : tls, scrapeClass);
+    public static TlsSettings ResolveForJobUnlessBlank(SpecNode tls, SpecNode scrapeClass) =>
+        ResolveForJob(tls.IsBlank ? default : tls, scrapeClass);
 
     public void AddTo(ConfigMapping target, RenderingContext context, string space)
     {

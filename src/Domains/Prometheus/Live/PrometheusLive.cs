@@ -36,7 +36,8 @@ public sealed record PrometheusLive : ServersLive
     /// <summary>
     /// The digest of the configuration and rules that each replica reported when the operator last verified the replica, keyed by pod name.
     /// </summary>
-    public ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown { get; init; } = ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty;
+    public ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown { get; init; } =
+        ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty;
 
     /// <summary>
     /// The version and retention at the time when the desired state was last fully applied. Null if the desired state has never been fully

@@ -133,7 +133,9 @@ public sealed class PrometheusObserver(
                 : _confirmed.GetValue(confirmed, secret => new(ConfirmedFiles.Read(secret, name => secrets.GetValueOrDefault(name)))).Value,
             Shown = confirmed is null ? ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty : ConfirmedFiles.Shown(confirmed),
             Rejected = confirmed is null ? null : ConfirmedFiles.Rejection(confirmed)?.AsOf(time.GetUtcNow()),
-            Suspects = SuspectResources.Read(confirmed?.Data?.AsReadOnly().GetValueOrDefault(SuspectResources.Entry)).AsOf(time.GetUtcNow()),
+            Suspects = SuspectResources
+                .Read(confirmed?.Data?.AsReadOnly().GetValueOrDefault(SuspectResources.Entry))
+                .AsOf(time.GetUtcNow()),
             Reached = confirmed?.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
             Held = HeldChange.Read(confirmed?.GetAnnotation(HeldChange.Annotation)),
             Kept = KeptHistory.Read(confirmed?.GetAnnotation(KeptHistory.Annotation)),

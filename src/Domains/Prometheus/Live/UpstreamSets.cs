@@ -70,5 +70,6 @@ public sealed class UpstreamSets(IKubernetes client)
     public Task<bool> HasMadeSecretAsync(ClusterKey cluster, string name, CancellationToken cancellationToken) =>
         OperatorFor(cluster).HasMadeSecretAsync(client, cluster.Namespace, name, cancellationToken);
 
-    private static OtherOperator OperatorFor(ClusterKey cluster) => PrometheusMode.FromKey(cluster).IsAgent ? AgentOperator : ServerOperator;
+    private static OtherOperator OperatorFor(ClusterKey cluster) =>
+        PrometheusMode.FromKey(cluster).IsAgent ? AgentOperator : ServerOperator;
 }

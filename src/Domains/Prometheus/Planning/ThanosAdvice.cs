@@ -51,7 +51,7 @@ internal static class ThanosAdvice
         if (desired.Replicas > 1 && desired.Spec["replicaExternalLabelName"] is { Exists: true, NonEmptyText: null })
         {
             yield return "all replicas upload blocks with identical labels, which causes the Thanos compactor to halt. To restore the "
-            + "default replica label, remove spec.replicaExternalLabelName";
+                + "default replica label, remove spec.replicaExternalLabelName";
         }
     }
 

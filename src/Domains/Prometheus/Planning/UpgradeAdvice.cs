@@ -70,7 +70,11 @@ internal static partial class UpgradeAdvice
         ];
     }
 
-    private static IEnumerable<string> ListNativeHistogramWarnings(MonitoringDocument prometheus, PrometheusVersion running, PrometheusVersion next)
+    private static IEnumerable<string> ListNativeHistogramWarnings(
+        MonitoringDocument prometheus,
+        PrometheusVersion running,
+        PrometheusVersion next
+    )
     {
         var isGoing = running < NativeHistogramsSince && next >= NativeHistogramsSince;
         if (

@@ -78,7 +78,11 @@ internal static class AdditionalArgsValidator
         ["tsdb.path"] = new("", Uploads),
     };
 
-    private static readonly ProgramArgumentValidator ServerArguments = new(PrometheusFlags.Prometheus, Given, PrometheusRules.RefusedByPrometheus)
+    private static readonly ProgramArgumentValidator ServerArguments = new(
+        PrometheusFlags.Prometheus,
+        Given,
+        PrometheusRules.RefusedByPrometheus
+    )
     {
         IsTableTried = true,
         FindModeError = name =>
@@ -87,7 +91,11 @@ internal static class AdditionalArgsValidator
                 : null,
     };
 
-    private static readonly ProgramArgumentValidator AgentArguments = new(PrometheusFlags.Prometheus, GivenToAgents, PrometheusRules.RefusedByPrometheus)
+    private static readonly ProgramArgumentValidator AgentArguments = new(
+        PrometheusFlags.Prometheus,
+        GivenToAgents,
+        PrometheusRules.RefusedByPrometheus
+    )
     {
         IsTableTried = true,
         FindModeError = name =>
@@ -96,7 +104,11 @@ internal static class AdditionalArgsValidator
                 : null,
     };
 
-    private static readonly ProgramArgumentValidator SidecarArguments = new(PrometheusFlags.Sidecar, GivenToSidecars, PrometheusRules.RefusedByPrometheus);
+    private static readonly ProgramArgumentValidator SidecarArguments = new(
+        PrometheusFlags.Sidecar,
+        GivenToSidecars,
+        PrometheusRules.RefusedByPrometheus
+    );
 
     /// <summary>The names of the flags that the operator may pass to a Prometheus server.</summary>
     public static IReadOnlyCollection<string> Names => Given.Keys;

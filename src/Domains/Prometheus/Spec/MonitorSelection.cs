@@ -143,7 +143,7 @@ public static class MonitorSelection
                 .FirstOrDefault()
                 is { } first
             ? $"{first} cannot refer to a file in the Prometheus container, because arbitraryFSAccessThroughSMs.deny is true. "
-            + "Use a Secret instead"
+                + "Use a Secret instead"
             : null;
     }
 

@@ -169,7 +169,11 @@ internal sealed class MonitorValidator(FindingList findings)
 
         if (rule["regex"] is YamlScalar regex && UnclosedGroup.In(regex.Text))
         {
-            Error(regex, $"{path}.regex", $"invalid regular expression {DisplayText.Quoted(regex.Text)}: unbalanced parentheses or brackets");
+            Error(
+                regex,
+                $"{path}.regex",
+                $"invalid regular expression {DisplayText.Quoted(regex.Text)}: unbalanced parentheses or brackets"
+            );
         }
     }
 

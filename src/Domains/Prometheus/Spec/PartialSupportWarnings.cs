@@ -33,8 +33,8 @@ internal static class PartialSupportWarnings
             spec.Warn(
                 "shardRetentionPolicy",
                 "has no effect, because deleting a removed shard's pods would also delete their data, so the operator keeps the pods "
-                + "until you delete them. To use this policy, set storage.volumeClaimTemplate and make sure that "
-                + "persistentVolumeClaimRetentionPolicy.whenScaled is not Delete",
+                    + "until you delete them. To use this policy, set storage.volumeClaimTemplate and make sure that "
+                    + "persistentVolumeClaimRetentionPolicy.whenScaled is not Delete",
                 PrometheusRules.UnsupportedField
             );
         }

@@ -19,9 +19,13 @@ internal static class CanaryComparison
     /// <summary>Returns a decision to wait or block, or null if the remaining replicas can be restarted.</summary>
     public static Decision<ServerStep>? Judge(PrometheusComparison context, ShardLive shard)
     {
-        var before = shard.Replicas.FirstOrDefault(replica => HasReportedTargets(replica) && replica.TemplateHash != shard.Set!.TemplateHash);
+        var before = shard.Replicas.FirstOrDefault(replica =>
+            HasReportedTargets(replica) && replica.TemplateHash != shard.Set!.TemplateHash
+        );
         var first = shard.Replicas.FirstOrDefault(replica =>
-            HasReportedTargets(replica) && replica.TemplateHash == shard.Set!.TemplateHash && replica.Server!.Version != before?.Server!.Version
+            HasReportedTargets(replica)
+            && replica.TemplateHash == shard.Set!.TemplateHash
+            && replica.Server!.Version != before?.Server!.Version
         );
         if (before?.Process() is not { Targets: { } had } old || first?.Process() is not { Targets: { } has } young)
         {

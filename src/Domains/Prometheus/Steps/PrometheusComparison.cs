@@ -45,7 +45,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
             ? (
                 live.Rendered.Refusal ?? "cannot render the configuration",
                 "Correct the manifest, Secret or permission named in the error. Until then, the operator leaves the Prometheus "
-                + "settings and pods unchanged"
+                    + "settings and pods unchanged"
             )
             : null;
 
@@ -143,7 +143,8 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public override int ShardsIn(ServerFiles files) => ((PrometheusFiles)files).Shards.Length;
 
     /// <inheritdoc/>
-    public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) => ResourceDigests.GetDigests((PrometheusFiles)files);
+    public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) =>
+        ResourceDigests.GetDigests((PrometheusFiles)files);
 
     /// <inheritdoc/>
     public override bool CanRead(FileLayout layout, ServerFiles files) => layout.Covers((PrometheusFiles)files);

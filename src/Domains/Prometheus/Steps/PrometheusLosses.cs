@@ -127,7 +127,7 @@ internal static class PrometheusLosses
                 "storage on volumes",
                 "in the pods",
                 $"moving to persistent volumes deletes the data on {string.Join(", ", without)}, because the replicas restart "
-                + "one at a time with empty volumes"
+                    + "one at a time with empty volumes"
             );
         }
     }

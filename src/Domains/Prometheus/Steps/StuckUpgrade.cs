@@ -20,7 +20,7 @@ internal static class StuckUpgrade
         return new(
             PrometheusBlockers.UpgradeStuck,
             $"Prometheus {context.Live.Version} pods cannot start ({Cause(context)}), but the configuration already requires that "
-            + $"version. As a result, replicas still on {older} cannot load new monitors or rules and would not survive a restart",
+                + $"version. As a result, replicas still on {older} cannot load new monitors or rules and would not survive a restart",
             $"Fix the new pod's startup error, or set spec.version to v{older} and revert any change to spec.image. "
                 + "Until then, do not restart any replica"
         );

@@ -32,7 +32,10 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
         [
             .. asked
                 .Where(one => denied.Contains(one.RbacPermission))
-                .GroupBy(one => (one.File, one.RbacPermission.Group, one.RbacPermission.Resource, one.RbacPermission.Namespace), one => one.RbacPermission)
+                .GroupBy(
+                    one => (one.File, one.RbacPermission.Group, one.RbacPermission.Resource, one.RbacPermission.Namespace),
+                    one => one.RbacPermission
+                )
                 .OrderBy(group => group.Key)
                 .Select(group => Report(group.Key.File, [.. group])),
         ];

@@ -22,8 +22,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// </summary>
 /// <param name="named">The operator's name, in the form <c>NAMESPACE/ID</c>.</param>
 /// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
-internal sealed partial class OperatorClient(string named, Uri? server, string kubeconfig, string? context, TimeProvider time)
-    : IDisposable
+internal sealed partial class OperatorClient(string named, Uri? server, string kubeconfig, string? context, TimeProvider time) : IDisposable
 {
     /// <summary>The polling interval while a command waits.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);

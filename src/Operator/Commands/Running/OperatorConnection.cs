@@ -59,7 +59,9 @@ internal sealed class OperatorConnection(
             var at = Address is null ? "" : $" at {Address}";
             var renewal = server is null ? lease().LastRenewal : "";
             Forget();
-            throw new OperatorUnresponsiveException($"The operator{at} does not respond: {why}{(renewal.Length == 0 ? "" : $".{renewal}")}");
+            throw new OperatorUnresponsiveException(
+                $"The operator{at} does not respond: {why}{(renewal.Length == 0 ? "" : $".{renewal}")}"
+            );
         }
     }
 

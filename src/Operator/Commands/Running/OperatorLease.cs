@@ -66,7 +66,9 @@ internal sealed class OperatorLease(
         var lease = await ReadAsync(cancellationToken);
         return lease.Spec?.HolderIdentity is { Length: > 0 } holder
             ? (lease, holder)
-            : throw new OperatorUnresponsiveException($"The operator {named} is not running: Lease {@namespace}/{Name} has no holder.{LastRenewal}");
+            : throw new OperatorUnresponsiveException(
+                $"The operator {named} is not running: Lease {@namespace}/{Name} has no holder.{LastRenewal}"
+            );
     }
 
     private string DescribeRenewal(V1LeaseSpec? lease)

@@ -94,7 +94,11 @@ internal static class ReconcileCommand
         }
 
         var names = outcome.Repositories ?? [];
-        await running.WaitAsync(now => !ClustersOf(status = now, names).Exists(one => one.Pending == true), ObservationTimeout, cancellationToken);
+        await running.WaitAsync(
+            now => !ClustersOf(status = now, names).Exists(one => one.Pending == true),
+            ObservationTimeout,
+            cancellationToken
+        );
         return await PrintAsync(status, names, target, outcome);
     }
 

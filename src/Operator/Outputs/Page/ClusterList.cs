@@ -90,7 +90,10 @@ public sealed record OverviewFilter(string Text, ClusterPhase? Phase)
         (Phase is null || cluster.Report.Phase == Phase)
         && Array.TrueForAll(
             Text.Split(' ', StringSplitOptions.RemoveEmptyEntries),
-            word => GetSearchTexts(cluster.Report).Append(cluster.Repository).Any(said => said.Contains(word, StringComparison.OrdinalIgnoreCase))
+            word =>
+                GetSearchTexts(cluster.Report)
+                    .Append(cluster.Repository)
+                    .Any(said => said.Contains(word, StringComparison.OrdinalIgnoreCase))
         );
 
     private static IEnumerable<string> GetSearchTexts(ClusterReport report) =>

@@ -169,5 +169,10 @@ internal sealed class GitLabForge : IForge
     /// moved. Unlike the project path, the ID contains no escaped slashes, which some proxies decode.
     /// </summary>
     private async Task<GitLabProject> ProjectAsync(CancellationToken cancellationToken) =>
-        _project ??= await _api.SendRequestAsync<GitLabProject>(HttpMethod.Get, $"projects/{Uri.EscapeDataString(_path)}", null, cancellationToken);
+        _project ??= await _api.SendRequestAsync<GitLabProject>(
+            HttpMethod.Get,
+            $"projects/{Uri.EscapeDataString(_path)}",
+            null,
+            cancellationToken
+        );
 }

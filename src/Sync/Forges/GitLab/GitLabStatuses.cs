@@ -49,7 +49,9 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return true;
         }
 
-        var pipeline = (await api.SendRequestAsync<List<GitLabPipeline>>(HttpMethod.Get, $"{requestPath}/pipelines", null, cancellationToken))
+        var pipeline = (
+            await api.SendRequestAsync<List<GitLabPipeline>>(HttpMethod.Get, $"{requestPath}/pipelines", null, cancellationToken)
+        )
             .Where(pipeline => pipeline.Sha == pull.Head && (pipeline.ProjectId ?? source) == source)
             .MaxBy(pipeline => pipeline.Id);
         var answer = await PostAsync(pipeline?.Id, pipeline?.Ref);
@@ -80,7 +82,12 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             };
             for (var attempt = 1; ; attempt++)
             {
-                var answer = await api.SendRequestAsync(HttpMethod.Post, $"projects/{source}/statuses/{pull.Head}", body, cancellationToken);
+                var answer = await api.SendRequestAsync(
+                    HttpMethod.Post,
+                    $"projects/{source}/statuses/{pull.Head}",
+                    body,
+                    cancellationToken
+                );
                 if (answer.Status != HttpStatusCode.Conflict || attempt == MaxTries)
                 {
                     return answer;

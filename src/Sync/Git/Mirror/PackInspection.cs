@@ -51,7 +51,7 @@ internal sealed class PackInspection
         {
             throw new CorruptMirrorException(
                 $"The local Git mirror in {directory} is corrupt: a pack index is truncated. "
-                + "The operator rebuilds the mirror automatically.",
+                    + "The operator rebuilds the mirror automatically.",
                 e
             );
         }

@@ -67,7 +67,11 @@ internal static partial class SshCommand
             return SyncErrorKind.Auth;
         }
 
-        if (OutputContains("does not appear to be a git repository") || OutputContains("repository not found") || OutputContains("no such file or directory"))
+        if (
+            OutputContains("does not appear to be a git repository")
+            || OutputContains("repository not found")
+            || OutputContains("no such file or directory")
+        )
         {
             return SyncErrorKind.NotFound;
         }

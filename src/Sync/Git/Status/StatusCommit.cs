@@ -85,9 +85,7 @@ public sealed record StatusCommit
 
         if (SourceCommit is not null && !RefSelector.IsCommit(SourceCommit))
         {
-            throw new ArgumentException(
-                $"The source commit '{Redaction.Printable(SourceCommit)}' is not a 40-character commit SHA."
-            );
+            throw new ArgumentException($"The source commit '{Redaction.Printable(SourceCommit)}' is not a 40-character commit SHA.");
         }
     }
 }

@@ -35,7 +35,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         if (!IsThisCluster(destination))
         {
             return $"the destination is {DisplayText.Quoted(destination)}. If that is the Kubernetes cluster where the operator runs, "
-            + "set this repository's argoDestination to that value";
+                + "set this repository's argoDestination to that value";
         }
 
         if (application.At("spec", "sourceHydrator") is not null)

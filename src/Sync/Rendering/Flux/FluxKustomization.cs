@@ -89,7 +89,7 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         return kind == "GitRepository"
             ? null
             : $"the source kind is {DisplayText.Quoted(kind)}, not GitRepository. If the folder is in this Git repository and the operator "
-            + "should read it, add the folder under repositories in the operator's configuration";
+                + "should read it, add the folder under repositories in the operator's configuration";
     }
 
     /// <summary>

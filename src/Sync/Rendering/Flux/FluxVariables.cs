@@ -104,7 +104,7 @@ internal static class FluxVariables
             _ when missing.Length > 0 => (
                 FindingSeverity.Warning,
                 $"using the default value for {expression}. Flux might use a different value from {missing}, "
-                + $"which is not in this repository. {Fix}"
+                    + $"which is not in this repository. {Fix}"
             ),
             _ => null,
         };

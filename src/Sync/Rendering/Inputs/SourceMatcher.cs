@@ -41,8 +41,8 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         if (url is not null && !hasOwnUrl && identity.HasRemoteUrl)
         {
             var advice =
-            $"the source points to a different repository ({ShowUrl(url)}). "
-            + "If that is another URL for this repository, add the URL to formerUrls";
+                $"the source points to a different repository ({ShowUrl(url)}). "
+                + "If that is another URL for this repository, add the URL to formerUrls";
             return Skip(manifest, path, obstacle ?? advice);
         }
 
@@ -137,5 +137,6 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     /// <summary>Formats a URL for display. Removes the credentials and also the query string, which can contain a token.</summary>
     public static string ShowUrl(string url) => DisplayText.Shorten(Redaction.WithoutSecret.Apply(url.Split('?')[0]), 250);
 
-    private static string Describe(YamlMapping manifest) => $"{manifest.Text("kind")} {DisplayText.Shorten(manifest.Text("metadata", "name"))}";
+    private static string Describe(YamlMapping manifest) =>
+        $"{manifest.Text("kind")} {DisplayText.Shorten(manifest.Text("metadata", "name"))}";
 }

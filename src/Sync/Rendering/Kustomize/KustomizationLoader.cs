@@ -25,7 +25,7 @@ internal sealed class KustomizationLoader(SourceTree tree)
             ?? throw new BuildException(
                 reference,
                 $"cannot build: the folder {DisplayText.Quoted(tree.Show(folder))} has no kustomization.yaml. "
-                + "Add one, or replace this entry with the paths of the individual files"
+                    + "Add one, or replace this entry with the paths of the individual files"
             );
         var links = new List<string>();
         var (kind, file) = tree.Resolve(folder, name, links);

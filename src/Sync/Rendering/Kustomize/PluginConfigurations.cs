@@ -33,7 +33,7 @@ internal static class PluginConfigurations
             throw new BuildException(
                 edit.Key.Location,
                 "cannot build: the kustomization in a generator or transformer folder can only list resources. "
-                + "Remove this field, and make the change directly in the listed files",
+                    + "Remove this field, and make the change directly in the listed files",
                 edit.Key.Text
             );
         }

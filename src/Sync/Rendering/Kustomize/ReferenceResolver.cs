@@ -103,7 +103,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
             RenderRules.RemoteBase,
             entry,
             $"skipped the {what} {SourceMatcher.ShowUrl(entry.Text())}: the operator does not fetch external sources. "
-            + "If the source contains manifests or patches for this operator, copy them into this repository"
+                + "If the source contains manifests or patches for this operator, copy them into this repository"
         );
         return null;
     }

@@ -75,7 +75,13 @@ public sealed partial class EtcdObserver(
         var (membership, otherLists) = await questions.ListMembersAsync(answers, cancellationToken);
         var (record, fault) = objects.Record is { } configMap ? history.Read(configMap) : (null, null);
         var foreign = new ForeignMemberQueries(endpoints, questions, secrets, history.ForeignAddresses, cluster.Namespace);
-        var (import, lists) = await foreign.QueryAsync(record, askedImport, isNew: known.IsEmpty && mayBegin, membership, cancellationToken);
+        var (import, lists) = await foreign.QueryAsync(
+            record,
+            askedImport,
+            isNew: known.IsEmpty && mayBegin,
+            membership,
+            cancellationToken
+        );
         import = import is null ? null : history.Evaluate(import, grace, time);
         membership = ForeignMemberQueries.Agreed(membership, lists);
         var listOfOne =

@@ -65,8 +65,7 @@ public static class EtcdRecordJson
             {
                 return (
                     null,
-                    $"the record uses format version {number}, but this operator release supports only version "
-                        + $"{CurrentVersion}"
+                    $"the record uses format version {number}, but this operator release supports only version " + $"{CurrentVersion}"
                 );
             }
 

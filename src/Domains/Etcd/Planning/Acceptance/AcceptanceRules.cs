@@ -136,7 +136,9 @@ internal static class AcceptanceRules
         var accepted = context.Accepted.Spec.Version;
         if (context.Intent is EtcdIntent.Update { Index: var index } && context.Member(index) is { } restarted)
         {
-            return MemberHealth.IsUnresponsiveForLong(restarted) ? VersionChangeRules.VersionOfData(context, restarted) ?? accepted : accepted;
+            return MemberHealth.IsUnresponsiveForLong(restarted)
+                ? VersionChangeRules.VersionOfData(context, restarted) ?? accepted
+                : accepted;
         }
 
         return

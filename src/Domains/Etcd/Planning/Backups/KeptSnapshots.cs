@@ -188,7 +188,7 @@ internal static class KeptSnapshots
         }
 
         return $". If the volume for PVC {context.Names.SnapshotClaim} is lost or full, you can replace the PVC, which deletes all its "
-        + $"snapshots. To approve this, add the annotation {new BlockerFix.Approve(context.Digests.ReplaceSnapshotVolume(claim.Uid))} "
+            + $"snapshots. To approve this, add the annotation {new BlockerFix.Approve(context.Digests.ReplaceSnapshotVolume(claim.Uid))} "
             + $"to the manifest in {context.Desired.Source.Path}";
     }
 }

@@ -14,7 +14,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class RequestedSnapshotRules
 {
     /// <summary>Returns whether a snapshot has been requested and has no recorded result yet.</summary>
-    public static bool IsRequested(EtcdPlanningContext context) => context.Live.AskedSnapshot is { } file && !HasResult(context.Record, file);
+    public static bool IsRequested(EtcdPlanningContext context) =>
+        context.Live.AskedSnapshot is { } file && !HasResult(context.Record, file);
 
     public static bool HasResult(EtcdRecord record, string file) =>
         BackupSchedule.TimeOf(file) is { } begun ? record.Scheduled?.Tried == begun : record.Answered?.File == file;
@@ -108,7 +109,9 @@ internal static class RequestedSnapshotRules
             return RecordResult(context, KeptSnapshots.WithKept(context, pod, of), file, fault: null);
         }
 
-        return Fault(pod) is not { } fault ? null : KeptSnapshots.ReplaceClaim(context) ?? RecordResult(context, context.Record, file, fault);
+        return Fault(pod) is not { } fault
+            ? null
+            : KeptSnapshots.ReplaceClaim(context) ?? RecordResult(context, context.Record, file, fault);
     }
 
     /// <summary>Returns the reason that the snapshot failed, or null if it can still succeed.</summary>
@@ -125,7 +128,12 @@ internal static class RequestedSnapshotRules
             ? RecordScheduledResult(context, record, begun, fault)
             : RecordOnDemandResult(context, record, file, fault);
 
-    private static Decision<EtcdStep> RecordScheduledResult(EtcdPlanningContext context, EtcdRecord record, DateTimeOffset begun, string? fault)
+    private static Decision<EtcdStep> RecordScheduledResult(
+        EtcdPlanningContext context,
+        EtcdRecord record,
+        DateTimeOffset begun,
+        string? fault
+    )
     {
         var kept = fault is null ? begun : context.Record.Scheduled?.Kept;
         return Write(

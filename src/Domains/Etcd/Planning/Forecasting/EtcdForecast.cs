@@ -181,7 +181,7 @@ public static class EtcdForecast
                 ? new[]
                 {
                     $"clients switch to the new CA within {AgeText.Format(overlap)}. After that, the operator restarts the members again "
-                    + "so that they stop trusting the previous CA",
+                        + "so that they stop trusting the previous CA",
                 }
                 : [],
             .. Version(start, actions),

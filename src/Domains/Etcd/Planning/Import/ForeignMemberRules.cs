@@ -90,7 +90,7 @@ internal static class ForeignMemberRules
                 ? new Blocked(
                     EtcdBlockers.DepartureUnconfirmed,
                     $"the etcd member list no longer includes {names}, but only {confirming} of {known} known members "
-                    + $"confirmed the removal ({quorum} required). The other members may have a different Raft history",
+                        + $"confirmed the removal ({quorum} required). The other members may have a different Raft history",
                     $"Recover the other members. If the removal of {names} was intentional, add the annotation "
                         + $"{new BlockerFix.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
                 )

@@ -188,7 +188,8 @@ internal static class ImportRules
     }
 
     /// <summary>Returns whether the cluster record contains an import that the manifest does not request.</summary>
-    public static bool IsUnrequested(EtcdDesired desired, EtcdRecord record) => record.Import is { } import && !desired.RequestsImport(import);
+    public static bool IsUnrequested(EtcdDesired desired, EtcdRecord record) =>
+        record.Import is { } import && !desired.RequestsImport(import);
 
     /// <summary>Detects members that an instance of this operator manages as part of another cluster.</summary>
     private static (string Why, string Remediation)? FindManaged(EtcdPlanningContext context, MembershipLive list) =>

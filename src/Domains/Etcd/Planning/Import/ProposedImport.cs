@@ -40,8 +40,8 @@ internal static class ProposedImport
             Warnings =
             [
                 $"cannot check whether the cluster at {from.Endpoint} can be imported, because the operator does not contact that "
-                + "address until this pull request is merged. To run the check before merging, add the address to "
-                + "repositories.allow.importFrom in the operator's configuration",
+                    + "address until this pull request is merged. To run the check before merging, add the address to "
+                    + "repositories.allow.importFrom in the operator's configuration",
             ],
         };
 }

@@ -163,7 +163,9 @@ internal static class BootstrapRules
                 $"{context.Name(seed.Index)} has bootstrapped cluster {status.ClusterId:x}"
             ),
             { Endpoint: EndpointLive.Closed } => SafetyRules.AuthenticationEnabled(context)!,
-            _ => new Progress($"the first member, {context.Name(seed.Index)}, to respond{MemberDiagnostics.FormatStartProblemSuffix(seed)}"),
+            _ => new Progress(
+                $"the first member, {context.Name(seed.Index)}, to respond{MemberDiagnostics.FormatStartProblemSuffix(seed)}"
+            ),
         };
 
     /// <summary>
@@ -217,7 +219,7 @@ internal static class BootstrapRules
                         Intent = founding with { EmptyClaim = null, HasRun = true },
                     },
                     $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} was accepted, although the first "
-                    + "member is still unreachable"
+                        + "member is still unreachable"
                 )
                 : null;
         }

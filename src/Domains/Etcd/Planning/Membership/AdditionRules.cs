@@ -144,12 +144,7 @@ internal static class AdditionRules
         && (context.Leader is { } leader ? MemberHealth.Status(leader) : context.ForeignLeader?.Status) is { } leading
         && own.RaftIndex >= leading.RaftIndex / 10.0 * 9;
 
-    private static Decision<EtcdStep> AbortJoin(
-        EtcdPlanningContext context,
-        MemberLive learner,
-        RemovalReason reason,
-        string because
-    ) =>
+    private static Decision<EtcdStep> AbortJoin(EtcdPlanningContext context, MemberLive learner, RemovalReason reason, string because) =>
         Write(
             context,
             context.Record with

@@ -12,7 +12,10 @@ internal static class MemberDiagnostics
     /// empty string if no reason is known.
     /// </summary>
     public static string Circumstances(IReadOnlyList<MemberLive> members) =>
-        InParentheses([.. members.Select(MemberHealth.GetNotRunningReason).OfType<string>().Distinct().Take(3), .. LastLogMessage(members)]);
+        InParentheses([
+            .. members.Select(MemberHealth.GetNotRunningReason).OfType<string>().Distinct().Take(3),
+            .. LastLogMessage(members),
+        ]);
 
     /// <summary>
     /// Returns a message suffix that explains why a member currently cannot start, or an empty string if no reason is known.
@@ -21,7 +24,9 @@ internal static class MemberDiagnostics
 
     /// <summary>Explains why a member currently cannot start. Returns null if no reason is known.</summary>
     public static string? DescribeStartProblem(MemberLive member) =>
-        MemberHealth.IsUnresponsive(member) && FindStartProblem(member) is { } trouble ? $"{trouble}{FormatLastLogMessage([member])}" : null;
+        MemberHealth.IsUnresponsive(member) && FindStartProblem(member) is { } trouble
+            ? $"{trouble}{FormatLastLogMessage([member])}"
+            : null;
 
     private static string? FindStartProblem(MemberLive member) =>
         member.Pod switch

@@ -33,7 +33,7 @@ internal static class SafetyRules
         return new(
             EtcdBlockers.ClusterOfOtherOperator,
             $"the manifest was written for {project}. That operator appears to be running this cluster already, because {namesake} "
-            + "exists. GitOps Operator does not adopt the cluster or create a duplicate",
+                + "exists. GitOps Operator does not adopt the cluster or create a duplicate",
             "To leave the cluster with the other operator, remove the manifest's API group from repositories.alsoRead in the GitOps "
                 + "Operator configuration. To migrate the cluster, run gitops-operator convert, choose a different metadata.name, and set "
                 + "restore: {endpoint: URL} to copy the data (docs/etcd/migration.md). If you do not need the data, delete the cluster "
@@ -176,7 +176,7 @@ internal static class SafetyRules
             $"cluster ID mismatch: the operator's record (ConfigMap) has ID {latched:x}, "
                 + $"but {(strays.Length == 0 ? "the etcd member list" : context.NamesOf(strays))} reported a different ID",
             "Find the source of the other cluster ID, such as a restored or copied volume, or another operator that writes the record. "
-            + "The operator makes no changes until the IDs match"
+                + "The operator makes no changes until the IDs match"
         );
     }
 

@@ -58,7 +58,9 @@ internal static class HistoryRules
                     + "The operator will not change or delete any resources. "
                     + string.Join(
                         "; ",
-                        context.Live.Members.Where(m => !MemberHealth.IsUnresponsive(m)).Select(m => DescribeMemberHistory(context, m, membership))
+                        context
+                            .Live.Members.Where(m => !MemberHealth.IsUnresponsive(m))
+                            .Select(m => DescribeMemberHistory(context, m, membership))
                     ),
                 KeepOne(context, sides)
             );

@@ -45,7 +45,12 @@ internal static class LostQuorumRules
         var ways = ListRecoveryOptions(context).Select(way => By(way.With, way.Digest)).ToList();
         if (RestoreRequest.RestoreRefused(context) is { By.Approval: { } digest })
         {
-            ways.Add(By($"{RestoreRequest.Described(context, RestoreRequest.GetRequestedRestore(context)!)}, as specified in spec.restore", digest));
+            ways.Add(
+                By(
+                    $"{RestoreRequest.Described(context, RestoreRequest.GetRequestedRestore(context)!)}, as specified in spec.restore",
+                    digest
+                )
+            );
         }
 
         if (ways.Count == 0)

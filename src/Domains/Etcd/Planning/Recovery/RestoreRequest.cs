@@ -46,7 +46,7 @@ internal static class RestoreRequest
             new Blocker(
                 ReconcileBlockers.NeedsApproval,
                 $"spec.restore would replace all data in this cluster with {Described(context, from)}. Any newer data would be "
-                + $"lost{Unlisted(context, from)}. No changes from this commit are applied",
+                    + $"lost{Unlisted(context, from)}. No changes from this commit are applied",
                 $"To approve the restore, add {Annotation(Digest(context, from))} to the manifest in {context.Desired.Source.Path}. The "
                     + $"operator then restores the snapshot, stops the cluster and restarts it with the restored data. The current "
                     + $"volumes are kept. To cancel the restore, remove spec.restore"

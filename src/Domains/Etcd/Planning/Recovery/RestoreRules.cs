@@ -51,7 +51,9 @@ internal static class RestoreRules
 
             // Restore again if the image has changed. etcd cannot start on data that a newer release has opened. The new image may also be
             // able to read a snapshot that the old image could not.
-            { RestoredBy: { } image, Uid: var uid } when image != GetRestoringSpec(context).Spec.Image => new Act(new EtcdStep.EndRestore(uid)),
+            { RestoredBy: { } image, Uid: var uid } when image != GetRestoringSpec(context).Spec.Image => new Act(
+                new EtcdStep.EndRestore(uid)
+            ),
 
             // Retry with a newer manifest, which may specify a different node, volume or credential.
             { Commit: { } commit, Uid: var uid } restore
@@ -84,10 +86,13 @@ internal static class RestoreRules
     /// snapshot's version is unknown.
     /// </summary>
     private static Blocker? Unfit(EtcdPlanningContext context, EtcdRestore from) =>
-        KeptSnapshots.Find(context, from) is { Of: var of } ? EtcdVersionRules.CheckSnapshot(of, GetRestoringSpec(context).Spec.Version) : null;
+        KeptSnapshots.Find(context, from) is { Of: var of }
+            ? EtcdVersionRules.CheckSnapshot(of, GetRestoringSpec(context).Spec.Version)
+            : null;
 
     /// <summary>Returns the manifest of the cluster that starts from the snapshot.</summary>
-    private static AcceptedSpec GetRestoringSpec(EtcdPlanningContext context) => context.Record.Successor?.Accepted ?? context.Accepted.Source;
+    private static AcceptedSpec GetRestoringSpec(EtcdPlanningContext context) =>
+        context.Record.Successor?.Accepted ?? context.Accepted.Source;
 
     /// <summary>Deletes the restore pod so that the member can use the volume. Returns null once the pod is gone.</summary>
     public static Decision<EtcdStep>? Over(EtcdPlanningContext context) =>

@@ -55,7 +55,10 @@ internal static class FailedRestartRules
         }
 
         // The cause may be specific to this member, such as a failed node, so try to restart another stopped member.
-        if ((context.Live.Membership is null || MemberHealth.GetNotRunningReason(member) is not null) && RecreateStopped(context) is { } other)
+        if (
+            (context.Live.Membership is null || MemberHealth.GetNotRunningReason(member) is not null)
+            && RecreateStopped(context) is { } other
+        )
         {
             return other;
         }
@@ -150,7 +153,8 @@ internal static class FailedRestartRules
     /// running. The member keeps its volume and its sealed boot ConfigMap. No vote or write can be lost, so neither the quorum gate nor the
     /// etcd member list is needed. The next member is recreated once this member responds or fails to start again.
     /// </summary>
-    public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) => MayGiveUpIntent(context) ? RecreateStopped(context) : null;
+    public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) =>
+        MayGiveUpIntent(context) ? RecreateStopped(context) : null;
 
     /// <summary>
     /// Returns whether the recorded member change may be dropped in order to restart a stopped member. Without quorum, an addition or

@@ -25,8 +25,7 @@ internal static class EtcdBackupReader
         {
             backup.Error(
                 "retain",
-                "backup.retain requires an object store (backup.s3), because the snapshot PVC keeps only the most recent "
-                    + "snapshots",
+                "backup.retain requires an object store (backup.s3), because the snapshot PVC keeps only the most recent " + "snapshots",
                 EtcdRules.Backup
             );
         }

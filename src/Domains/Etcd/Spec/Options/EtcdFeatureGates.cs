@@ -82,7 +82,10 @@ internal static class EtcdFeatureGates
 
     /// <summary>Returns whether the value enables the gate, or null if the value does not mention the gate.</summary>
     public static bool? IsOn(string value, string gate) =>
-        Split(value).Where(given => given.Name == gate).Select(given => (bool?)EtcdFlagValueValidator.IsOn(given.State ?? "")).LastOrDefault();
+        Split(value)
+            .Where(given => given.Name == gate)
+            .Select(given => (bool?)EtcdFlagValueValidator.IsOn(given.State ?? ""))
+            .LastOrDefault();
 
     /// <summary>Returns the gate that is equivalent to a Boolean flag, or null if no such gate exists.</summary>
     public static string? FindByFlag(string flag) => Known.Where(gate => gate.Switch == flag).Select(gate => gate.Name).FirstOrDefault();

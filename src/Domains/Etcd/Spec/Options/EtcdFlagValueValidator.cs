@@ -14,7 +14,10 @@ internal static partial class EtcdFlagValueValidator
     /// The flags that accept a fixed set of values. Values are case-sensitive, except for log levels, which etcd parses with the zap
     /// library.
     /// </summary>
-    private static readonly ImmutableDictionary<string, ImmutableArray<string>> AllowedValues = new Dictionary<string, ImmutableArray<string>>
+    private static readonly ImmutableDictionary<string, ImmutableArray<string>> AllowedValues = new Dictionary<
+        string,
+        ImmutableArray<string>
+    >
     {
         ["log-format"] = ["json", "console"],
         [LogLevel] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"],

@@ -29,7 +29,7 @@ internal static class EtcdAuthReader
             spec.Error(
                 "auth",
                 "cannot be combined with tls.certificates, because the operator must issue a certificate for each user. "
-                + "Remove tls.certificates. To sign "
+                    + "Remove tls.certificates. To sign "
                     + "the certificates with your own CA, set tls.issuer",
                 EtcdRules.Auth
             );

@@ -66,7 +66,10 @@ public abstract partial record EtcdStep
             }
 
             // Validate the certificate again, because the Secret may have changed since the observation.
-            if (From is not null && ExternalCertificateValidator.Check(stored, Holder is CertificateHolder.Member, execution.Now).Fault is { } fault)
+            if (
+                From is not null
+                && ExternalCertificateValidator.Check(stored, Holder is CertificateHolder.Member, execution.Now).Fault is { } fault
+            )
             {
                 return new StepOutcome.NotYet(fault);
             }

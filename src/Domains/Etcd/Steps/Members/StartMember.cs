@@ -51,7 +51,9 @@ public abstract partial record EtcdStep
             }
 
             // Stop waiting after the grace period. Until the boot ConfigMap exists, the planner cannot report why the pod fails to start.
-            if (!MemberHealth.IsUnresponsiveForLong(member) && await FindWaitReasonAsync(member, execution, cancellationToken) is { } reason)
+            if (
+                !MemberHealth.IsUnresponsiveForLong(member) && await FindWaitReasonAsync(member, execution, cancellationToken) is { } reason
+            )
             {
                 return new StepOutcome.NotYet(reason);
             }

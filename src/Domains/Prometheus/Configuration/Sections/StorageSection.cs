@@ -59,7 +59,7 @@ internal static class StorageSection
             {
                 context.Refuse(
                     "the st-storage feature requires start timestamps, which the Xor chunk encoding does not store. "
-                    + "Remove one of these settings"
+                        + "Remove one of these settings"
                 );
             }
 
