@@ -84,11 +84,7 @@ public sealed class PrometheusClusterObjectsTests
             explained,
             StringComparison.Ordinal
         );
-        Assert.Contains(
-            "- PrometheusRule default/careless (in the cluster): not selected: promtool",
-            explained,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("- PrometheusRule default/careless (in the cluster): not selected: promtool", explained, StringComparison.Ordinal);
 
         await run.KubectlAsync(["delete", "servicemonitor", "by-chart"], cancellationToken);
         await run.UntilAsync(

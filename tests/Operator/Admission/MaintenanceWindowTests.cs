@@ -74,11 +74,7 @@ public sealed class MaintenanceWindowTests
 
     [Fact]
     public void One_that_never_opens_again_is_said_to() =>
-        Assert.Contains(
-            "no upcoming",
-            State("2026-11-25T12:00:00Z", Window(cron: "0 0 0 1 1 ? 2026"))!.Reason,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("no upcoming", State("2026-11-25T12:00:00Z", Window(cron: "0 0 0 1 1 ? 2026"))!.Reason, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("0 0 22 ? * MON-FRI", "Europe/Berlin", 4, null)]

@@ -93,7 +93,9 @@ public sealed partial class EngineTests
                 Assert.False(step.GetMethod(part, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)?.IsAbstract ?? true)
         );
         string[] project = step.Assembly.GetName().Name!.Split('.')[1..];
-        var file = Assert.Single(Directory.GetFiles(Checkout.File(["src", .. project, "Steps"]), $"{step.Name}.cs", SearchOption.AllDirectories));
+        var file = Assert.Single(
+            Directory.GetFiles(Checkout.File(["src", .. project, "Steps"]), $"{step.Name}.cs", SearchOption.AllDirectories)
+        );
         Assert.Contains($"sealed record {step.Name}", File.ReadAllText(file), StringComparison.Ordinal);
     }
 

@@ -64,11 +64,7 @@ public sealed class ValidateRepositoryTests : IDisposable
         "{podMonitorNamespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: [team-a, NAME]}]}}",
         "are ignored"
     )]
-    [InlineData(
-        "Alertmanager",
-        "{alertmanagerConfigNamespaceSelector: {matchLabels: {kubernetes.io/metadata.name: NAME}}}",
-        "are ignored"
-    )]
+    [InlineData("Alertmanager", "{alertmanagerConfigNamespaceSelector: {matchLabels: {kubernetes.io/metadata.name: NAME}}}", "are ignored")]
     public async Task A_selector_that_names_another_teams_namespace_is_a_warning(string kind, string spec, string effect)
     {
         var document = $"apiVersion: monitoring.coreos.com/v1\nkind: {kind}\nmetadata: {{name: main, namespace: team-a}}\nspec: {spec}\n";

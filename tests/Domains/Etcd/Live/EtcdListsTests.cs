@@ -30,7 +30,10 @@ public sealed class EtcdListsTests
         var learner = Of(Zero, One with { IsLearner = true });
         var elsewhere = new MembershipLive(2, [Zero, One]);
 
-        Assert.Equal([new(0, learner), new(2, elsewhere)], MemberListComparison.Compare([(1, Of(Zero, One)), (2, elsewhere), (0, learner)]).Others);
+        Assert.Equal(
+            [new(0, learner), new(2, elsewhere)],
+            MemberListComparison.Compare([(1, Of(Zero, One)), (2, elsewhere), (0, learner)]).Others
+        );
     }
 
     [Fact]

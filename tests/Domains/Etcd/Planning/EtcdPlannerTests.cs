@@ -169,12 +169,7 @@ public sealed class EtcdPlannerTests
             "Progress"
         ),
         ["no majority, for long"] = new(3, Blind(Scene.Running(3), beyondGrace: true), "membership-unknown", "Blocked quorum-lost"),
-        ["a wiped member"] = new(
-            3,
-            Scene.Running(3).With(1, m => m.Wiped()),
-            "replace-wiped",
-            "WriteRecord: orders-1 has lost its data"
-        ),
+        ["a wiped member"] = new(3, Scene.Running(3).With(1, m => m.Wiped()), "replace-wiped", "WriteRecord: orders-1 has lost its data"),
         ["one of two wiped members"] = new(
             5,
             Scene.Running(5).With(1, m => m.Wiped()).With(3, m => m.Wiped()),
@@ -497,12 +492,7 @@ public sealed class EtcdPlannerTests
             "client-labels",
             "AddToClientService 1"
         ),
-        ["a commit that grows"] = new(
-            5,
-            Scene.Running(3),
-            "accept-desired",
-            "WriteRecord: c0ffee05 was accepted: size 3 -> 5"
-        ),
+        ["a commit that grows"] = new(5, Scene.Running(3), "accept-desired", "WriteRecord: c0ffee05 was accepted: size 3 -> 5"),
         ["a commit that shrinks in the middle of an addition"] = new(
             1,
             Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Record!.Intent is EtcdIntent.Add),

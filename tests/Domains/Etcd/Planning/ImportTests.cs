@@ -101,9 +101,7 @@ public sealed class ImportTests
                 "move leadership from shop-0 to orders-0",
                 "remove shop-0",
             ],
-            steps
-                .Where(step => step is IGatedStep)
-                .Select(step => step.Describe(Scene.Foreign(3)).Sentence.Split(',')[0])
+            steps.Where(step => step is IGatedStep).Select(step => step.Describe(Scene.Foreign(3)).Sentence.Split(',')[0])
         );
         Assert.Equal((ulong?)0xf, end.Record!.ClusterId);
         Assert.Null(end.Record.Import);

@@ -178,10 +178,7 @@ public sealed class TlsPlanningTests
         var plan = EtcdForecast.Unfold(Desired(3, rotating), AtRest(Desired(3, new()), Nothing));
 
         Assert.Equal(restarts, plan.Steps.Count(step => step.Kind == nameof(EtcdStep.UpdateMember)));
-        Assert.Equal(
-            overlap is null,
-            plan.Assumptions.Any(one => one.Contains("new CA within 90d", StringComparison.Ordinal))
-        );
+        Assert.Equal(overlap is null, plan.Assumptions.Any(one => one.Contains("new CA within 90d", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -248,11 +245,7 @@ public sealed class TlsPlanningTests
             },
         };
         Assert.All(AtRest(given, renewed).Certificates!.Members.Values, one => Assert.Equal("2", one.Serial));
-        Assert.Contains(
-            "(missing: orders-2-0.orders-peers.default.svc.cluster.local)",
-            decision.Blocker!.Reason,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("(missing: orders-2-0.orders-peers.default.svc.cluster.local)", decision.Blocker!.Reason, StringComparison.Ordinal);
     }
 
     /// <summary>Somebody else has renewed it, and left out a name.</summary>

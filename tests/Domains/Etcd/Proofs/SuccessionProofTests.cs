@@ -149,7 +149,10 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
     {
         // Members of the old life that are silent stay so, until they come back.
         var member = live.Members.First(one => one.Index == index);
-        return MemberHealth.IsUnresponsiveForLong(member) && member.Pod is { Terminating: false } && member.StatefulSet is { Terminating: false }
+        return
+            MemberHealth.IsUnresponsiveForLong(member)
+            && member.Pod is { Terminating: false }
+            && member.StatefulSet is { Terminating: false }
             ? live
             : model.AdvanceMember(live, index);
     }

@@ -52,11 +52,7 @@ public sealed class SnapshotVersionProcessTests : IDisposable
         CheckSnapshotCommand.Check(_file, version);
         var older = version with { Minor = version.Minor - 1 };
         var refused = Assert.Throws<CommandException>(() => CheckSnapshotCommand.Check(_file, older));
-        Assert.Contains(
-            $"from etcd {version.MinorRelease} with spec.version {older}",
-            refused.Message,
-            StringComparison.Ordinal
-        );
+        Assert.Contains($"from etcd {version.MinorRelease} with spec.version {older}", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

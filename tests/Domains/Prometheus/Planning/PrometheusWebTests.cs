@@ -48,7 +48,10 @@ public sealed class PrometheusWebTests
     [InlineData("/etc/prometheus/configmaps/shop-tls/tls.crt", false)]
     [InlineData("/run/certificates/tls.crt", null)]
     public void What_is_behind_a_certificate_is_told_by_its_path(string path, bool? isSecret) =>
-        Assert.Equal(isSecret is { } secret ? new MountedEntry(secret, "shop-tls", "tls.crt") : null, MountedEntry.FindCertificateEntry(path));
+        Assert.Equal(
+            isSecret is { } secret ? new MountedEntry(secret, "shop-tls", "tls.crt") : null,
+            MountedEntry.FindCertificateEntry(path)
+        );
 
     private static PrometheusLive Answering(PrometheusLive live, PrometheusDesired desired) =>
         Enumerable

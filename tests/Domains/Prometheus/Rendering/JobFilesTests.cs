@@ -90,10 +90,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     {
         var near = await RenderAsync(Desired(450, "2.42.0"), null);
         Assert.NotNull(near.Files);
-        Assert.Contains(
-            near.Notes,
-            note => note.Contains("1000 KiB limit for Prometheus 2.42.0", StringComparison.Ordinal)
-        );
+        Assert.Contains(near.Notes, note => note.Contains("1000 KiB limit for Prometheus 2.42.0", StringComparison.Ordinal));
 
         var beyond = await RenderAsync(Desired(Many, "2.42.0"), null);
         Assert.Contains("fewer monitors or use a newer", beyond.Refusal, StringComparison.Ordinal);

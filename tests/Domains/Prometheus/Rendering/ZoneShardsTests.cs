@@ -21,7 +21,11 @@ public sealed class ZoneShardsTests
                 Assert.Equal(perZone, shards.PerZone);
                 Assert.Equal(
                     zones * perZone,
-                    Enumerable.Range(0, zones * perZone).Select(shard => (shards.ZoneOf(shard), shards.GetIndexInZone(shard))).Distinct().Count()
+                    Enumerable
+                        .Range(0, zones * perZone)
+                        .Select(shard => (shards.ZoneOf(shard), shards.GetIndexInZone(shard)))
+                        .Distinct()
+                        .Count()
                 );
                 Assert.All(Enumerable.Range(0, zones * perZone), shard => Assert.InRange(shards.GetIndexInZone(shard), 0, perZone - 1));
             }

@@ -15,12 +15,7 @@ public sealed class MonitorSelectionTests
         false,
         "in namespace shop. Without serviceMonitorNamespaceSelector, only resources in namespace monitoring"
     )]
-    [InlineData(
-        "serviceMonitorSelector: {}, serviceMonitorNamespaceSelector: {}",
-        "shop",
-        true,
-        "serviceMonitorSelector is empty"
-    )]
+    [InlineData("serviceMonitorSelector: {}, serviceMonitorNamespaceSelector: {}", "shop", true, "serviceMonitorSelector is empty")]
     [InlineData(
         "serviceMonitorSelector: {}, serviceMonitorNamespaceSelector: {matchLabels: {monitored: \"yes\"}}",
         "shop",

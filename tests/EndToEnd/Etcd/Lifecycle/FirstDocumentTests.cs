@@ -51,8 +51,7 @@ public sealed class FirstDocumentTests
     private static async Task UntilItWaitsForAsync(EtcdRun run, string trouble) =>
         await run.UntilAsync(
             trouble,
-            status =>
-                status.CurrentStep is { } step && step.Contains($"orders-0, to respond: {trouble}", StringComparison.Ordinal),
+            status => status.CurrentStep is { } step && step.Contains($"orders-0, to respond: {trouble}", StringComparison.Ordinal),
             Token
         );
 }

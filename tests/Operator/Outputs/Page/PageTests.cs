@@ -20,11 +20,7 @@ public sealed class PageTests
         var host = await world.StartOperatorAsync("operator");
         var text = "";
         await OperatorWorld.UntilAsync(
-            async () =>
-                (text = (await OperatorWorld.AskAsync(host, "/")).Text).Contains(
-                    "orders-0, to respond",
-                    StringComparison.Ordinal
-                ),
+            async () => (text = (await OperatorWorld.AskAsync(host, "/")).Text).Contains("orders-0, to respond", StringComparison.Ordinal),
             () => $"the cluster is shown: {text}"
         );
         Assert.Contains("<a href=\"/clusters/etcd/default/orders\">etcd/orders</a>", text, StringComparison.Ordinal);

@@ -96,11 +96,7 @@ public sealed class StatusBranchWriterTests : IDisposable
         await writer.WriteAsync(Token);
 
         Assert.Equal(ours, _git.Git(_git.Bare, "rev-parse", "gitops-status/default"));
-        Assert.Contains(
-            "another Kubernetes cluster (ID kubernetes-1)",
-            state.NotWritten[Repository],
-            StringComparison.Ordinal
-        );
+        Assert.Contains("another Kubernetes cluster (ID kubernetes-1)", state.NotWritten[Repository], StringComparison.Ordinal);
         Assert.NotNull(branch.Conflict);
 
         // The way out that is named.
