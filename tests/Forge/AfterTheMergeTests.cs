@@ -18,7 +18,7 @@ public sealed partial class AfterTheMergeTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task The_comment_turns_into_progress_and_then_into_the_result_and_is_left_alone_after_that()
+    public async Task Comment_shows_progress_then_the_result_and_is_not_updated_afterwards()
     {
         await using var repository = await ReviewedAsync();
         var commit = await repository.MergeAsync(7);
@@ -53,7 +53,7 @@ public sealed partial class AfterTheMergeTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_merge_that_has_no_room_is_not_called_done_and_is_followed_later()
+    public async Task Merge_over_the_memory_budget_is_not_marked_done_and_is_tracked_later()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         await using var repository = await ReviewedRepository.StartAsync(time);
@@ -79,7 +79,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    public async Task A_report_of_before_the_merge_is_not_taken_for_its_result()
+    public async Task Report_from_before_the_merge_is_not_used_as_its_result()
     {
         await using var repository = await ReviewedAsync();
         var commit = await repository.MergeAsync(7);
@@ -93,7 +93,7 @@ public sealed partial class AfterTheMergeTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task Live_state_that_is_worse_than_what_was_reviewed_is_said_with_the_reason()
+    public async Task Live_state_worse_than_at_review_time_is_reported_with_the_reason()
     {
         await using var repository = await ReviewedAsync();
         var commit = await repository.MergeAsync(7);
@@ -112,7 +112,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    public async Task A_restart_between_merge_and_result_loses_nothing()
+    public async Task Tracking_resumes_after_a_restart_between_merge_and_result()
     {
         await using var repository = await ReviewedAsync();
         var commit = await repository.MergeAsync(7);
@@ -130,7 +130,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    public async Task A_later_commit_that_says_something_else_ends_the_story()
+    public async Task Later_commit_that_changes_the_same_cluster_supersedes_the_merge()
     {
         await using var repository = await ReviewedAsync();
         await repository.MergeAsync(7);
@@ -145,7 +145,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    public async Task A_later_commit_that_breaks_the_document_does_not_end_the_story()
+    public async Task Later_commit_with_an_invalid_manifest_does_not_end_tracking()
     {
         await using var repository = await ReviewedAsync();
         var merged = Follow(repository, await repository.MergeAsync(7));
@@ -159,7 +159,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    public async Task What_was_pushed_after_the_last_review_is_part_of_the_story()
+    public async Task Changes_pushed_after_the_last_review_are_tracked()
     {
         await using var repository = await ReviewedAsync();
         repository.Propose(7, files: ("clusters/other.yaml", ReviewedRepository.Document(3, "other")));
@@ -175,7 +175,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    public async Task A_merge_that_is_not_fetched_yet_when_the_operator_starts_is_told_to_its_end()
+    public async Task Merge_not_yet_fetched_at_startup_is_tracked_to_completion()
     {
         await using var repository = await ReviewedAsync();
         var commit = repository.MergeUnnoticed(7);
@@ -190,7 +190,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    public async Task A_later_commit_to_another_cluster_of_the_file_does_not_end_the_story()
+    public async Task Later_commit_to_another_cluster_in_the_same_file_does_not_end_tracking()
     {
         await using var repository = await ReviewedAsync();
         await repository.MergeAsync(7);
@@ -207,7 +207,7 @@ public sealed partial class AfterTheMergeTests
 
     /// <summary>Its report names the commit before the merge, since that is what it follows.</summary>
     [GitHubFact]
-    public async Task A_cluster_that_waits_for_its_wave_is_said_to()
+    public async Task Cluster_waiting_for_its_wave_is_reported_as_waiting()
     {
         await using var repository = await ReviewedAsync();
         Follow(repository, await repository.MergeAsync(7));
@@ -222,7 +222,7 @@ public sealed partial class AfterTheMergeTests
 
     /// <summary>Its Prometheus is converged either way.</summary>
     [GitHubFact]
-    public async Task A_rule_is_done_only_when_it_is_at_work()
+    public async Task Merged_PrometheusRule_is_done_only_when_it_is_active()
     {
         const string Prometheus = """
             apiVersion: monitoring.coreos.com/v1
@@ -265,7 +265,7 @@ public sealed partial class AfterTheMergeTests
 
     /// <summary>Nothing of it is followed, whatever the good documents beside it do.</summary>
     [GitHubFact]
-    public async Task A_broken_document_is_told_until_a_later_commit_corrects_it()
+    public async Task Invalid_manifest_is_reported_until_a_later_commit_fixes_it()
     {
         const string Other = "clusters/other.yaml";
         await using var repository = await ReviewedRepository.StartAsync();
@@ -286,7 +286,7 @@ public sealed partial class AfterTheMergeTests
 
     /// <summary>The review has named the window, so nothing is worse than it was.</summary>
     [GitHubFact]
-    public async Task A_change_that_waits_for_its_time_is_not_worse_off()
+    public async Task Waiting_for_a_maintenance_window_is_not_reported_as_riskier()
     {
         await using var repository = await ReviewedAsync();
         var changed = Follow(repository, await repository.MergeAsync(7));
@@ -305,7 +305,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    public async Task The_story_ends_also_where_another_shard_changes_the_cluster()
+    public async Task Tracking_completes_when_another_shard_manages_the_cluster()
     {
         await using var repository = await ReviewedAsync();
         repository.Clusters.OfOtherShards.Add(Scene.Orders);
@@ -321,7 +321,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    public async Task What_was_reviewed_is_remembered_until_it_is_done()
+    public async Task Reviewed_plan_is_kept_until_the_rollout_completes()
     {
         await using var repository = await ReviewedAsync();
         var reviewed = repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(5)));
@@ -338,7 +338,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    public async Task What_was_closed_or_pushed_over_promises_nothing()
+    public async Task Reviewed_plan_is_discarded_when_the_pull_request_is_updated_or_closed()
     {
         await using var repository = await ReviewedAsync();
 

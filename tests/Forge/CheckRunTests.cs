@@ -26,7 +26,7 @@ public sealed class CheckRunTests : IDisposable
     [InlineData(0, 0, "completed", "failure")]
     [InlineData(1, 0, "completed", "neutral")]
     [InlineData(5, 2, "in_progress", null)]
-    public async Task A_pull_request_gets_one_check_run_and_no_status_beside_it(int size, int silent, string status, string? conclusion)
+    public async Task Pull_request_gets_one_check_run_and_no_commit_status(int size, int silent, string status, string? conclusion)
     {
         await using var repository = await StartAsync();
         for (var member = 1; member <= silent; member++)
@@ -46,7 +46,7 @@ public sealed class CheckRunTests : IDisposable
     }
 
     [GitHubFact]
-    public async Task A_finding_stands_on_its_line_and_says_nothing_but_text()
+    public async Task Finding_is_annotated_on_its_line_as_sanitized_text()
     {
         await using var repository = await StartAsync();
         var document = ReviewedRepository.Document(5).Replace("version: 3.5.16", "version: \"\u202e@everyone\"", StringComparison.Ordinal);
@@ -63,7 +63,7 @@ public sealed class CheckRunTests : IDisposable
     }
 
     [GitHubFact]
-    public async Task Many_findings_come_by_several_requests_once_each_also_where_an_answer_is_lost()
+    public async Task Batched_annotations_are_not_duplicated_when_a_response_is_lost()
     {
         await using var repository = await StartAsync();
         repository.Propose(
@@ -87,7 +87,7 @@ public sealed class CheckRunTests : IDisposable
     }
 
     [GitHubFact]
-    public async Task After_a_restart_the_run_of_the_same_head_is_used_again()
+    public async Task Check_run_for_the_same_head_is_reused_after_a_restart()
     {
         await using var repository = await StartAsync();
 
@@ -99,7 +99,7 @@ public sealed class CheckRunTests : IDisposable
     }
 
     [GitHubFact]
-    public async Task Another_run_takes_its_place_where_lines_would_have_to_go_or_it_would_have_to_begin_again()
+    public async Task New_check_run_is_created_to_clear_annotations_or_return_to_pending()
     {
         await using var repository = await StartAsync();
         var forge = repository.NewForge();
@@ -141,7 +141,7 @@ public sealed class CheckRunTests : IDisposable
     }
 
     [GitHubFact]
-    public async Task A_commit_that_has_the_status_already_keeps_it()
+    public async Task Commit_with_an_existing_status_gets_no_check_run()
     {
         await using var repository = await StartAsync();
         repository.Forge.Checks.MayWrite = false;

@@ -17,7 +17,7 @@ public sealed partial class CommentRenderingTests
 
     [Theory]
     [MemberData(nameof(Comments))]
-    public void Nothing_of_the_markup_is_left_to_read_and_each_table_is_one(string comment)
+    public void Comment_renders_without_leftover_markup_or_malformed_tables(string comment)
     {
         var text = File.ReadAllText(Path.Combine(Folder, comment));
         var document = Markdown.Parse(text, Forge);
@@ -36,7 +36,7 @@ public sealed partial class CommentRenderingTests
     /// <summary>On a phone about 40 letters are side by side; a wider table is one that is moved about.</summary>
     [Theory]
     [MemberData(nameof(Comments))]
-    public void What_is_not_folded_has_three_columns_at_most(string comment)
+    public void Tables_outside_collapsed_sections_fit_on_a_phone_screen(string comment)
     {
         var text = File.ReadAllText(Path.Combine(Folder, comment));
         var open = text.Split("<details>")[0];

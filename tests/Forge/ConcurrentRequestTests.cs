@@ -37,7 +37,7 @@ public sealed class ConcurrentRequestTests : IDisposable
 
     [Theory]
     [InlineData(true), InlineData(false)]
-    public async Task Each_is_told_its_own_reason_and_its_own_time(bool limitedFirst)
+    public async Task Concurrent_failures_each_get_their_own_error_and_retry_time(bool limitedFirst)
     {
         var limited = SendAsync("a");
         var refused = SendAsync("b");
@@ -61,7 +61,7 @@ public sealed class ConcurrentRequestTests : IDisposable
     }
 
     [Fact]
-    public async Task Failures_side_by_side_are_one_outage()
+    public async Task Concurrent_failures_count_once_toward_the_backoff()
     {
         Task<string>[] both = [SendAsync("a"), SendAsync("b")];
         foreach (var path in (string[])["/a", "/b"])
@@ -82,7 +82,7 @@ public sealed class ConcurrentRequestTests : IDisposable
     }
 
     [Fact]
-    public async Task A_confirmation_is_of_the_answer_that_this_request_knew()
+    public async Task Not_modified_response_returns_the_body_for_the_ETag_that_was_sent()
     {
         var first = SendAsync("pulls");
         _forge.Answer("/pulls", Tagged("one", "\"1\""));

@@ -15,14 +15,14 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("https://github.com/acme/clusters", "https://api.github.com/", "acme/clusters")]
     [InlineData("https://github.example:8443/acme/clusters.git", "https://github.example:8443/api/v3/", "acme/clusters")]
     [InlineData("https://acme.ghe.com/acme/clusters.git", "https://api.acme.ghe.com/", "acme/clusters")]
-    public void Api_and_repository_follow_from_the_url(string url, string api, string repository) =>
+    public void GitHub_API_and_repository_are_derived_from_the_URL(string url, string api, string repository) =>
         Assert.Equal((new Uri(api), repository), GitHub.Implied(new(url)));
 
     [Theory]
     [InlineData("http://github.com/acme/clusters.git")]
     [InlineData("https://git.example/group/sub/clusters.git")]
     [InlineData("/srv/git/clusters.git")]
-    public void Nothing_follows_from_a_url_that_does_not_say_it(string url) => Assert.Null(GitHub.Implied(new(url)));
+    public void GitHub_API_is_not_derived_from_an_unsupported_URL(string url) => Assert.Null(GitHub.Implied(new(url)));
 
     [Theory]
     [InlineData("gitlab", "https://gitlab.com/acme/infra/clusters.git", "https://gitlab.com/api/v4/", "acme/infra/clusters")]
@@ -32,7 +32,7 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("gitea", "https://intranet.example/tools/git/acme/clusters", "https://intranet.example/tools/git/api/v1/", "acme/clusters")]
     [InlineData("gitea", "https://gitea.example/clusters", null, null)]
     [InlineData("gitea", "http://gitea.example/acme/clusters", null, null)]
-    public void Each_forge_has_its_api_where_it_has_it(string kind, string url, string? api, string? repository)
+    public void API_URL_and_repository_are_derived_for_each_Git_provider(string kind, string url, string? api, string? repository)
     {
         var implied = ForgeFactory.Kinds.Single(known => known.Name == kind).Implied(new(url));
 
@@ -40,7 +40,7 @@ public sealed class ConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void Every_fault_is_named_at_once()
+    public void All_configuration_errors_are_reported_together()
     {
         var fault = Assert.Throws<ConfigurationException>(() =>
             Read(
@@ -70,7 +70,7 @@ public sealed class ConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void The_repositorys_token_serves_where_no_other_is_given()
+    public void Pull_request_token_defaults_to_the_repository_token()
     {
         var token = Path.Combine(_folder.FullName, "token");
         File.WriteAllText(token, "t");

@@ -16,7 +16,7 @@ public sealed class EveryForgeTests
     [Theory]
     [Tier(Tier.Test)]
     [MemberData(nameof(Forges))]
-    public async Task One_comment_follows_the_branch_and_what_is_unchanged_is_not_written(string kind)
+    public async Task Single_comment_is_updated_on_push_and_not_rewritten_when_unchanged(string kind)
     {
         await using var repository = await StartAsync(kind);
         var first = repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -39,7 +39,7 @@ public sealed class EveryForgeTests
 
     [Theory]
     [MemberData(nameof(Forges))]
-    public async Task Closed_it_is_left_alone_and_opened_again_it_is_reviewed(string kind)
+    public async Task Closed_pull_request_is_skipped_and_reviewed_when_reopened(string kind)
     {
         await using var repository = await StartAsync(kind);
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -54,7 +54,7 @@ public sealed class EveryForgeTests
 
     [Theory]
     [MemberData(nameof(Forges))]
-    public async Task A_fork_is_not_shown_live_state(string kind)
+    public async Task Pull_request_from_a_fork_is_not_shown_live_state(string kind)
     {
         await using var repository = await StartAsync(kind);
         repository.Propose(7, author: "mallory", fork: true, files: (File, ReviewedRepository.Document(5)));
@@ -66,7 +66,7 @@ public sealed class EveryForgeTests
 
     [Theory]
     [MemberData(nameof(Forges))]
-    public async Task After_the_merge_the_comment_tells_how_far_it_has_come(string kind)
+    public async Task Comment_shows_rollout_progress_after_the_merge(string kind)
     {
         await using var repository = await StartAsync(kind);
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -81,7 +81,7 @@ public sealed class EveryForgeTests
 
     [Theory]
     [MemberData(nameof(Forges))]
-    public async Task A_locked_conversation_leaves_the_status(string kind)
+    public async Task Locked_pull_request_gets_a_status_and_a_comment_after_unlocking(string kind)
     {
         await using var repository = await StartAsync(kind);
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -103,7 +103,7 @@ public sealed class EveryForgeTests
 
     [Theory]
     [MemberData(nameof(Forges))]
-    public async Task A_server_that_gives_few_rows_at_once_is_asked_to_the_end(string kind)
+    public async Task Pull_request_list_is_read_completely_despite_a_small_page_size(string kind)
     {
         await using var repository = await StartAsync(kind);
         var head = repository.Propose(1, files: (File, ReviewedRepository.Document(5)));
@@ -121,7 +121,7 @@ public sealed class EveryForgeTests
     /// <summary>Before it are pages of which none can be used, as when their forks were deleted, and those into another branch.</summary>
     [Theory]
     [MemberData(nameof(Forges))]
-    public async Task The_newest_of_more_than_a_thousand_is_reviewed(string kind)
+    public async Task Newest_of_more_than_a_thousand_pull_requests_is_reviewed(string kind)
     {
         await using var repository = await StartAsync(kind);
         var head = repository.Propose(1201, files: (File, ReviewedRepository.Document(5)));

@@ -13,7 +13,7 @@ public sealed class ForgeLinksTests
         "http://git.example:3000/o/n/commit/c",
         "http://git.example:3000/o/n/src/commit/c/a/b%20c.yaml"
     )]
-    public void Pages_are_those_of_the_forge(string url, string? kind, string commit, string file)
+    public void Commit_and_file_links_use_the_URL_format_of_the_Git_provider(string url, string? kind, string commit, string file)
     {
         var links = ForgeLinks.FromUrl(url, kind)!;
         Assert.Equal((commit, file), (links.Commit("c"), links.File("c", "a/b c.yaml")));
@@ -24,5 +24,5 @@ public sealed class ForgeLinksTests
     [InlineData("file:///srv/git/n.git", null)]
     [InlineData("https://git.example/o/n", null)]
     [InlineData("ssh://git@git.example:2222/o/n", "gitea")]
-    public void There_are_none_where_they_would_be_guessed(string url, string? kind) => Assert.Null(ForgeLinks.FromUrl(url, kind));
+    public void Links_are_omitted_when_the_web_URL_cannot_be_derived(string url, string? kind) => Assert.Null(ForgeLinks.FromUrl(url, kind));
 }

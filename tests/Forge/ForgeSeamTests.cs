@@ -17,7 +17,7 @@ public sealed partial class ForgeSeamTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void Code_outside_its_folder_names_a_forge_in_one_line_alone()
+    public void Only_ForgeFactory_references_Git_providers_outside_their_adapters()
     {
         var sources = Path.Combine(Checkout.Root, "src");
         var naming = Directory
@@ -44,7 +44,7 @@ public sealed partial class ForgeSeamTests : IDisposable
     }
 
     [Fact]
-    public void A_kind_that_is_added_says_for_itself_what_a_configuration_may_say_of_it()
+    public void Added_Git_provider_defines_its_own_configuration_validation()
     {
         File.WriteAllText(TokenFile, "t");
         IForgeKind[] kinds = [.. ForgeFactory.Kinds, new NestingKind()];
@@ -79,7 +79,7 @@ public sealed partial class ForgeSeamTests : IDisposable
     }
 
     [Fact]
-    public void A_kind_that_is_not_there_cannot_be_opened()
+    public void Unknown_Git_provider_is_rejected_with_the_list_of_supported_providers()
     {
         var options = new ForgeOptions
         {

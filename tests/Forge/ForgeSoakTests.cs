@@ -16,7 +16,7 @@ public sealed class ForgeSoakTests(ITestOutputHelper output)
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     [GitHubFact]
-    public async Task No_review_is_lost_and_no_comment_is_made_twice()
+    public async Task Random_API_failures_lose_no_review_and_duplicate_no_comment()
     {
         var random = new Random(TestSeed.Choose());
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));

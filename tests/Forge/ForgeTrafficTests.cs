@@ -13,7 +13,7 @@ public sealed class ForgeTrafficTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task An_unchanged_plan_costs_conditional_requests_alone_that_are_not_counted()
+    public async Task Unchanged_plan_causes_only_conditional_requests()
     {
         await using var repository = await GrownAsync();
         repository.Forge.Requests.Clear();
@@ -29,7 +29,7 @@ public sealed class ForgeTrafficTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_plan_that_live_state_changes_changes_the_comment_in_place()
+    public async Task Live_state_change_updates_the_comment_in_place()
     {
         await using var repository = await GrownAsync();
         repository.Clusters.Live[Scene.Orders] = Scene
@@ -45,7 +45,7 @@ public sealed class ForgeTrafficTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task After_a_restart_the_comment_is_known_again_and_not_written()
+    public async Task Existing_comment_is_not_rewritten_after_a_restart()
     {
         await using var repository = await GrownAsync();
         repository.Forge.Requests.Clear();
@@ -63,7 +63,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task A_comment_that_somebody_edited_is_put_right()
+    public async Task Edited_comment_is_restored_after_a_restart()
     {
         await using var repository = await GrownAsync();
         var right = repository.Comment(7);
@@ -77,7 +77,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task A_marker_forged_by_another_author_is_not_taken_for_ours()
+    public async Task Comment_by_another_author_with_a_forged_marker_is_ignored()
     {
         await using var repository = await GrownAsync();
         var genuine = Assert.Single(repository.Forge.Comments)["body"]!.GetValue<string>();
@@ -92,7 +92,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task Among_thousands_of_comments_ours_is_found_by_a_bounded_number_of_requests()
+    public async Task Own_comment_is_found_among_thousands_with_bounded_requests()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -111,7 +111,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task A_comment_that_a_person_deleted_is_made_anew_when_there_is_something_new_to_say()
+    public async Task Deleted_comment_is_recreated_when_the_review_changes()
     {
         await using var repository = await GrownAsync();
         repository.Forge.Comments.Clear();
@@ -129,7 +129,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task A_head_that_is_pushed_over_while_it_is_planned_is_not_spoken_of()
+    public async Task Review_is_not_posted_for_a_head_replaced_during_planning()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var old = repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -147,7 +147,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task A_pull_request_that_is_closed_while_it_is_planned_is_left_alone()
+    public async Task Review_is_not_posted_for_a_pull_request_closed_during_planning()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -161,7 +161,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task A_spent_allowance_silences_us_until_it_is_renewed()
+    public async Task Exhausted_rate_limit_pauses_requests_until_the_reset_time()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         await using var repository = await ReviewedRepository.StartAsync(time);
@@ -180,7 +180,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task Retry_after_is_kept_to()
+    public async Task Retry_After_header_is_honored()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         await using var repository = await ReviewedRepository.StartAsync(time);
@@ -193,7 +193,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task A_forge_that_fails_is_asked_less_and_less_often()
+    public async Task Server_errors_are_retried_with_exponential_backoff()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         await using var repository = await ReviewedRepository.StartAsync(time);
@@ -212,7 +212,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task A_revoked_token_is_told_and_a_new_one_is_used_without_a_restart()
+    public async Task Revoked_token_is_logged_and_its_replacement_works_without_a_restart()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         await using var repository = await ReviewedRepository.StartAsync(time);
@@ -228,7 +228,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task A_token_echoed_in_an_error_is_not_passed_on()
+    public async Task Token_echoed_in_an_error_response_is_redacted()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -244,7 +244,7 @@ public sealed class ForgeTrafficTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_redirect_to_another_host_is_not_followed()
+    public async Task Redirect_to_another_host_is_not_followed()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         await using var other = await GitHubStandIn.StartAsync();
@@ -258,7 +258,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task An_answer_without_end_is_not_read()
+    public async Task Oversized_response_is_rejected()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -270,7 +270,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    public async Task An_answer_that_is_not_the_forges_is_told_and_does_nothing()
+    public async Task Malformed_responses_cause_no_comment_and_the_review_recovers()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));

@@ -44,7 +44,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     }
 
     [GitHubFact]
-    public async Task It_is_read_with_a_token_that_is_renewed_and_its_status_is_pushed()
+    public async Task App_token_is_renewed_and_used_to_fetch_and_push_status()
     {
         var repository = await StartAsync();
         using var mirror = Open(repository);
@@ -72,7 +72,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     }
 
     [GitHubFact]
-    public async Task A_refusal_names_the_permission_and_a_new_token_is_tried_after_minutes()
+    public async Task Denied_access_reports_the_permission_and_retries_later_with_a_new_token()
     {
         using var mirror = Open(await StartAsync());
         _mayRead = false;
@@ -95,7 +95,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
 
     [GitHubFact]
     [Tier(Tier.Long)]
-    public async Task A_key_that_is_not_the_Apps_is_told_and_the_git_server_is_not_asked()
+    public async Task Wrong_private_key_is_reported_without_contacting_the_Git_server()
     {
         using var mirror = Open(await StartAsync());
         using var other = RSA.Create(2048);
@@ -108,7 +108,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     }
 
     [Fact]
-    public void The_token_goes_to_no_git_server_unless_the_configuration_says_so() =>
+    public void App_token_is_not_used_for_Git_unless_configured() =>
         Assert.Null(Read("url: https://mirror.example/a.git", "https://api.github.com/", useForGit: false).OpenRemote(_time).Tokens);
 
     [Theory]
@@ -116,7 +116,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     [InlineData("url: 'git@github.com:acme/clusters.git', sshKeyFile: /dev/null, knownHostsFile: /dev/null", "over HTTPS")]
     [InlineData("url: 'http://git.example/acme/clusters.git'", "over HTTPS")]
     [InlineData("url: 'https://github.com/acme/clusters.git', tokenFile: /dev/null", "tokenFile: missing token file")]
-    public void What_the_token_cannot_serve_is_refused(string remote, string reason)
+    public void UseForGit_is_rejected_without_HTTPS_or_with_a_token_file(string remote, string reason)
     {
         var errors = Assert.Throws<ConfigurationException>(() => Read(remote, "https://api.github.com/", useForGit: true)).Errors;
 
@@ -125,7 +125,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
 
     [Fact]
     [Tier(Tier.Long)]
-    public void An_older_client_id_is_taken() =>
+    public void Legacy_client_ID_format_is_accepted() =>
         Assert.NotNull(Read("url: https://github.com/a/b", "https://api.github.com/", useForGit: true, "Iv1.8a61f9b3a7aba766"));
 
     private async Task<RepositoryConfiguration> StartAsync()

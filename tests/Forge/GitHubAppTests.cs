@@ -9,7 +9,7 @@ namespace GitOpsOperator.Forge.Tests;
 public sealed class GitHubAppTests
 {
     [GitHubFact]
-    public async Task One_token_serves_until_it_nears_its_end_and_then_another_is_made()
+    public async Task Installation_token_is_reused_and_renewed_shortly_before_expiry()
     {
         using var key = RSA.Create(2048);
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
@@ -29,7 +29,7 @@ public sealed class GitHubAppTests
     }
 
     [GitHubFact]
-    public async Task After_a_restart_the_App_knows_its_own_comment()
+    public async Task App_recognizes_its_own_comment_after_a_restart()
     {
         using var key = RSA.Create(2048);
         await using var repository = await ReviewedRepository.StartAsAppAsync(
@@ -47,7 +47,7 @@ public sealed class GitHubAppTests
 
     [GitHubFact]
     [Tier(Tier.Long)]
-    public async Task A_token_that_was_taken_back_is_replaced()
+    public async Task Revoked_installation_token_is_replaced()
     {
         using var key = RSA.Create(2048);
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
@@ -64,7 +64,7 @@ public sealed class GitHubAppTests
 
     [GitHubFact]
     [Tier(Tier.Long)]
-    public async Task A_key_that_is_not_the_Apps_says_nothing()
+    public async Task Wrong_private_key_is_logged_and_no_comment_is_posted()
     {
         using var key = RSA.Create(2048);
         using var other = RSA.Create(2048);

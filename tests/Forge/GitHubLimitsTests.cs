@@ -29,7 +29,7 @@ public sealed class GitHubLimitsTests : IDisposable
     }
 
     [Fact]
-    public async Task Thousands_of_open_pull_requests_are_listed_and_cost_nothing_while_they_stay()
+    public async Task Relisting_thousands_of_unchanged_pull_requests_uses_no_rate_limit()
     {
         _server.Pulls = 2050;
         var forge = Open("clusters", "one");
@@ -45,7 +45,7 @@ public sealed class GitHubLimitsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_list_without_end_is_cut_and_says_so()
+    public async Task Endless_pull_request_list_is_truncated_and_flagged()
     {
         _server.Pulls = int.MaxValue;
 
@@ -57,7 +57,7 @@ public sealed class GitHubLimitsTests : IDisposable
     [Theory]
     [InlineData(HttpStatusCode.TooManyRequests, ForgeErrorKind.RateLimited)]
     [InlineData(HttpStatusCode.Unauthorized, ForgeErrorKind.Auth)]
-    public async Task A_limit_or_a_refusal_is_met_once_by_all_repositories_with_one_token(HttpStatusCode status, ForgeErrorKind kind)
+    public async Task Rate_limit_or_auth_error_pauses_all_repositories_that_share_the_token(HttpStatusCode status, ForgeErrorKind kind)
     {
         _server.Refusal = (status, "no");
         await Assert.ThrowsAsync<ForgeException>(() => Open("first", "one").ListOpenAsync("main", Token));
@@ -76,7 +76,7 @@ public sealed class GitHubLimitsTests : IDisposable
     [Theory]
     [InlineData(HttpStatusCode.TooManyRequests, 1)]
     [InlineData(HttpStatusCode.Unauthorized, 2)]
-    public async Task Repositories_of_one_installation_share_a_limit_and_not_a_refused_key(HttpStatusCode status, int requests)
+    public async Task Repositories_of_one_installation_share_rate_limits_but_not_key_rejections(HttpStatusCode status, int requests)
     {
         using var key = RSA.Create(2048);
         _server.Refusal = (status, "no");
@@ -95,7 +95,7 @@ public sealed class GitHubLimitsTests : IDisposable
     }
 
     [Fact]
-    public async Task Writes_with_one_token_keep_their_distance_across_repositories()
+    public async Task Writes_with_the_same_token_are_throttled_across_repositories()
     {
         await Open("first", "one").CommentAsync(1, "a", Token);
 
@@ -113,7 +113,7 @@ public sealed class GitHubLimitsTests : IDisposable
     }
 
     [Fact]
-    public async Task An_archived_repository_is_not_taken_for_a_missing_permission()
+    public async Task Archived_repository_is_not_reported_as_a_missing_permission()
     {
         _server.Refusal = (HttpStatusCode.Forbidden, "Repository was archived so is read-only.");
 

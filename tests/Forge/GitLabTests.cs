@@ -16,7 +16,7 @@ public sealed class GitLabTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_status_is_written_once_also_by_an_operator_that_was_started_anew()
+    public async Task Status_is_not_duplicated_after_a_restart()
     {
         await using var forge = await GitLabStandIn.StartAsync();
         forge.Open(7, Commit);
@@ -36,7 +36,7 @@ public sealed class GitLabTests
     }
 
     [Fact]
-    public async Task A_status_that_another_one_keeps_waiting_is_tried_again()
+    public async Task Status_is_retried_after_a_conflict_with_a_concurrent_update()
     {
         await using var forge = await GitLabStandIn.StartAsync();
         forge.Open(7, Commit);
@@ -48,7 +48,7 @@ public sealed class GitLabTests
     }
 
     [Fact]
-    public async Task A_fork_that_we_may_not_write_to_gets_no_status_and_one_that_was_pushed_over_none_either()
+    public async Task Status_is_skipped_for_a_read_only_fork_or_a_replaced_head()
     {
         await using var forge = await GitLabStandIn.StartAsync();
         forge.Open(7, Commit, fork: true);
@@ -63,7 +63,7 @@ public sealed class GitLabTests
     }
 
     [Fact]
-    public async Task No_line_of_a_comment_is_an_action_and_what_is_read_back_is_what_was_written()
+    public async Task Comment_triggers_no_quick_actions_and_reads_back_unchanged()
     {
         await using var forge = await GitLabStandIn.StartAsync();
         forge.Open(7, Commit);
@@ -81,7 +81,7 @@ public sealed class GitLabTests
     }
 
     [Fact]
-    public async Task Among_hundreds_of_notes_ours_is_found_from_either_end()
+    public async Task Own_note_is_found_among_hundreds_in_two_requests()
     {
         await using var forge = await GitLabStandIn.StartAsync();
         forge.Open(7, Commit);
@@ -100,7 +100,7 @@ public sealed class GitLabTests
     }
 
     [Fact]
-    public async Task A_private_authority_is_trusted_where_it_is_named_and_only_then()
+    public async Task Private_CA_is_trusted_only_when_configured()
     {
         using var certificate = Certificate("127.0.0.1");
         using var another = Certificate("127.0.0.1");

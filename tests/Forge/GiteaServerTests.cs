@@ -12,7 +12,7 @@ public sealed class GiteaServerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_pull_request_is_followed_from_its_first_commit_to_the_clusters()
+    public async Task Pull_request_is_tracked_from_its_first_commit_through_the_merge()
     {
         var (gitea, repository) = await StartAsync();
         await using var _ = repository;
@@ -41,7 +41,7 @@ public sealed class GiteaServerTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Live_state_is_shown_to_whoever_may_push_a_branch_and_closed_or_locked_ones_are_left_alone()
+    public async Task Forks_get_no_live_state_and_closed_or_locked_pull_requests_get_no_comment()
     {
         var (gitea, repository) = await StartAsync();
         await using var _ = repository;

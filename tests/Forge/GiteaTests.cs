@@ -8,7 +8,7 @@ public sealed class GiteaTests
     private const string File = ReviewedRepository.File;
 
     [Fact]
-    public async Task What_is_said_to_the_server_is_what_Forgejo_describes()
+    public async Task API_calls_conform_to_the_Forgejo_specification()
     {
         Assert.SkipWhen(ForgejoDescription.Value is null, ForgejoDescription.Skipped);
         var forge = await GiteaStandIn.StartAsync();
@@ -25,7 +25,7 @@ public sealed class GiteaTests
     }
 
     [Fact]
-    public async Task Who_proposes_without_a_branch_need_not_be_allowed_to_write()
+    public async Task Pull_request_without_a_branch_is_not_shown_live_state()
     {
         var forge = await GiteaStandIn.StartAsync();
         await using var repository = await ReviewedRepository.StartAsync(forge);
@@ -38,7 +38,7 @@ public sealed class GiteaTests
     }
 
     [Fact]
-    public async Task A_marker_of_somebody_else_is_not_taken_for_ours()
+    public async Task Comment_by_another_author_with_a_forged_marker_is_ignored()
     {
         var forge = await GiteaStandIn.StartAsync();
         await using var repository = await ReviewedRepository.StartAsync(forge);
@@ -52,7 +52,7 @@ public sealed class GiteaTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task One_pull_request_without_a_head_does_not_hide_the_others()
+    public async Task Pull_request_without_a_head_does_not_block_other_reviews()
     {
         var forge = await GiteaStandIn.StartAsync();
         await using var repository = await ReviewedRepository.StartAsync(forge);

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Forge.Tests;
 public sealed partial class HeldBranchTests
 {
     [GitHubFact]
-    public async Task A_pull_request_is_counted_and_planned_together_with_what_is_held()
+    public async Task Pull_request_is_counted_and_planned_together_with_held_commits()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Limit = 1;

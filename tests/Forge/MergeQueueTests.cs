@@ -14,7 +14,7 @@ public sealed class MergeQueueTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_merge_in_the_queue_gets_the_status_of_its_pull_request_once()
+    public async Task Queued_merge_gets_one_status_in_the_context_of_its_pull_request()
     {
         await using var repository = await ReviewedRepository.StartAsync(_time);
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -31,7 +31,7 @@ public sealed class MergeQueueTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task Two_that_are_fine_alone_and_broken_together_are_refused()
+    public async Task Queued_merge_that_conflicts_with_an_earlier_entry_fails()
     {
         await using var repository = await ReviewedRepository.StartAsync(_time);
         var first = Queue(repository, 7, ("clusters/a.yaml", ReviewedRepository.Document(3, "new")));
@@ -48,7 +48,7 @@ public sealed class MergeQueueTests
     }
 
     [GitHubFact]
-    public async Task One_that_is_taken_out_of_the_queue_while_it_is_looked_at_is_no_failure()
+    public async Task Entry_removed_from_the_queue_during_review_is_not_an_error()
     {
         await using var repository = await ReviewedRepository.StartAsync(_time);
         Queue(repository, 7, (File, ReviewedRepository.Document(5)));
@@ -61,7 +61,7 @@ public sealed class MergeQueueTests
     }
 
     [GitHubFact]
-    public async Task A_token_that_may_not_see_the_queue_reviews_pull_requests_all_the_same()
+    public async Task Pull_requests_are_reviewed_when_the_token_cannot_read_the_queue()
     {
         await using var repository = await ReviewedRepository.StartAsync(_time);
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -79,7 +79,7 @@ public sealed class MergeQueueTests
     }
 
     [GitHubFact]
-    public async Task One_that_has_no_room_stays_in_the_queue_and_is_judged_later()
+    public async Task Entry_over_the_memory_budget_stays_pending_and_is_reviewed_later()
     {
         await using var repository = await ReviewedRepository.StartAsync(_time);
         var account = new SharedBudget("memory", "limits.memoryBytes", 64 * 1024 * 1024, 0.25, ["clusters"])["clusters"];

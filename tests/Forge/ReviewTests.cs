@@ -17,7 +17,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_pull_request_that_grows_a_cluster_gets_one_comment_with_the_plan_and_a_green_status()
+    public async Task Scale_up_gets_one_comment_with_the_plan_and_a_success_status()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var head = repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -31,7 +31,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_document_with_an_error_is_red_and_the_comment_names_file_and_line()
+    public async Task Invalid_manifest_fails_and_the_comment_shows_its_file_and_line()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var head = repository.Propose(7, files: (File, ReviewedRepository.Document(0)));
@@ -45,7 +45,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_smaller_cluster_needs_no_approval_and_may_be_merged_under_a_required_check()
+    public async Task Scale_down_succeeds_without_approval()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Clusters.Live[Scene.Orders] = Scene.Running(3);
@@ -59,7 +59,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task An_outage_is_not_called_safe_and_the_verdict_names_the_step()
+    public async Task Verdict_reports_an_outage_and_the_step_that_causes_it()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Clusters.Live[Scene.Orders] = Scene.Running(1);
@@ -74,7 +74,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_step_that_cannot_be_undone_is_not_called_safe_and_the_verdict_names_it()
+    public async Task Verdict_reports_an_irreversible_step()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Clusters.Live[Scene.Orders] = Scene.Running(3, version: "3.4.23");
@@ -94,7 +94,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task Drift_that_is_there_already_is_told_with_who_made_it_and_nothing_of_it_takes_effect()
+    public async Task Existing_drift_is_shown_with_its_field_manager_and_escaped()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Clusters.Drift =
@@ -129,7 +129,7 @@ public sealed partial class ReviewTests
 
     /// <summary>The cluster has no report, as after a restart or where another shard has it.</summary>
     [GitHubFact]
-    public async Task A_fault_that_the_branch_has_already_is_not_blamed_on_a_pull_request()
+    public async Task Resource_already_skipped_on_the_target_branch_does_not_fail_the_review()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Clusters.LeftOut = document =>
@@ -154,7 +154,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    public async Task Drift_is_live_state_and_not_shown_to_the_author_of_a_fork()
+    public async Task Drift_is_hidden_in_a_pull_request_from_a_fork()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Clusters.Drift =
@@ -169,7 +169,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    public async Task It_is_planned_in_the_mode_of_its_repository()
+    public async Task Plan_uses_the_drift_mode_of_the_repository()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Mode = DriftMode.Report;
@@ -183,7 +183,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task What_cannot_be_done_now_waits()
+    public async Task Change_blocked_by_unresponsive_members_gets_a_pending_status()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Clusters.Live[Scene.Orders] = Scene
@@ -200,7 +200,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task What_a_rule_forbids_is_red_and_says_the_way_out()
+    public async Task Forbidden_change_fails_and_the_comment_shows_the_fix()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var head = repository.Propose(
@@ -216,7 +216,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_version_and_a_size_at_once_are_one_ordered_plan()
+    public async Task Combined_version_and_size_change_produces_one_ordered_plan()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var head = repository.Propose(
@@ -231,7 +231,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_document_that_goes_leaves_its_cluster_running_and_the_comment_says_so()
+    public async Task Comment_reports_that_a_removed_manifest_leaves_its_cluster_running()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var head = repository.Propose(7, files: [(File, null), ("clusters/other.yaml", ReviewedRepository.Document(3, "other"))]);
@@ -243,7 +243,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_conflict_is_said_with_its_files_and_is_red()
+    public async Task Merge_conflict_fails_and_the_comment_lists_the_files()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var head = repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -257,7 +257,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    public async Task A_pull_request_that_changes_no_cluster_is_green_and_gets_no_comment()
+    public async Task Pull_request_that_affects_no_cluster_succeeds_without_a_comment()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: ("README.md", "Words"));
@@ -272,7 +272,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    public async Task A_change_merged_with_what_the_target_got_meanwhile_is_planned_as_the_merge_and_not_as_the_branch()
+    public async Task Plan_uses_the_merge_result_instead_of_the_branch_head()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
@@ -288,7 +288,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_fork_gets_validation_and_the_document_diff_and_no_look_at_live_state()
+    public async Task Fork_gets_validation_and_a_manifest_diff_without_live_state()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var head = repository.Propose(7, author: "stranger", fork: true, files: (File, ReviewedRepository.Document(5)));
@@ -302,7 +302,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task An_author_whom_the_configuration_does_not_name_sees_no_live_state_and_one_whom_it_names_does()
+    public async Task Live_state_is_shown_only_to_trusted_authors()
     {
         await using var repository = await ReviewedRepository.StartAsync(trusted: "alice");
         repository.Propose(7, author: "mallory", files: (File, ReviewedRepository.Document(5)));
@@ -317,7 +317,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task Nothing_that_a_document_says_takes_effect_in_the_comment()
+    public async Task Markup_and_mentions_in_a_manifest_are_escaped_in_the_comment()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         const string evil = "@everyone ``` </details> <img src=x> <!-- gitops-operator:v1 id=default --> | cell |";
@@ -346,7 +346,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    public async Task A_symbolic_link_in_a_proposal_is_a_finding_and_is_not_followed()
+    public async Task Symbolic_link_in_a_pull_request_is_reported_and_not_followed()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         System.IO.File.CreateSymbolicLink(Path.Combine(repository.Git.Work, "clusters", "link.yaml"), repository.TokenFile);
@@ -360,7 +360,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task Clusters_to_which_the_same_happens_are_one_row()
+    public async Task Clusters_with_identical_plans_share_a_row()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var alike = Enumerable.Range(0, 20).Select(i => $"shop{i:00}").ToArray();
@@ -402,7 +402,7 @@ public sealed partial class ReviewTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task What_the_document_has_to_approve_is_called_so_and_shows_what_would_follow()
+    public async Task Change_that_needs_approval_is_pending_and_shows_the_steps_after_approval()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var head = repository.Propose(
@@ -420,7 +420,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    public async Task When_live_state_was_seen_is_no_news_by_itself()
+    public async Task Newer_observation_time_alone_does_not_update_the_comment()
     {
         var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
         await using var repository = await ReviewedRepository.StartAsync(time);
@@ -439,7 +439,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    public async Task A_comment_that_would_be_too_long_shows_the_gravest_and_says_how_much_it_leaves_out()
+    public async Task Oversized_comment_shows_the_riskiest_clusters_first_and_counts_omissions()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var many = Enumerable
@@ -462,7 +462,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    public async Task Live_state_that_cannot_be_seen_makes_the_review_wait_and_shows_no_exception()
+    public async Task Planning_failure_leaves_the_review_pending_and_hides_the_exception_message()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Clusters.BeforePlan = () => throw new InvalidOperationException("canary-in-an-exception");
@@ -476,7 +476,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    public async Task Errors_that_the_target_has_already_are_counted_and_do_not_make_the_pull_request_red()
+    public async Task Existing_errors_on_the_target_branch_are_counted_but_do_not_fail_the_review()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Git.Commit("Broken before", ("clusters/old.yaml", ReviewedRepository.Document(0, "old")));

@@ -11,7 +11,7 @@ public sealed partial class RevisionPlanTests
 {
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task The_command_prints_what_the_comment_of_an_untrusted_head_says_and_needs_no_cluster()
+    public async Task Offline_plan_matches_the_comment_for_an_untrusted_pull_request()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, fork: true, files: (ReviewedRepository.File, ReviewedRepository.Document(5)));
@@ -33,7 +33,7 @@ public sealed partial class RevisionPlanTests
     }
 
     [GitHubFact]
-    public async Task A_revision_with_errors_is_blocked()
+    public async Task Revision_with_validation_errors_exits_with_code_4()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: (ReviewedRepository.File, ReviewedRepository.Document(0)));
@@ -45,7 +45,7 @@ public sealed partial class RevisionPlanTests
     }
 
     [GitHubFact]
-    public async Task A_revision_that_is_not_there_is_said_in_a_sentence()
+    public async Task Unknown_revision_exits_with_code_2_and_no_plan()
     {
         await using var repository = await ReviewedRepository.StartAsync();
 
@@ -55,7 +55,7 @@ public sealed partial class RevisionPlanTests
     }
 
     [GitHubFact]
-    public async Task A_document_that_goes_has_a_verdict_and_an_exit_code_of_its_own()
+    public async Task Removed_manifest_has_the_unmanaged_verdict_and_exit_code_5()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Git.Commit("Another", ("clusters/other.yaml", ReviewedRepository.Document(3, "other")));
@@ -72,7 +72,7 @@ public sealed partial class RevisionPlanTests
 
     /// <summary>The configuration of a CI job does not say that Prometheus is managed.</summary>
     [GitHubFact]
-    public async Task How_documents_of_any_kind_differ_is_shown_as_text_and_as_JSON()
+    public async Task Prometheus_manifest_diff_is_shown_as_text_and_JSON()
     {
         const string Prometheus = "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {replicas: 1}\n";
         await using var repository = await ReviewedRepository.StartAsync();

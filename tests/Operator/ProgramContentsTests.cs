@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Tests;
 public sealed class ProgramContentsTests
 {
     [Fact]
-    public void The_program_is_made_of_its_own_projects_and_of_nothing_of_sandbox_or_tests()
+    public void Operator_binary_depends_on_no_sandbox_or_test_project()
     {
         using var dependencies = JsonDocument.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "gitops-operator.deps.json")));
         var projects = dependencies

@@ -11,7 +11,7 @@ public sealed class ApplyPatchTests
     [InlineData("caf\u00e9 \u4e16")]
     [InlineData(@"C:\uD83D\uDD25")]
     [InlineData(@"\")]
-    public void What_is_applied_says_the_same_without_a_surrogate_pair(string text)
+    public void Patch_preserves_text_without_escaping_emoji_as_surrogate_pairs(string text)
     {
         var map = new V1ConfigMap { Data = new Dictionary<string, string> { ["a"] = text } };
 

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Reconcile.Tests;
 public sealed class ClusterHistoryTests
 {
     [Fact]
-    public void That_all_is_well_is_told_only_after_something_else_and_waiting_and_bookkeeping_never()
+    public void History_omits_waiting_bookkeeping_and_redundant_converged_events()
     {
         var told = new List<string>();
         var history = new ClusterHistory(news => told.Add(news.Text), TimeProvider.System);
@@ -31,7 +31,7 @@ public sealed class ClusterHistoryTests
     }
 
     [Fact]
-    public void A_container_that_crashes_again_and_again_is_told_once_and_a_new_life_repeats_nothing()
+    public void Repeated_crash_is_reported_once_even_across_an_operator_restart()
     {
         var told = new List<string>();
         var history = new ClusterHistory(news => told.Add(news.Text), TimeProvider.System);
@@ -50,7 +50,7 @@ public sealed class ClusterHistoryTests
     }
 
     [Fact]
-    public void The_newest_are_kept_and_those_of_an_earlier_life()
+    public void History_keeps_restored_entries_and_evicts_the_oldest_at_its_limit()
     {
         var history = new ClusterHistory(_ => { }, TimeProvider.System);
         history.Recall([new(DateTimeOffset.UnixEpoch, true, "Step", "before")]);

@@ -38,7 +38,7 @@ public sealed class ClusterLoopTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task One_step_follows_another_until_converged_and_then_only_a_change_wakes_it()
+    public async Task Loop_runs_steps_until_converged_and_resumes_on_a_change()
     {
         var live = 0;
         await using var loop = Start(
@@ -59,7 +59,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task What_the_policy_marks_for_a_recalled_document_is_not_in_the_plan_of_another()
+    public async Task Policy_marks_on_a_restored_manifest_do_not_affect_the_plan_of_another()
     {
         _recorded = "3";
         _mark = number => -number;
@@ -82,7 +82,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task What_is_newly_desired_takes_over_between_two_steps()
+    public async Task New_desired_state_takes_effect_between_steps()
     {
         var live = 0;
         await using var loop = Start(
@@ -105,7 +105,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task A_failing_pass_is_told_and_tried_again_and_ends_nothing()
+    public async Task Failed_pass_is_reported_and_retried()
     {
         var looks = 0;
         await using var loop = Start(
@@ -118,7 +118,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task One_that_waits_after_a_failure_looks_again_when_it_is_asked_to()
+    public async Task LookAgain_interrupts_the_failure_backoff()
     {
         var looks = 0;
         await using var loop = Start(
@@ -135,7 +135,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task What_is_waited_for_is_looked_at_again_without_any_change_of_Kubernetes()
+    public async Task Waiting_cluster_is_polled_without_a_Kubernetes_change()
     {
         var looks = 0;
         await using var loop = Start(
@@ -148,7 +148,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task Where_time_alone_changes_what_is_seen_it_is_looked_at_as_soon_as_that_is_due()
+    public async Task Loop_observes_again_as_soon_as_a_time_based_condition_is_due()
     {
         var looks = 0;
         await using var loop = Start(
@@ -163,7 +163,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task Cancelling_ends_the_loop_after_the_step_and_never_within_it()
+    public async Task Cancellation_waits_for_the_running_step_to_finish()
     {
         var entered = new TaskCompletionSource();
         var leave = new TaskCompletionSource();
@@ -190,7 +190,7 @@ public sealed class ClusterLoopTests
 
     /// <summary>A commit that removes the cluster and an operator that is to stop would wait, too.</summary>
     [Fact]
-    public async Task Cancelling_ends_the_wait_for_work_that_a_server_finishes_on_its_own()
+    public async Task Cancellation_interrupts_the_wait_for_a_long_server_side_operation()
     {
         var entered = new TaskCompletionSource();
         var loop = Start(
@@ -209,7 +209,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task A_step_that_is_held_back_is_not_done_and_goes_on_when_the_brake_is_released()
+    public async Task Held_step_runs_only_after_the_hold_is_released()
     {
         var live = 0;
         _admission.Held = new(new("stopped"), "somebody has said so", "Say otherwise");
@@ -234,7 +234,7 @@ public sealed class ClusterLoopTests
 
     /// <summary>Its window may open in days.</summary>
     [Fact]
-    public async Task While_a_step_is_held_back_another_is_done_and_what_is_left_is_said()
+    public async Task Non_disruptive_step_runs_while_a_disruptive_step_is_held()
     {
         var live = 0;
         _admission.Held = new(new("window"), "its window is closed", "It resumes automatically then");
@@ -266,7 +266,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task What_waits_for_its_turn_is_looked_at_again_by_itself_and_rests_only_at_the_end()
+    public async Task Throttled_cluster_keeps_polling_and_releases_its_slot_only_when_converged()
     {
         var live = 0;
         _admission.Held = new(new("too-many-at-once"), "its turn", null);
@@ -291,7 +291,7 @@ public sealed class ClusterLoopTests
 
     /// <summary>After a commit to thousands of clusters, what was seen before is too old to act on.</summary>
     [Fact]
-    public async Task A_step_that_has_waited_until_others_were_done_is_decided_on_what_is_seen_then()
+    public async Task Queued_step_is_decided_again_on_fresh_state_when_it_gets_a_slot()
     {
         var live = 0;
         var others = await _turns.TakeAsync(Token);
@@ -314,7 +314,7 @@ public sealed class ClusterLoopTests
 
     /// <summary>A server that loads for minutes is one team's, and the turns are everybody's.</summary>
     [Fact]
-    public async Task A_step_that_takes_long_gives_its_turn_to_others()
+    public async Task Slow_step_releases_its_concurrency_slot_once()
     {
         var time = new FakeTimeProvider();
         var turns = new StepConcurrencyLimiter(1, time);
@@ -332,7 +332,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task A_brake_that_is_released_wakes_nobody_whom_it_did_not_hold()
+    public async Task Releasing_a_hold_does_not_wake_a_converged_cluster()
     {
         var looks = 0;
         await using var loop = Start((_, _) => Task.FromResult(++looks), (_, _) => new Converged(), _ => Done);
@@ -348,7 +348,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task A_brake_that_is_released_does_not_hurry_a_cluster_that_fails()
+    public async Task Releasing_a_hold_does_not_interrupt_the_failure_backoff()
     {
         var looks = 0;
         await using var loop = Start(
@@ -372,7 +372,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task A_failure_that_cannot_be_reported_ends_no_loop()
+    public async Task Loop_continues_when_reporting_a_failure_throws()
     {
         var looks = 0;
         _reported = report =>
@@ -393,7 +393,7 @@ public sealed class ClusterLoopTests
 
     /// <summary>A call that times out must not leave a change half-way, when the maintenance window may be over.</summary>
     [Theory, InlineData(1, 0), InlineData(2, 0), InlineData(3, 1), InlineData(5, 3)]
-    public async Task A_cluster_gives_its_turn_away_only_after_it_has_failed_for_long(int failures, int releases)
+    public async Task Cluster_releases_its_slot_only_after_prolonged_failure(int failures, int releases)
     {
         var live = 0;
         var looks = 0;
@@ -424,7 +424,7 @@ public sealed class ClusterLoopTests
 
     /// <summary>Else the clusters that an admission policy keeps from changing would keep all others from it, too.</summary>
     [Fact]
-    public async Task A_cluster_whose_step_is_refused_gives_its_turn_away()
+    public async Task Cluster_releases_its_slot_when_a_write_is_forbidden()
     {
         await using var loop = Start(
             (_, _) => Task.FromResult(0),
@@ -437,7 +437,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task Only_a_step_that_is_done_lets_a_cluster_keep_its_turn_for_longer()
+    public async Task Only_a_completed_step_renews_the_cluster_slot()
     {
         var live = 0;
         var tries = 0;
@@ -461,7 +461,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task A_document_that_could_not_be_taken_over_is_taken_over_when_it_comes_again()
+    public async Task Manifest_that_failed_to_load_is_accepted_when_resubmitted()
     {
         await using var loop = Start((_, _) => Task.FromResult(1), (want, _) => new Progress(want), _ => Done);
         loop.Desire("first");
@@ -474,7 +474,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task A_pass_reports_that_a_newer_document_is_not_in_force_though_it_comes_into_force_meanwhile()
+    public async Task Pass_reports_the_blocker_of_the_manifest_it_started_with()
     {
         var reports = new ConcurrentQueue<(string Desired, ClusterPhase Phase)>();
         _reported = report => reports.Enqueue((report.Desired, report.Phase));
@@ -500,7 +500,7 @@ public sealed class ClusterLoopTests
     [Theory]
     [InlineData("1", PlanVerdict.Waits, "Waiting [not-yet]: its wave has not begun")]
     [InlineData("2", PlanVerdict.Changes, "not been applied yet: its wave has not begun")]
-    public async Task A_plan_never_says_that_all_is_done_while_a_newer_document_waits(string wanted, PlanVerdict verdict, string text)
+    public async Task Plan_does_not_report_completion_while_a_newer_manifest_is_waiting(string wanted, PlanVerdict verdict, string text)
     {
         await using var loop = Start((_, _) => Task.FromResult(1), (_, _) => new Converged(), _ => Done);
         Assert.Null(loop.Plan());
@@ -515,7 +515,7 @@ public sealed class ClusterLoopTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_cluster_whose_newest_document_cannot_be_used_stays_as_it_was_accepted_and_says_why(bool isRestarted)
+    public async Task Invalid_manifest_keeps_the_last_accepted_state_and_reports_the_error(bool isRestarted)
     {
         var reports = new ConcurrentQueue<(string Desired, string? Blocker)>();
         _reported = report => reports.Enqueue((report.Desired, report.Blocker?.Rule));
@@ -540,7 +540,7 @@ public sealed class ClusterLoopTests
 
     /// <summary>The next process may know the cluster from nowhere else.</summary>
     [Fact]
-    public async Task A_cluster_of_which_nothing_is_known_but_its_status_keeps_its_identity()
+    public async Task Cluster_known_only_from_its_status_keeps_its_identity()
     {
         ClusterReport? last = null;
         _reported = report => last = report;
@@ -555,7 +555,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task What_cannot_be_read_is_compared_as_it_last_was_as_the_loop_keeps_it()
+    public async Task Comparison_uses_the_last_accepted_manifest_when_the_new_one_is_unreadable()
     {
         var wanted = new ConcurrentQueue<string>();
         await using var loop = Start(
@@ -575,7 +575,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task Who_waits_for_a_pass_is_told_when_the_loop_ends()
+    public async Task Pending_LookAgain_completes_when_the_loop_stops()
     {
         var entered = new TaskCompletionSource();
         var loop = Start(
@@ -596,7 +596,7 @@ public sealed class ClusterLoopTests
     }
 
     [Fact]
-    public async Task A_step_that_does_not_end_is_said_to_be_one()
+    public async Task Hanging_step_is_reported_as_timed_out()
     {
         await using var loop = Start(
             (_, _) => Task.FromResult(0),
@@ -615,7 +615,7 @@ public sealed class ClusterLoopTests
 
     /// <summary>Such as the defragmentation of a large database.</summary>
     [Fact]
-    public async Task A_step_may_have_a_longer_limit_than_others()
+    public async Task Step_time_limit_overrides_the_default()
     {
         var live = 0;
         await using var loop = Start(
@@ -634,7 +634,7 @@ public sealed class ClusterLoopTests
     }
 
     [Theory, InlineData(0, 0), InlineData(1, 1), InlineData(2, 2), InlineData(4, 8), InlineData(7, 60), InlineData(int.MaxValue, 60)]
-    public void A_backoff_doubles_up_to_its_limit(int attempt, int seconds) =>
+    public void Backoff_doubles_up_to_its_limit(int attempt, int seconds) =>
         Assert.Equal(TimeSpan.FromSeconds(seconds), new Backoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(60)).After(attempt));
 
     private static Task<StepOutcome> Done => Task.FromResult<StepOutcome>(new StepOutcome.Done());

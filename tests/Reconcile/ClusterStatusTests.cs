@@ -13,7 +13,7 @@ public sealed class ClusterStatusTests
     [Theory]
     [InlineData(ClusterPhase.Converged, true)]
     [InlineData(ClusterPhase.Progressing, false)]
-    public void A_member_that_is_down_after_a_restart_of_the_operator_is_lost_unless_a_change_was_under_way(
+    public void Member_down_after_an_operator_restart_is_lost_unless_a_change_was_running(
         ClusterPhase before,
         bool isLost
     )

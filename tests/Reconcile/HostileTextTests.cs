@@ -58,7 +58,7 @@ public sealed class HostileTextTests
 
     [Theory]
     [MemberData(nameof(All))]
-    public void Every_text_is_read_in_a_time_that_its_length_explains(string reader) =>
+    public void Reader_scales_linearly_on_hostile_text(string reader) =>
         HostileText.Read(Readers[reader], Pieces, thorough: false);
 
     [Theory]

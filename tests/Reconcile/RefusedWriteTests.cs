@@ -16,7 +16,7 @@ public sealed class RefusedWriteTests
         "403 pods \"a\" is forbidden: exceeded quota: few"
     )]
     [InlineData(400, "webhook denied:\\n\\n- no owner\\n- no team\\n", "write-refused", "400 webhook denied: - no owner - no team")]
-    public void What_only_people_can_take_away_is_said_in_one_line(int code, string message, string rule, string reason)
+    public void Rejected_write_becomes_a_blocker_with_a_reason_and_remediation(int code, string message, string rule, string reason)
     {
         var blocker = RefusedWrite.By(Refused(code, message), "shop");
         Assert.Equal(rule, blocker?.Rule);
@@ -39,11 +39,11 @@ public sealed class RefusedWriteTests
         "failed to create typed patch object (a/b; apps/v1, Kind=StatefulSet): .spec: duplicate entries for key",
         "rejected field"
     )]
-    public void What_helps_depends_on_who_refuses(int code, string message, string remediation) =>
+    public void Remediation_depends_on_the_cause_of_the_rejection(int code, string message, string remediation) =>
         Assert.Contains(remediation, RefusedWrite.By(Refused(code, message), "shop")!.Remediation, StringComparison.Ordinal);
 
     [Fact]
-    public void After_a_pass_that_failed_nothing_is_said_to_be_done()
+    public void Failed_pass_reports_blocked_with_no_current_or_remaining_steps()
     {
         var report = new ClusterReport
         {

@@ -10,7 +10,7 @@ public sealed class ReportTimesTests
     private static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
 
     [Fact]
-    public void Times_stand_still_while_nothing_changes()
+    public void Timestamps_are_unchanged_while_the_report_is_unchanged()
     {
         var first = At(0, Report());
 
@@ -39,7 +39,7 @@ public sealed class ReportTimesTests
     [InlineData("size 3 to 5", "size 3 to 7", false)]
     [InlineData("version 3.5.16", "version 3.5.17", false)]
     [InlineData("orders-1 does not answer", "orders-2 does not answer", false)]
-    public void What_changes_by_itself_is_no_news(string before, string now, bool same)
+    public void Blocker_reason_is_kept_when_only_volatile_values_change(string before, string now, bool same)
     {
         var first = At(0, Blocked(before));
 
@@ -48,7 +48,7 @@ public sealed class ReportTimesTests
     }
 
     [Fact]
-    public void A_member_that_is_lost_and_replaced_stays_in_the_status()
+    public void Incident_of_a_lost_and_replaced_member_stays_in_the_status()
     {
         var well = At(0, Report());
         var silent = At(100, Report(Member("a-0", false)), well);
@@ -67,7 +67,7 @@ public sealed class ReportTimesTests
     }
 
     [Fact]
-    public void A_member_that_has_left_is_replaced_once_another_is_healthy_and_removed_where_none_is_to_come()
+    public void Incident_ends_as_replaced_by_a_healthy_successor_or_as_removed()
     {
         var well = At(0, Report(Member("a-0", true), Member("a-1", true)));
         var down = Report(Member("a-0", false), Member("a-1", true));
@@ -82,7 +82,7 @@ public sealed class ReportTimesTests
     }
 
     [Fact]
-    public void Of_a_majority_that_is_lost_the_member_that_answers_is_not_said_to_be()
+    public void Quorum_loss_incident_names_the_unresponsive_member()
     {
         var well = At(0, Report(Member("a-0", true), Member("a-1", true)));
         var down = Report(Member("a-0", false) with { Answers = true }, Member("a-1", false));
@@ -91,7 +91,7 @@ public sealed class ReportTimesTests
 
     /// <summary>Such as one whose disk becomes slow before its process ends.</summary>
     [Fact]
-    public void A_member_that_was_unwell_is_lost_from_when_it_fell_silent()
+    public void Incident_starts_when_an_unhealthy_member_becomes_unresponsive()
     {
         var unwell = At(100, Report(Member("a-0", false) with { Answers = true }), At(0, Report()));
         Assert.Null(At(200, Report(Member("a-0", false) with { Answers = true }), unwell).LastIncident);
@@ -101,7 +101,7 @@ public sealed class ReportTimesTests
     }
 
     [Fact]
-    public void What_the_operator_takes_down_is_no_incident()
+    public void Restart_by_the_operator_is_not_an_incident()
     {
         var well = At(0, Report());
         var restarted = ReportTimes.Continue(Report(Member("a-0", false)), well, new HashSet<string> { "a-0" }, Start.AddSeconds(100));
@@ -110,7 +110,7 @@ public sealed class ReportTimesTests
     }
 
     [Fact]
-    public void A_change_says_how_far_it_is()
+    public void Progress_shows_the_current_step_and_the_total()
     {
         var begun = At(0, Doing("add", "promote", "settle"), Report());
         var next = At(10, Doing("promote", "settle"), begun);

@@ -14,7 +14,7 @@ public sealed class RestartRequestsTests
     private readonly FakeTimeProvider _time = new(Noon);
 
     [Fact]
-    public void Pods_that_are_older_than_the_request_are_due_and_their_successors_are_not()
+    public void Only_pods_older_than_the_request_are_due_for_restart()
     {
         var requests = new RestartRequests(() => null, _time);
 
@@ -24,7 +24,7 @@ public sealed class RestartRequestsTests
     }
 
     [Fact]
-    public void A_time_that_is_still_to_come_waits()
+    public void Future_restart_request_waits_until_its_time()
     {
         var requests = new RestartRequests(() => null, _time);
         var evening = Noon.AddHours(6);
@@ -36,7 +36,7 @@ public sealed class RestartRequestsTests
     }
 
     [Fact]
-    public void Requests_by_hand_are_of_one_cluster_each_and_end_by_themselves()
+    public void Manual_restart_requests_are_per_cluster_and_expire()
     {
         var asked = RestartRequests.Add(null, Orders, Noon.AddDays(-8));
         asked = RestartRequests.Add(asked, Main, Noon);
@@ -51,6 +51,6 @@ public sealed class RestartRequestsTests
     [InlineData("orders")]
     [InlineData("etcd/orders=soon")]
     [InlineData("= = etcd/orders")]
-    public void What_is_no_request_restarts_nothing(string asked) =>
+    public void Malformed_request_triggers_no_restart(string asked) =>
         Assert.False(new RestartRequests(() => asked, _time).IsDue(Orders, null, Noon.UtcDateTime.AddDays(-1)));
 }

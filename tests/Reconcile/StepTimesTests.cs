@@ -15,7 +15,7 @@ public sealed class StepTimesTests
     private readonly FakeTimeProvider _time = new();
 
     [Fact]
-    public void A_review_says_for_how_long_fewer_failures_are_tolerated_once_it_is_known()
+    public void Review_shows_durations_once_step_times_are_measured()
     {
         var times = new StepTimes(_time);
         Assert.Contains("tolerates no failures during 2 of 2 steps", Comment(times), StringComparison.Ordinal);
@@ -29,7 +29,7 @@ public sealed class StepTimesTests
     }
 
     [Fact]
-    public void What_is_tried_again_is_one_step_and_what_is_blocked_is_none()
+    public void Estimate_counts_retries_as_one_step_and_excludes_blocked_steps()
     {
         var times = new StepTimes(_time);
         Restart(times, "orders-0", TimeSpan.FromHours(5));

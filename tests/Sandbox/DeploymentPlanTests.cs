@@ -16,7 +16,7 @@ public sealed class DeploymentPlanTests
     [InlineData("old-ready new-ready new-ready", 0, "old-ready")]
     [InlineData("old-unready new-ready", 1, "old-unready")]
     [InlineData("new-failed new-ready", 1, "new-failed")]
-    public void Two_replicas_are_kept_with_one_more_at_most_and_no_ready_one_missing(string pods, int create, string delete)
+    public void Rollout_surges_by_at_most_one_pod_and_keeps_ready_replicas_available(string pods, int create, string delete)
     {
         var deployment = new V1Deployment
         {

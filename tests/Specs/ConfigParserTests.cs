@@ -13,7 +13,7 @@ public sealed class ConfigParserTests
     [InlineData("{<<: *base}", "url: u\nchannel: inherited")]
     [InlineData("{\"<<\": text}", "\"<<\": text")]
     [InlineData("{!!merge <<: *base, channel: own}", "channel: own\nurl: u")]
-    public void Inherited_keys_are_there_once(string mapping, string expected)
+    public void Explicit_keys_override_merged_keys_without_duplicates(string mapping, string expected)
     {
         var root = (ConfigMapping)ConfigParser.Parse($"base: &base {{url: u, channel: inherited}}\nused: {mapping}\n")!;
 
@@ -32,7 +32,7 @@ public sealed class ConfigParserTests
     [InlineData("a: ~", "a: ~")]
     [InlineData("a: |\n  two\n  lines\n", "a: \"two\\nlines\\n\"")]
     [InlineData("a: some words # of a person", "a: some words")]
-    public void Values_mean_what_they_meant(string text, string expected) =>
+    public void Scalars_keep_their_meaning_after_a_round_trip(string text, string expected) =>
         Assert.Equal(expected + "\n", ConfigWriter.Write((ConfigMapping)ConfigParser.Parse(text)!));
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class ConfigParserTests
     [InlineData("password: \"hunter2\n", "is not valid YAML (line 1, column 11)")]
     [InlineData("? [a]\n: b", "has a key that is not a string")]
     [InlineData("x: &a [*a, {? *a : 1}]", "has a key that is not a string")]
-    public void What_cannot_be_read_is_refused_without_a_word_of_it(string text, string reason)
+    public void Invalid_YAML_is_rejected_without_quoting_its_content(string text, string reason)
     {
         var refusal = Assert.Throws<InvalidDataException>(() => ConfigParser.Parse(text)).Message;
 
@@ -49,7 +49,7 @@ public sealed class ConfigParserTests
     }
 
     [Fact]
-    public void Aliases_of_aliases_end_before_they_fill_the_memory()
+    public void Alias_bomb_is_rejected()
     {
         var bomb = "a0: &a0 [x, x, x, x, x, x, x, x, x]\n";
         for (var level = 1; level < 10; level++)
@@ -65,7 +65,7 @@ public sealed class ConfigParserTests
     [InlineData("[")]
     [InlineData("{a: ")]
     [InlineData("- ")]
-    public void Deep_nesting_ends_before_it_fills_the_stack(string level) =>
+    public void Deep_nesting_is_rejected_before_the_stack_overflows(string level) =>
         Assert.Contains(
             "64 levels",
             Assert.Throws<InvalidDataException>(() => ConfigParser.Parse(string.Concat(Enumerable.Repeat(level, 200_000)))).Message,
@@ -74,13 +74,13 @@ public sealed class ConfigParserTests
 
     /// <summary>YamlDotNet's scanner trips over some broken texts instead of complaining.</summary>
     [Fact]
-    public void A_block_key_in_an_open_bracket_is_refused() =>
+    public void Block_key_in_an_unclosed_bracket_is_rejected() =>
         Assert.Throws<InvalidDataException>(() => ConfigParser.Parse("a: [\n? b\n: c\n- d: [\ne"));
 
     [Theory]
     [InlineData(64, true)]
     [InlineData(65, false)]
-    public void So_many_levels_are_read(int levels, bool isRead)
+    public void Nesting_is_limited_to_64_levels(int levels, bool isRead)
     {
         var text = $"{new string('[', levels)}a{new string(']', levels)}";
 

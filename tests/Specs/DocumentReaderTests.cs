@@ -6,7 +6,7 @@ namespace GitOpsOperator.Specs.Tests;
 public sealed class DocumentReaderTests
 {
     [Fact]
-    public void A_bad_document_blocks_no_other()
+    public void Invalid_manifest_does_not_block_other_manifests()
     {
         var state = Documents.Read(
             Documents.File(
@@ -21,7 +21,7 @@ public sealed class DocumentReaderTests
     }
 
     [Fact]
-    public void A_reader_that_throws_fails_for_its_document_alone()
+    public void Reader_exception_affects_only_its_own_manifest()
     {
         var state = new DocumentReader([new CountingKind()]).Read([
             Documents.File("a.yaml", Redis("a") + "---\n" + Redis("b").Replace("shards: 2", "throws: true", StringComparison.Ordinal)),
@@ -39,7 +39,7 @@ public sealed class DocumentReaderTests
     }
 
     [Fact]
-    public void A_cluster_in_two_files_names_both_and_neither_wins()
+    public void Cluster_defined_in_two_files_is_rejected_with_both_locations()
     {
         var state = Documents.Read(
             Documents.File("a.yaml", Documents.Minimal("orders")),
@@ -60,7 +60,7 @@ public sealed class DocumentReaderTests
     }
 
     [Fact]
-    public void A_cluster_is_withdrawn_only_when_no_document_can_be_it()
+    public void Cluster_is_withdrawn_only_if_no_manifest_could_define_it()
     {
         var orders = Documents.Etcd("orders");
         var stock = Documents.Etcd("stock");
@@ -81,7 +81,7 @@ public sealed class DocumentReaderTests
     }
 
     [Fact]
-    public void A_file_that_did_not_change_is_not_parsed_again()
+    public void Unchanged_file_is_not_parsed_again()
     {
         var kind = new CountingKind();
         var reader = new DocumentReader([kind]);
@@ -102,7 +102,7 @@ public sealed class DocumentReaderTests
     }
 
     [Fact]
-    public void Only_the_last_read_is_kept()
+    public void Cache_keeps_only_the_files_of_the_last_read()
     {
         var kind = new CountingKind();
         var reader = new DocumentReader([kind]);
@@ -116,7 +116,7 @@ public sealed class DocumentReaderTests
     }
 
     [Fact]
-    public void Content_without_a_blob_id_is_never_taken_from_the_cache()
+    public void File_without_a_blob_ID_is_never_cached()
     {
         var reader = new DocumentReader(DocumentKinds.All);
         Assert.Single(reader.Read([Documents.File("a.yaml", Documents.Minimal("a")) with { BlobId = "" }]).Documents);
@@ -124,7 +124,7 @@ public sealed class DocumentReaderTests
     }
 
     [Fact]
-    public void Another_domain_is_one_registration()
+    public void New_kind_needs_only_one_registration()
     {
         var state = new DocumentReader([.. DocumentKinds.All, new CountingKind()]).Read([
             Documents.File("a.yaml", Redis("orders") + "---\n" + Documents.Minimal("orders")),
@@ -136,7 +136,7 @@ public sealed class DocumentReaderTests
     }
 
     [Fact]
-    public void The_order_of_the_files_changes_nothing()
+    public void File_order_does_not_affect_the_result()
     {
         SourceFile[] files =
         [
@@ -202,7 +202,7 @@ public sealed class DocumentReaderTests
     [InlineData("0123456789abcdef", "0123456789abcdef")]
     [InlineData("0123456789abcdef, fedcba9876543210", "0123456789abcdef", "fedcba9876543210")]
     [InlineData(" ,, ")]
-    public void A_document_approves_what_its_annotation_lists(string annotation, params string[] approvals)
+    public void Approvals_are_parsed_from_the_approve_annotation(string annotation, params string[] approvals)
     {
         var text = Documents.Valid.Replace(
             "  annotations:\n",

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Specs.Tests;
 public sealed class EncodingTests
 {
     [Fact]
-    public void A_byte_order_mark_is_passed_over()
+    public void Byte_order_mark_is_ignored()
     {
         var state = Documents.Read(Documents.File("a.yaml", [0xEF, 0xBB, 0xBF, .. Encoding.UTF8.GetBytes(Documents.Minimal("orders"))]));
 
@@ -14,7 +14,7 @@ public sealed class EncodingTests
     }
 
     [Fact]
-    public void The_first_byte_that_is_not_UTF8_is_named_with_its_place()
+    public void First_invalid_UTF8_byte_is_reported_with_its_location()
     {
         var text = Encoding.UTF8.GetBytes(Documents.Minimal("orders"));
         var state = Documents.Read(Documents.File("a.yaml", [.. text, .. "# caf"u8, 0xE9, .. "\n"u8]));
@@ -27,7 +27,7 @@ public sealed class EncodingTests
     }
 
     [Fact]
-    public void A_character_cut_in_half_at_the_end_is_not_UTF8()
+    public void Truncated_final_character_is_invalid_UTF8()
     {
         var state = Documents.Read(Documents.File("a.yaml", [0x61, 0xE2, 0x82]));
         Assert.Equal(
@@ -40,7 +40,7 @@ public sealed class EncodingTests
     [InlineData("utf-16")]
     [InlineData("utf-16BE")]
     [InlineData("utf-32")]
-    public void Other_encodings_are_refused(string encoding)
+    public void Encodings_other_than_UTF8_are_rejected(string encoding)
     {
         var wide = Encoding.GetEncoding(encoding);
         var state = Documents.Read(Documents.File("a.yaml", [.. wide.GetPreamble(), .. wide.GetBytes(Documents.Minimal("orders"))]));
@@ -48,14 +48,14 @@ public sealed class EncodingTests
     }
 
     [Fact]
-    public void A_file_of_zeros_is_refused_not_read_as_empty() =>
+    public void File_of_null_bytes_is_rejected() =>
         Assert.Contains(
             Documents.Read(Documents.File("a.yaml", new byte[100])).Findings,
             finding => finding.Severity == FindingSeverity.Error
         );
 
     [Fact]
-    public void Text_outside_ASCII_is_welcome_and_columns_count_as_editors_do()
+    public void Non_ASCII_text_is_accepted_and_columns_match_editor_positions()
     {
         var state = Documents.Read(
             Documents

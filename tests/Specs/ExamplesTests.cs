@@ -6,7 +6,7 @@ namespace GitOpsOperator.Specs.Tests;
 public sealed class ExamplesTests
 {
     [Fact]
-    public void Every_example_is_valid_without_a_warning()
+    public void Examples_are_valid_without_warnings()
     {
         var files = Directory
             .GetFiles(SourceTree.Examples, "*", SearchOption.AllDirectories)
@@ -24,7 +24,7 @@ public sealed class ExamplesTests
     }
 
     [Fact]
-    public void Every_yaml_file_among_the_examples_says_something()
+    public void Every_example_YAML_file_contains_a_manifest()
     {
         foreach (var path in Directory.GetFiles(SourceTree.Examples, "*.yaml", SearchOption.AllDirectories))
         {

@@ -93,7 +93,7 @@ public sealed class FuzzTests
     [InlineData(3, 50_000, Traits = [Tier.Trait, Tier.Long])]
     [InlineData(4, 1_500)]
     [InlineData(4, 50_000, Traits = [Tier.Trait, Tier.Long])]
-    public void Damaged_documents_never_make_the_reader_throw(int seed, int rounds) =>
+    public void Corrupted_manifests_never_crash_the_reader(int seed, int rounds) =>
         DamageAndRead(Documents.Valid + "\n---\n" + Documents.Minimal("stock"), seed, rounds);
 
     [Theory]
@@ -102,7 +102,7 @@ public sealed class FuzzTests
     [InlineData(1, 50_000)]
     [InlineData(2, 1_500)]
     [InlineData(2, 50_000)]
-    public void Damaged_documents_of_other_operators_do_not_either(int seed, int rounds) => DamageAndRead(OfOthers, seed, rounds);
+    public void Corrupted_manifests_of_other_operators_never_crash_the_reader(int seed, int rounds) => DamageAndRead(OfOthers, seed, rounds);
 
     private static void DamageAndRead(string text, int seed, int rounds)
     {

@@ -14,7 +14,7 @@ public sealed class GoldenTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task A_document_is_judged_as_expected(string name)
+    public async Task Validation_output_matches_the_golden_file(string name)
     {
         var cancellation = TestContext.Current.CancellationToken;
         var folder = Path.Combine(SourceTree.Golden, name);
@@ -31,7 +31,7 @@ public sealed class GoldenTests
     }
 
     [Fact]
-    public async Task Every_rule_has_a_case()
+    public async Task Every_rule_has_a_golden_case_or_a_listed_exemption()
     {
         // These need bytes, numbers or a policy that a golden file cannot hold; LimitsTests, EncodingTests, PolicyTests,
         // PodPrivilegeTests and EtcdSpecSizeTests have them. No document is known that has a reader fail; DocumentReaderTests has one.

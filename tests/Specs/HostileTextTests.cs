@@ -83,7 +83,7 @@ public sealed class HostileTextTests
     [Theory]
     [Tier(Tier.Long)]
     [MemberData(nameof(OfDocuments))]
-    public void Every_text_is_read_or_refused_in_a_time_that_its_length_explains(string reader) =>
+    public void Reader_scales_linearly_on_hostile_text(string reader) =>
         HostileText.Read(Readers[reader], Yaml, thorough: false);
 
     [Theory]
@@ -94,7 +94,7 @@ public sealed class HostileTextTests
 
     [Theory]
     [MemberData(nameof(OfValues))]
-    public void So_is_every_value(string reader) => HostileText.Read(ReadersOfValues[reader], ValuePieces, thorough: false);
+    public void Value_reader_scales_linearly_on_hostile_text(string reader) => HostileText.Read(ReadersOfValues[reader], ValuePieces, thorough: false);
 
     [Theory]
     [Tier(Tier.Storm)]

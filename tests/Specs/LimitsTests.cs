@@ -22,7 +22,7 @@ public sealed class LimitsTests
     ];
 
     [Fact]
-    public void Too_many_files_and_nothing_is_read()
+    public void Exceeding_the_file_count_limit_rejects_all_files()
     {
         var state = Read(["a", "b", "c", "d"]);
         Assert.Matches(@"^\.:1:1: error: .*\b4\b.* limit is 3\b.*\[too-many-files\]$", Assert.Single(state.Findings).ToString());
@@ -31,7 +31,7 @@ public sealed class LimitsTests
     }
 
     [Fact]
-    public void Too_many_bytes_and_nothing_is_read()
+    public void Exceeding_the_total_size_limit_is_an_error()
     {
         var padding = new string('#', 900) + "\n";
         var state = Small
@@ -41,7 +41,7 @@ public sealed class LimitsTests
     }
 
     [Fact]
-    public void A_long_value_that_aliases_repeat_is_refused_and_the_others_are_read()
+    public void Oversized_alias_expansion_is_rejected_and_other_files_are_read()
     {
         var repeated = $"{Beginnings[1]}[&a {new string('a', 500_000)}{string.Concat(Enumerable.Repeat(", *a", 50_000))}]";
 
@@ -54,7 +54,7 @@ public sealed class LimitsTests
     }
 
     [Fact]
-    public void A_large_file_is_refused_and_the_others_are_read()
+    public void Oversized_file_is_rejected_and_other_files_are_read()
     {
         var state = Small
             .Reader()
@@ -69,7 +69,7 @@ public sealed class LimitsTests
     [InlineData("size: \"{0}\"", "<%")]
     [InlineData("size: [{0}]", "{{a}}, ")]
     [InlineData("size: [{0}", "\n")]
-    public void Long_values_that_look_like_templates_are_read_at_once(string field, string part)
+    public void Long_template_like_values_are_rejected_quickly(string field, string part)
     {
         var value = string.Concat(Enumerable.Repeat(part, 900_000 / part.Length));
         var state = Documents.Read(
@@ -81,7 +81,7 @@ public sealed class LimitsTests
     }
 
     [Fact]
-    public void Too_many_documents_in_a_file()
+    public void File_with_too_many_documents_is_rejected_unless_it_has_no_manifest()
     {
         Assert.Equal(
             "too-many-documents",
@@ -94,7 +94,7 @@ public sealed class LimitsTests
     }
 
     [Fact]
-    public void Too_many_nodes_are_not_read_but_the_cluster_is_known()
+    public void Manifest_with_too_many_nodes_is_rejected_and_its_cluster_identified()
     {
         var text = Documents.Minimal("orders") + string.Concat(Enumerable.Range(0, 40).Select(i => $"  x{i}: 1\n"));
         var finding = Assert.Single(Small.Reader().Read([Documents.File("a.yaml", text)]).Findings);
@@ -102,7 +102,7 @@ public sealed class LimitsTests
     }
 
     [Fact]
-    public void Other_groups_may_be_as_large_and_deep_as_they_like()
+    public void Documents_of_other_API_groups_are_exempt_from_node_and_depth_limits()
     {
         var text = "apiVersion: v1\nkind: List\nitems: " + new string('[', 200) + new string(']', 200) + "\n";
         Assert.Empty(Small.Reader().Read([Documents.File("a.yaml", text)]).Findings);
@@ -112,7 +112,7 @@ public sealed class LimitsTests
     [InlineData("a\nb.yaml")]
     [InlineData("a\u001b[31m.yaml")]
     [InlineData("a\u202eb.yaml")]
-    public void A_path_that_could_forge_a_report_is_refused(string path)
+    public void File_name_that_could_forge_report_output_is_rejected(string path)
     {
         var finding = Assert.Single(Documents.Read(Documents.File(path, Documents.Minimal("orders"))).Findings);
         Assert.Equal("file-name", finding.Rule);
@@ -120,7 +120,7 @@ public sealed class LimitsTests
     }
 
     [Fact]
-    public void Annotations_together_hold_256_KiB()
+    public void Annotations_are_limited_to_256_KiB_in_total()
     {
         var text = Documents
             .Minimal("orders")
@@ -173,7 +173,7 @@ public sealed class LimitsTests
     [InlineData("a,")]
     [InlineData("a: 1 ")]
     [InlineData("\u2028")]
-    public void A_megabyte_of_anything_is_judged_in_time(string piece)
+    public void Megabyte_of_pathological_YAML_is_processed_within_the_time_limit(string piece)
     {
         var size = Encoding.UTF8.GetByteCount(piece);
         foreach (var prefix in Beginnings)

@@ -9,7 +9,7 @@ public sealed class LogLineTests
     [InlineData("a ##vso[task.setvariable variable=x]y.yaml")]
     [InlineData("##[error]x.yaml")]
     [InlineData("##teamcity[buildStop].yaml")]
-    public void A_file_named_like_a_command_is_none_in_a_log(string file)
+    public void File_name_cannot_inject_a_CI_command_into_the_log(string file)
     {
         var line = new Finding(FindingSeverity.Error, new(file, 1, 1), "", "is broken", "broken-yaml").ToString();
 
@@ -20,5 +20,5 @@ public sealed class LogLineTests
     [Theory]
     [InlineData("clusters/orders.yaml:3:5: error: C::D ## [x]")]
     [InlineData("## A title")]
-    public void Other_lines_stay_as_they_are(string line) => Assert.Equal(line, LogLine.Sanitize(line));
+    public void Ordinary_lines_are_unchanged(string line) => Assert.Equal(line, LogLine.Sanitize(line));
 }

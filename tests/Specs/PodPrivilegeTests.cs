@@ -49,7 +49,7 @@ public sealed class PodPrivilegeTests
 
     [Theory]
     [MemberData(nameof(Asked))]
-    public void It_is_refused_unless_the_repository_may(string privilege, string fields, string field)
+    public void Privilege_is_rejected_unless_the_repository_allows_it(string privilege, string fields, string field)
     {
         foreach (var (text, path) in Documents(fields))
         {
@@ -78,7 +78,7 @@ public sealed class PodPrivilegeTests
     [InlineData("securityContext: {seccompProfile: {type: RuntimeDefault}, sysctls: [{name: net.ipv4.tcp_syncookies, value: '1'}]}")]
     [InlineData(Container + "securityContext: {privileged: false, procMount: Default, capabilities: {add: [CHOWN], drop: [ALL]}}}]")]
     [InlineData(Container + "ports: [{containerPort: 80, hostPort: 0}], livenessProbe: {httpGet: {port: 80}}}]")]
-    public void What_any_pod_may_have_is_not_mentioned(string fields)
+    public void Unprivileged_pod_settings_produce_no_privilege_finding(string fields)
     {
         foreach (var (text, _) in Documents(fields))
         {
@@ -87,13 +87,13 @@ public sealed class PodPrivilegeTests
     }
 
     [Fact]
-    public void Each_privilege_is_tried() =>
+    public void Every_privilege_has_a_test_case() =>
         Assert.Equal(PodPrivileges.Names.Keys, Asked.Select(row => row.Data.Item1).Distinct().Order(StringComparer.Ordinal));
 
     [Theory]
     [InlineData("", "default")]
     [InlineData("serviceAccountName: cluster-admin", "cluster-admin")]
-    public void A_service_account_needs_to_be_allowed(string field, string name)
+    public void Service_account_is_rejected_unless_the_repository_allows_it(string field, string name)
     {
         foreach (var (text, path) in Documents(field))
         {

@@ -10,13 +10,13 @@ public sealed class PolicyTests
     [InlineData("shop-*", false)]
     [InlineData("Shop", false)]
     [InlineData("hop", false)]
-    public void A_namespace_is_allowed_by_its_name_or_a_pattern(string allowed, bool passes) =>
+    public void Namespace_is_allowed_by_name_or_pattern(string allowed, bool passes) =>
         Evaluate(new() { Namespaces = ["other", allowed] }, passes, "namespace-not-allowed", "metadata.namespace", "\"shop\"");
 
     [Theory]
     [InlineData("EtcdCluster", true)]
     [InlineData("Prometheus", false)]
-    public void A_kind_is_allowed_by_its_name(string allowed, bool passes) =>
+    public void Kind_is_allowed_by_name(string allowed, bool passes) =>
         Evaluate(new() { Kinds = [allowed] }, passes, "kind-not-allowed", "kind", "EtcdCluster");
 
     [Theory]
@@ -33,7 +33,7 @@ public sealed class PolicyTests
     [InlineData("team/etcd", "docker.io/team", true)]
     [InlineData("team/etcd", "docker.io/library", false)]
     [InlineData("localhost/etcd", "docker.io", false)]
-    public void An_image_is_allowed_by_its_registry_or_a_path_in_it(string image, string allowed, bool passes) =>
+    public void Image_is_allowed_by_registry_or_path_prefix(string image, string allowed, bool passes) =>
         Evaluate(
             new() { Images = [allowed] },
             passes,
@@ -49,7 +49,7 @@ public sealed class PolicyTests
     [InlineData("deletionPolicy: Delete", false, true)]
     [InlineData("deletionPolicy: Delete\n  deleteVolumes: true", true, true)]
     [InlineData("deletionPolicy: Delete\n  deleteVolumes: true", false, false)]
-    public void Volumes_are_deleted_only_where_the_repository_may(string spec, bool allowed, bool passes) =>
+    public void Volume_deletion_is_rejected_unless_the_repository_allows_it(string spec, bool allowed, bool passes) =>
         Evaluate(
             new() { VolumeDeletion = allowed },
             passes,
@@ -67,7 +67,7 @@ public sealed class PolicyTests
     [InlineData("http://old-client.shop.svc.evil.example:2379", "*.shop.svc", false)]
     [InlineData("http://10.0.0.1:2379", "*.shop.svc", false)]
     [InlineData("http://old-client.shop.svc:2379", "", false)]
-    public void A_server_is_taken_over_only_where_the_configuration_names_it(string url, string allowed, bool passes) =>
+    public void Import_endpoint_is_rejected_unless_the_repository_allows_it(string url, string allowed, bool passes) =>
         Evaluate(
             new() { ImportFrom = allowed.Length > 0 ? [allowed] : [] },
             passes,
@@ -87,7 +87,7 @@ public sealed class PolicyTests
     [InlineData("LoadBalancer", "LoadBalancer", true)]
     [InlineData("LoadBalancer", "", false)]
     [InlineData("ClusterIP", "", true)]
-    public void A_cluster_is_open_to_the_outside_only_where_the_repository_may(string type, string allowed, bool passes) =>
+    public void External_Service_type_is_rejected_unless_the_repository_allows_it(string type, string allowed, bool passes) =>
         Evaluate(
             new() { OpenServices = allowed.Length > 0 ? [allowed] : [] },
             passes,
@@ -103,7 +103,7 @@ public sealed class PolicyTests
         );
 
     [Fact]
-    public void The_default_image_needs_to_be_allowed_as_any_other() =>
+    public void Default_image_is_subject_to_the_image_policy() =>
         Evaluate(
             new() { Images = ["registry.example"] },
             false,
@@ -118,7 +118,7 @@ public sealed class PolicyTests
     [InlineData("containers: [{name: proxy, image: IMAGE}]", "spec.containers[0].image")]
     [InlineData("initContainers: [{name: first, image: IMAGE}]", "spec.initContainers[0].image")]
     [InlineData("volumes: [{name: rules, image: {reference: IMAGE}}]", "spec.volumes[0].image.reference")]
-    public void Every_image_of_a_Prometheus_is_judged(string field, string path)
+    public void Every_Prometheus_image_field_is_subject_to_the_image_policy(string field, string path)
     {
         var text = $$"""
             apiVersion: monitoring.coreos.com/v1
@@ -136,7 +136,7 @@ public sealed class PolicyTests
     [Theory]
     [InlineData("docker.io", false)]
     [InlineData("MyRegistry", true)]
-    public void A_name_with_capitals_is_no_image_of_the_default_registry(string allowed, bool passes) =>
+    public void Image_prefix_with_uppercase_letters_is_treated_as_a_registry_host(string allowed, bool passes) =>
         Evaluate(
             new() { Images = [allowed] },
             passes,

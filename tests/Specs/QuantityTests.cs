@@ -66,7 +66,7 @@ public sealed class QuantityTests
     [InlineData("\u0661")]
     [InlineData("111111111111111111111111111111111")]
     [InlineData(null)]
-    public void What_Kubernetes_would_not_take_is_no_quantity(string? text) => Assert.False(Quantity.TryParse(text, out _));
+    public void Invalid_Kubernetes_quantity_is_rejected(string? text) => Assert.False(Quantity.TryParse(text, out _));
 
     [Theory]
     [InlineData("1m", "1")]
@@ -78,7 +78,7 @@ public sealed class QuantityTests
     public void Fractions_round_away_from_zero(string text, string units) => Assert.Equal(BigInteger.Parse(units), Parse(text).Units);
 
     [Fact]
-    public void Order_is_by_value_and_text_stays_as_written()
+    public void Quantities_sort_by_value_and_keep_their_original_text()
     {
         string[] ascending = ["-1", "0", "1n", "999m", "1", "1000", "1Ki", "1M", "1Mi", "1G", "1Gi", "1e10"];
         Assert.Equal(ascending, ascending.Reverse().Select(Parse).Order().Select(quantity => quantity.ToString()));
@@ -88,7 +88,7 @@ public sealed class QuantityTests
     }
 
     [Fact]
-    public void Json_keeps_the_text_and_refuses_what_is_none()
+    public void JSON_preserves_the_text_and_rejects_invalid_quantities()
     {
         Assert.Equal("\"1024Mi\"", JsonSerializer.Serialize(Parse("1024Mi")));
         Assert.Equal(Parse("1Gi"), JsonSerializer.Deserialize<Quantity>("\"1024Mi\""));

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Specs.Tests;
 public sealed partial class RulesTests
 {
     [Fact]
-    public void Rule_ids_are_kebab_case_unique_and_explained_in_one_line()
+    public void Rule_IDs_are_unique_kebab_case_and_have_a_one_line_description()
     {
         var rules = DocumentKinds.Rules.ToArray();
         Assert.All(rules, rule => Assert.Matches(KebabCase(), rule.Id));
@@ -16,7 +16,7 @@ public sealed partial class RulesTests
     }
 
     [Fact]
-    public void Every_rule_stands_in_its_table()
+    public void Every_declared_rule_is_registered()
     {
         var declared = new[] { typeof(DocumentRules), typeof(EtcdRules), typeof(PrometheusRules) }
             .SelectMany(table => table.GetFields())

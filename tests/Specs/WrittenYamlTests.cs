@@ -25,7 +25,7 @@ public sealed class WrittenYamlTests
     [InlineData(@"'a\''b'", @"a\'b")]
     [InlineData(@"a\'b", @"a\'b")]
     [InlineData("|-\n      \"a\\'b\"", "\"a\\'b\"")]
-    public void A_backslash_before_an_apostrophe_is_an_escape_in_double_quotes_alone(string written, string read)
+    public void Backslash_escapes_an_apostrophe_only_in_double_quotes(string written, string read)
     {
         var document = Assert.Single(Documents.Read(Prometheus.Replace("VALUE", written, StringComparison.Ordinal)).Documents);
 
@@ -33,7 +33,7 @@ public sealed class WrittenYamlTests
     }
 
     [Fact]
-    public void A_file_with_thousands_of_rules_is_taken_though_each_has_such_an_escape()
+    public void File_with_thousands_of_escaped_apostrophes_is_accepted()
     {
         var rules = Enumerable
             .Range(0, 5_000)
@@ -59,7 +59,7 @@ public sealed class WrittenYamlTests
     [Theory]
     [InlineData("08:00")]
     [InlineData("17:30")]
-    public void A_time_needs_no_quotes(string time)
+    public void Unquoted_time_is_read_as_a_string(string time)
     {
         var state = Documents.Read(Prometheus.Replace("VALUE", time, StringComparison.Ordinal));
 
@@ -77,7 +77,7 @@ public sealed class WrittenYamlTests
     [InlineData("site: ", "site:_", 8)]
     [InlineData("    site", "  _ site", 8)]
     [InlineData(" ", "_", 1)]
-    public void A_no_break_space_in_the_place_of_a_space_is_named_with_its_line(string was, string becomes, int line)
+    public void No_break_space_used_as_whitespace_is_reported_with_its_line(string was, string becomes, int line)
     {
         var state = Documents.Read(Prometheus.Replace(was, becomes.Replace('_', '\u00A0'), StringComparison.Ordinal));
 
@@ -89,7 +89,7 @@ public sealed class WrittenYamlTests
     [InlineData("10\u00A0km")]
     [InlineData("\"\u00A0quoted:\u00A0\"")]
     [InlineData("|-\n      \u00A0indented")]
-    public void A_no_break_space_inside_a_text_is_nobodys_business(string written)
+    public void No_break_space_inside_a_string_is_accepted(string written)
     {
         var state = Documents.Read(Prometheus.Replace("VALUE", written, StringComparison.Ordinal));
 

@@ -28,7 +28,7 @@ public sealed class CredentialTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
-    public async Task A_token_is_read_anew_so_that_a_rotated_one_works_at_once()
+    public async Task Rotated_token_is_used_immediately()
     {
         var accepted = "first";
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
@@ -48,7 +48,7 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Fact]
-    public async Task The_status_is_pushed_with_the_token()
+    public async Task Status_is_pushed_with_the_token()
     {
         await File.WriteAllTextAsync(TokenFile, Canary, Token);
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root, Token = () => Canary }, Token);
@@ -63,7 +63,7 @@ public sealed class CredentialTests : IDisposable
 
     /// <summary>A public repository without a token can be followed, and its status cannot be written.</summary>
     [Fact]
-    public async Task A_refused_push_does_not_stop_reading_and_is_not_repeated_at_once()
+    public async Task Rejected_push_does_not_block_fetching_and_is_not_retried_immediately()
     {
         var pushes = _repository.Folder("pushes");
         var readOnly = _repository.Program(
@@ -85,7 +85,7 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Fact]
-    public async Task An_archived_repository_is_not_taken_for_wrong_credentials()
+    public async Task Archived_repository_is_not_reported_as_invalid_credentials()
     {
         var archived = _repository.Program(
             "case \"$QUERY_STRING\" in *receive-pack) printf 'Status: 403 Forbidden\\r\\nContent-Type: text/plain\\r\\n\\r\\n"
@@ -100,7 +100,7 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_token_the_message_says_to_set_one()
+    public async Task Missing_token_error_suggests_setting_tokenFile()
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root, Token = () => "x" }, Token);
         using var mirror = Open(Url(server), null);
@@ -113,7 +113,7 @@ public sealed class CredentialTests : IDisposable
     [InlineData(null, "Cannot read the token file")]
     [InlineData("\n", "is empty")]
     [InlineData("one\ntwo", "more than one line")]
-    public async Task A_token_file_that_cannot_serve_is_named(string? content, string part)
+    public async Task Unusable_token_file_is_reported_with_its_path(string? content, string part)
     {
         if (content is not null)
         {
@@ -129,7 +129,7 @@ public sealed class CredentialTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task The_token_is_in_no_message_argument_environment_or_file()
+    public async Task Token_never_leaks_into_messages_arguments_environment_or_files()
     {
         await File.WriteAllTextAsync(TokenFile, Canary, Token);
         var basic = Convert.ToBase64String(Encoding.UTF8.GetBytes($"git:{Canary}"));
@@ -206,7 +206,7 @@ public sealed class CredentialTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_private_CA_is_trusted_when_it_is_named_and_only_then()
+    public async Task Private_CA_is_trusted_only_when_configured()
     {
         using var certificate = SelfSignedCertificate.Create();
         var authority = _repository.Folder("ca.pem");
@@ -228,7 +228,7 @@ public sealed class CredentialTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_renewed_authority_is_read_without_a_restart()
+    public async Task Renewed_CA_is_loaded_without_a_restart()
     {
         using var former = SelfSignedCertificate.Create();
         using var certificate = SelfSignedCertificate.Create();
@@ -246,7 +246,7 @@ public sealed class CredentialTests : IDisposable
     /// <summary>Servers lock accounts and addresses after some failures.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_refused_token_is_sent_once_until_its_file_or_minutes_have_changed()
+    public async Task Rejected_token_is_retried_only_after_a_delay_or_a_token_change()
     {
         var time = new FakeTimeProvider();
         using var network = new GitNetwork(time);
@@ -279,7 +279,7 @@ public sealed class CredentialTests : IDisposable
     /// <summary>Whoever is on the way can read what is sent over plain http.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_redirect_to_https_on_the_same_host_is_followed_and_only_that_gets_the_token()
+    public async Task Same_host_redirect_to_HTTPS_is_followed_and_the_token_is_sent_only_there()
     {
         using var certificate = SelfSignedCertificate.Create();
         await File.WriteAllTextAsync(_repository.Folder("ca.pem"), certificate.ExportCertificatePem(), Token);
@@ -321,7 +321,7 @@ public sealed class CredentialTests : IDisposable
     /// <summary>A limit on calls holds for whoever calls, and a server that names no time wants a minute.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_limit_on_calls_is_kept_by_all_repositories_with_the_same_token()
+    public async Task Rate_limit_pauses_all_repositories_that_share_the_token()
     {
         var time = new FakeTimeProvider();
         using var network = new GitNetwork(time);

@@ -19,7 +19,7 @@ public sealed class GitHttpServerTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task The_real_git_clones_pushes_and_compresses()
+    public async Task Git_client_can_clone_push_and_send_compressed_requests()
     {
         _repository.Commit("one", ("a.yaml", "1"));
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root, Token = () => "t" }, Token);
@@ -51,7 +51,7 @@ public sealed class GitHttpServerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_that_is_killed_in_a_push_leaves_no_branch_locked()
+    public async Task Client_killed_during_a_push_leaves_no_branch_lock()
     {
         _repository.Commit("one", ("a.yaml", "1"));
         var hook = Path.Combine(_repository.Bare, "hooks", "reference-transaction");
@@ -89,7 +89,7 @@ public sealed class GitHttpServerTests : IDisposable
     [InlineData("/link.git/info/refs?service=git-upload-pack")]
     [InlineData("/none.git/info/refs?service=git-upload-pack")]
     [InlineData("/")]
-    public async Task Nothing_but_the_protocol_below_the_folder_is_answered(string target)
+    public async Task Requests_outside_the_Git_protocol_or_root_folder_return_404(string target)
     {
         _repository.Commit("one", ("a.yaml", "1"));
         Directory.CreateSymbolicLink(Path.Combine(_repository.Root, "link.git"), Path.Combine(_repository.Work, ".git"));

@@ -16,7 +16,7 @@ public sealed class GitProgramTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
-    public async Task One_in_the_current_folder_is_not_taken()
+    public async Task Git_executable_in_the_current_directory_is_not_used()
     {
         var name = $"git-{Guid.NewGuid():N}";
         File.Move(_repository.Program("exec git \"$@\""), Path.GetFullPath(name));
@@ -31,7 +31,7 @@ public sealed class GitProgramTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_is_too_old_is_told_of()
+    public async Task Outdated_Git_version_is_reported()
     {
         var error = await FailAsync(_repository.Program("echo git version 2.25.1"));
 
@@ -41,7 +41,7 @@ public sealed class GitProgramTests : IDisposable
 
     /// <summary>curl would send the login that a .netrc in the home folder has for the host.</summary>
     [Fact]
-    public async Task Its_home_is_not_the_users()
+    public async Task Git_runs_with_the_mirror_as_its_home_directory()
     {
         var home = _repository.Folder("home");
 
@@ -52,7 +52,7 @@ public sealed class GitProgramTests : IDisposable
 
     /// <summary>As root, a process could also raise them.</summary>
     [Fact]
-    public async Task It_writes_no_core_file_and_lower_limits_of_the_machine_stay()
+    public async Task Process_limits_disable_core_dumps_and_keep_lower_existing_limits()
     {
         string[] script = ["-c", "ulimit -d 1000000; echo ready; read -r line; cat /proc/$$/limits"];
         var shell = new ProcessStartInfo("sh", script) { RedirectStandardInput = true, RedirectStandardOutput = true };
@@ -77,7 +77,7 @@ public sealed class GitProgramTests : IDisposable
     [InlineData("fatal: https://h/quota/info/refs not valid: is this a git repository?", SyncErrorKind.Unreachable)]
     [InlineData("remote: Repository not found.\nfatal: repository 'https://h/a/' not found", SyncErrorKind.NotFound)]
     [InlineData("git: 'remote-http' is not a git command. See 'git --help'.", SyncErrorKind.Local)]
-    public void What_servers_and_names_say_is_not_taken_for_an_error_of_git(string said, SyncErrorKind kind)
+    public void Error_classification_is_not_misled_by_remote_messages_or_URLs(string said, SyncErrorKind kind)
     {
         var reply = GitNetworkErrors.From(said, isSsh: false, new());
         Assert.Equal((kind, false), (reply.Error, reply.MayBeDamage));

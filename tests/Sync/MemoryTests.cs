@@ -28,7 +28,7 @@ public sealed class MemoryTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_small_delta_of_a_huge_file_is_too_large_and_the_next_fetch_works()
+    public async Task Delta_bomb_is_rejected_and_the_next_fetch_succeeds()
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         var good = _repository.Commit("one", ("a.yaml", "1"));
@@ -50,7 +50,7 @@ public sealed class MemoryTests : IDisposable
     }
 
     [Fact]
-    public void Less_memory_than_the_process_itself_needs_is_refused() =>
+    public void Memory_limit_below_the_process_minimum_is_rejected() =>
         Assert.Contains(
             "limits.maxMemoryBytes",
             Assert.Single(

@@ -24,7 +24,7 @@ public sealed class NetworkFaultTests : IDisposable
     [Tier(Tier.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_server_that_never_answers_is_left_at_the_deadline_and_the_child_is_gone(bool trickles)
+    public async Task Unresponsive_server_times_out_and_the_Git_process_is_terminated(bool trickles)
     {
         await using var server = new StubServer(trickles ? StubServer.TrickleAsync : StubServer.StaySilentAsync);
         using var mirror = Open(server.Url, timeout: TimeSpan.FromSeconds(1.5));
@@ -40,7 +40,7 @@ public sealed class NetworkFaultTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_poll_that_is_cancelled_ends_its_child()
+    public async Task Canceled_poll_terminates_the_Git_process()
     {
         await using var server = new StubServer(StubServer.StaySilentAsync);
         using var mirror = Open(server.Url, timeout: TimeSpan.FromMinutes(1));
@@ -55,7 +55,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_killed_fetch_leaves_behind_does_not_stop_the_next_one()
+    public async Task Leftovers_of_a_killed_fetch_do_not_block_the_next_fetch()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
         var mirrored = _repository.Folder("mirror");
@@ -70,7 +70,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_remote_that_goes_down_and_comes_back_loses_nothing()
+    public async Task Mirror_keeps_its_revision_during_an_outage_and_catches_up_afterwards()
     {
         var first = _repository.Commit("one", ("a.yaml", "a: 1\n"));
         var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root, Port = LoopbackPorts.Free() }, Token);
@@ -89,7 +89,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_that_is_replaced_by_an_older_one_is_followed_on()
+    public async Task Polling_continues_after_the_server_downgrades_its_Git_protocol()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
         var older = _repository.Folder("is-older");
@@ -117,7 +117,7 @@ public sealed class NetworkFaultTests : IDisposable
         };
 
     [Theory, MemberData(nameof(Nowhere))]
-    public async Task Errors_are_told_apart(string url, SyncErrorKind kind)
+    public async Task Unreachable_server_and_missing_repository_are_distinguished(string url, SyncErrorKind kind)
     {
         using var mirror = Open(url);
         var error = Error(await mirror.PollAsync(Token));
@@ -133,7 +133,7 @@ public sealed class NetworkFaultTests : IDisposable
     [InlineData("HTTP/1.1 403 No\r\nContent-Length: 0\r\n\r\n", SyncErrorKind.Auth)]
     [InlineData("HTTP/1.1 404 No\r\nContent-Length: 0\r\n\r\n", SyncErrorKind.NotFound)]
     [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nContent-Type: text/html\r\n\r\nhello", SyncErrorKind.Unreachable)]
-    public async Task Answers_that_are_no_listing_are_told_apart(string answer, SyncErrorKind kind)
+    public async Task Invalid_ref_listing_responses_are_classified_by_error_kind(string answer, SyncErrorKind kind)
     {
         await using var server = new StubServer(StubServer.Answer(answer));
         using var mirror = Open(server.Url);
@@ -146,7 +146,7 @@ public sealed class NetworkFaultTests : IDisposable
     [InlineData("")]
     [InlineData("Connection: close\r\n")]
     [InlineData("Content-Type: text/plain\r\n")]
-    public async Task A_refusal_with_words_and_without_their_type_is_one_of_the_credentials(string more)
+    public async Task Unauthorized_response_without_a_content_type_is_an_authentication_error(string more)
     {
         var answer = System.Text.Encoding.ASCII.GetBytes(
             $"HTTP/1.1 401 Unauthorized\r\nWWW-Authenticate: Basic realm=\"git\"\r\n{more}Content-Length: 12\r\n\r\nUnauthorized"
@@ -176,7 +176,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_that_cannot_serve_is_asked_less_and_less_often_and_told_of_truly()
+    public async Task Unavailable_server_is_reported_and_retried_with_backoff()
     {
         var time = new FakeTimeProvider();
         await using var server = new StubServer(
@@ -198,7 +198,7 @@ public sealed class NetworkFaultTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_redirect_to_another_host_is_not_followed()
+    public async Task Redirect_to_another_host_is_not_followed()
     {
         await using var elsewhere = new StubServer(StubServer.Answer("HTTP/1.1 404 No\r\nContent-Length: 0\r\n\r\n"));
         await using var server = new StubServer(
@@ -217,7 +217,7 @@ public sealed class NetworkFaultTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_repository_that_the_server_does_not_have_is_not_found()
+    public async Task Missing_repository_is_reported_as_not_found()
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         using var mirror = Open(new Uri(server.Address, "other.git").ToString());
@@ -225,7 +225,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_fetch_beyond_its_limit_is_ended_and_the_next_one_works()
+    public async Task Fetch_over_the_size_limit_fails_and_succeeds_with_a_higher_limit()
     {
         var noise = new byte[300_000];
         new Random(1).NextBytes(noise);
@@ -244,7 +244,7 @@ public sealed class NetworkFaultTests : IDisposable
     [Theory]
     [InlineData("tr '\\0' y </dev/zero | head -c 10000000; echo broken >&2; exit 3", "broken")]
     [InlineData("tr '\\0' y </dev/zero | head -c 10000000 >&2; echo >&2; echo broken >&2; exit 3", "broken")]
-    public async Task A_program_that_floods_and_fails_is_told_of_by_its_last_words(string script, string part)
+    public async Task Git_failure_with_excessive_output_is_reported_by_its_last_lines(string script, string part)
     {
         using var network = new GitNetwork(TimeProvider.System, _repository.Program(script));
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl }, network);
@@ -253,7 +253,7 @@ public sealed class NetworkFaultTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_machine_without_git_is_told_to_install_it()
+    public async Task Missing_Git_error_suggests_installing_it()
     {
         using var network = new GitNetwork(TimeProvider.System, "git-that-nobody-has");
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl }, network);
@@ -263,7 +263,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_folder_serves_one_mirror_at_a_time()
+    public async Task Mirror_folder_is_locked_against_concurrent_use()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
         using var second = Open(_repository.FileUrl);

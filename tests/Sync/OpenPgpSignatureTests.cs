@@ -53,7 +53,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
     [Tier(Tier.Test)]
     [InlineData("ed25519")]
     [InlineData("rsa3072", Traits = [Tier.Trait, Tier.Long])]
-    public async Task A_commit_is_followed_where_a_primary_key_of_the_file_has_signed_it_or_a_subkey_of_one(string algorithm)
+    public async Task Commit_is_accepted_only_if_signed_by_a_trusted_key_or_its_subkey(string algorithm)
     {
         var other = Generate("other", algorithm);
         var ours = Generate("ours", algorithm);
@@ -88,7 +88,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
     }
 
     [Fact]
-    public async Task A_key_that_was_revoked_counts_no_more()
+    public async Task Signature_by_a_revoked_key_is_rejected()
     {
         var ours = Generate("ours", "ed25519");
         Signed("one", ours);
@@ -106,7 +106,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
 
     /// <summary>Also where the commit was made while it counted: whoever has an old key could say so.</summary>
     [Fact]
-    public async Task A_key_that_has_expired_counts_no_more_until_it_is_prolonged()
+    public async Task Signature_by_an_expired_key_is_rejected_until_the_key_is_extended()
     {
         var ours = Generate("ours", "ed25519", "2d");
         await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
@@ -128,7 +128,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
     }
 
     [Fact]
-    public async Task The_end_beside_a_revoked_name_does_not_count()
+    public async Task Expiry_on_a_revoked_user_ID_is_ignored()
     {
         var ours = Generate("ours", "ed25519", "2d");
         var commit = Signed("one", ours);
@@ -145,7 +145,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
     }
 
     [Fact]
-    public async Task A_subkey_has_an_end_and_a_revocation_of_its_own()
+    public async Task Subkey_expires_and_is_revoked_independently_of_its_primary_key()
     {
         var ours = Generate("ours", "ed25519");
         var ending = AddSubkey(ours, "ed25519", "2d");
@@ -175,7 +175,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
 
     /// <summary>GnuPG itself signs nothing by such a key.</summary>
     [Fact]
-    public async Task A_subkey_that_is_not_for_signing_vouches_for_nothing()
+    public async Task Subkey_without_the_signing_capability_is_rejected()
     {
         var ours = Generate("ours", "ed25519");
         var subkey = AddSubkey(ours, "ed25519", "never", "auth");
@@ -206,7 +206,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
 
     /// <summary>Whoever can add to a key that is published adds a subkey of his own.</summary>
     [Fact]
-    public async Task A_subkey_that_somebody_else_has_put_below_a_key_counts_for_nothing()
+    public async Task Subkey_not_signed_by_its_primary_key_is_rejected()
     {
         var ours = Generate("ours", "ed25519");
         var theirs = Generate("theirs", "ed25519");
@@ -228,7 +228,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_without_keys_is_told()
+    public async Task Key_file_without_keys_is_reported()
     {
         Signed("one", Generate("ours", "ed25519"));
         await File.WriteAllTextAsync(Keys, "nothing", Token);

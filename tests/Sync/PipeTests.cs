@@ -17,7 +17,7 @@ public sealed class PipeTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
-    public async Task Pipes_of_children_that_ended_are_closed_without_a_collection()
+    public async Task Child_process_pipes_are_closed_without_garbage_collection()
     {
         const int Calls = 20;
         using var mirror = GitMirror.Open(

@@ -22,7 +22,7 @@ public sealed class PollTests : IDisposable
     [Tier(Tier.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_commit_is_one_advance_and_no_commit_is_none(bool http)
+    public async Task Poll_advances_once_per_new_commit_and_is_otherwise_unchanged(bool http)
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         var url = http ? new Uri(server.Address, "repo.git").ToString() : _repository.FileUrl;
@@ -49,7 +49,7 @@ public sealed class PollTests : IDisposable
     [Theory]
     [Tier(Tier.Test)]
     [InlineData("main"), InlineData("v1")]
-    public async Task A_folder_in_which_nothing_has_changed_starts_no_process(string name)
+    public async Task Polling_an_unchanged_local_repository_starts_no_process(string name)
     {
         var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
         _repository.Git(_repository.Bare, "tag", "--annotate", "-m", "first", "v1", revision);
@@ -68,7 +68,7 @@ public sealed class PollTests : IDisposable
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public async Task A_repository_with_SHA_256_is_told_as_not_supported(bool http)
+    public async Task SHA_256_repository_is_reported_as_unsupported(bool http)
     {
         var bare = Path.Combine(_repository.Root, "new.git");
         _repository.Git(_repository.Root, "init", "--quiet", "--bare", "--object-format=sha256", bare);
@@ -87,7 +87,7 @@ public sealed class PollTests : IDisposable
     [Theory]
     [InlineData("exec git \"$@\"", 2)]
     [InlineData("unset GIT_PROTOCOL; exec git \"$@\"", 2000)]
-    public async Task Of_many_refs_only_those_that_are_followed_are_read(string program, int most)
+    public async Task Poll_transfers_a_bounded_amount_of_data_despite_many_refs(string program, int most)
     {
         var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
         var refs = Enumerable.Range(0, 1000).Select(number => $"create refs/pull/{number}/head {revision}\n");
@@ -107,7 +107,7 @@ public sealed class PollTests : IDisposable
     }
 
     [Fact]
-    public async Task A_renamed_repository_is_followed_where_the_server_says_that_it_is()
+    public async Task Redirect_of_a_renamed_repository_is_followed()
     {
         var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
         await using var server = await GitHttpServer.StartAsync(

@@ -37,7 +37,7 @@ public sealed class ProxyTests
     [InlineData("https://10.1.2.3/a", "", "HTTPS_PROXY=http://p:1;NO_PROXY=10.1.2.3", null)]
     [InlineData("https://11.1.2.3/a", "", "HTTPS_PROXY=http://p:1;NO_PROXY=10.0.0.0/8", "http://p:1/")]
     [InlineData("https://[fd00::1]/a", "", "HTTPS_PROXY=http://p:1;NO_PROXY=fd00::/8", null)]
-    public void The_environment_and_the_configuration_decide(string url, string configured, string environment, string? proxy)
+    public void Proxy_is_selected_from_the_configuration_and_environment(string url, string configured, string environment, string? proxy)
     {
         var variables = environment.Split(';').Select(entry => entry.Split('=', 2)).ToDictionary(entry => entry[0], entry => entry[1]);
         Assert.Equal(proxy, ProxyChoice.For(new(url), configured, variables.GetValueOrDefault)?.AbsoluteUri);
@@ -49,7 +49,7 @@ public sealed class ProxyTests
     [InlineData("", "ALL_PROXY=socks5://p:1;HTTPS_PROXY=http://p:1", false)]
     [InlineData("", "ALL_PROXY=socks5://p:1;NO_PROXY=example", false)]
     [InlineData("none", "ALL_PROXY=socks5://p:1", false)]
-    public void A_proxy_of_another_kind_than_http_is_said_to_be_left_out(string configured, string environment, bool isSaid)
+    public void Non_HTTP_proxy_is_reported_as_ignored(string configured, string environment, bool isSaid)
     {
         var variables = environment.Split(';').Select(entry => entry.Split('=', 2)).ToDictionary(entry => entry[0], entry => entry[1]);
 
@@ -60,7 +60,7 @@ public sealed class ProxyTests
     }
 
     [Fact]
-    public async Task Git_and_forges_go_through_the_configured_proxy()
+    public async Task Git_and_provider_API_requests_use_the_configured_proxy()
     {
         using var repository = new TestRepository();
         var revision = repository.Commit("one", ("a.yaml", "1"));

@@ -24,7 +24,7 @@ public sealed class PruningTests : IDisposable
     }
 
     [Fact]
-    public async Task Objects_of_closed_proposals_go_and_all_else_stays()
+    public async Task Pruning_removes_only_objects_of_closed_pull_requests()
     {
         var main = _repository.Commit("main", ("a.yaml", "1"));
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl }, _network);
@@ -55,7 +55,7 @@ public sealed class PruningTests : IDisposable
     }
 
     [Fact]
-    public async Task Proposals_have_no_more_room_than_the_limit_and_the_followed_branch_still_moves()
+    public async Task Mirror_size_limit_blocks_pull_request_fetches_but_not_the_tracked_branch()
     {
         // Over http: git's local transport counts each byte twice.
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
@@ -86,7 +86,7 @@ public sealed class PruningTests : IDisposable
     }
 
     [Fact]
-    public async Task Packing_that_fails_leaves_no_half_pack()
+    public async Task Failed_repack_leaves_no_temporary_pack()
     {
         const string Failing =
             "[ \"$1\" = pack-objects ] || exec git \"$@\"; echo half >objects/pack/tmp_pack_x; echo 'it is too much' >&2; exit 1";

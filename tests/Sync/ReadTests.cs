@@ -18,7 +18,7 @@ public sealed class ReadTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
-    public async Task Only_yaml_files_under_the_path_are_read_with_their_blob_ids()
+    public async Task Only_YAML_files_under_the_path_are_read_with_their_blob_IDs()
     {
         _repository.Commit(
             "one",
@@ -36,7 +36,7 @@ public sealed class ReadTests : IDisposable
     }
 
     [Fact]
-    public async Task A_path_that_is_missing_or_empty_says_nothing_about_what_is_desired()
+    public async Task Missing_or_empty_path_is_reported_instead_of_an_empty_desired_state()
     {
         _repository.Commit("one", ("clusters/a.yaml", "a: 1\n"));
         using var mirror = Open("clusters");
@@ -51,7 +51,7 @@ public sealed class ReadTests : IDisposable
     }
 
     [Fact]
-    public async Task Hostile_entries_are_refused_and_the_others_are_read()
+    public async Task Unsafe_tree_entries_are_rejected_and_other_files_are_read()
     {
         using (var bare = new Repository(_repository.Bare))
         {
@@ -122,10 +122,10 @@ public sealed class ReadTests : IDisposable
     [InlineData("a//b")]
     [InlineData(".git")]
     [InlineData("a\\b")]
-    public void A_path_that_could_lead_elsewhere_is_not_taken(string path) => Assert.Throws<ArgumentException>(() => Open(path));
+    public void Unsafe_or_malformed_path_is_rejected(string path) => Assert.Throws<ArgumentException>(() => Open(path));
 
     [Fact]
-    public async Task A_file_beyond_the_limit_is_refused_and_too_many_files_change_nothing()
+    public async Task Oversized_file_is_skipped_and_exceeding_total_limits_rejects_the_revision()
     {
         _repository.Commit("one", ("a.yaml", new string('a', 100)), ("b.yaml", "b"), ("c/d.yaml", "d"));
         var files = Expect.Is<RevisionFiles.Read>(await ReadAsync("", new() { MaxFileBytes = 50 }));
@@ -158,7 +158,7 @@ public sealed class ReadTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_tree_of_ten_billion_files_is_told_from_a_large_one()
+    public async Task Tree_bomb_is_rejected_as_too_large()
     {
         using (var bare = new Repository(_repository.Bare))
         {
@@ -178,7 +178,7 @@ public sealed class ReadTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_tree_nested_without_end_is_refused()
+    public async Task Excessively_nested_tree_is_rejected()
     {
         using (var bare = new Repository(_repository.Bare))
         {
@@ -199,7 +199,7 @@ public sealed class ReadTests : IDisposable
     [Tier(Tier.Long)]
     [InlineData(6)]
     [InlineData(24)]
-    public async Task The_commit_that_last_changed_a_file_is_what_git_log_says(int files)
+    public async Task Last_commit_that_changed_a_file_matches_git_log(int files)
     {
         var random = new Random(7);
         var paths = Enumerable.Range(0, files).Select(number => $"c{number % 2}/f{number}.yaml").ToArray();
@@ -233,7 +233,7 @@ public sealed class ReadTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_long_history_is_not_walked_beyond_its_limit()
+    public async Task History_search_stops_at_the_commit_limit()
     {
         _repository.Commit("one", ("a.yaml", "a"));
         for (var commit = 0; commit < 5; commit++)
@@ -247,7 +247,7 @@ public sealed class ReadTests : IDisposable
     }
 
     [Fact]
-    public async Task A_reader_tells_that_the_copy_is_damaged_and_the_next_poll_fetches_it_anew()
+    public async Task Read_of_a_corrupt_mirror_fails_and_the_next_poll_rebuilds_it()
     {
         var revision = _repository.Commit("one", ("clusters/a.yaml", "a: 1\n"));
         using var mirror = Open("clusters");

@@ -19,7 +19,7 @@ public sealed class RefTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_branch_a_tag_and_a_commit_are_followed_by_any_of_their_names()
+    public async Task Ref_can_be_a_branch_tag_or_commit_in_short_or_full_form()
     {
         var first = _repository.Commit("one", ("a.yaml", "1"));
         Git("tag", "-a", "-m", "annotated", "v1");
@@ -45,7 +45,7 @@ public sealed class RefTests : IDisposable
     [Tier(Tier.Test)]
     [InlineData("release")]
     [InlineData("cccccccccccccccccccccccccccccccccccccccc")]
-    public async Task A_ref_that_is_missing_is_said_and_found_once_it_is_there(string name)
+    public async Task Missing_ref_is_reported_and_tracked_once_it_exists(string name)
     {
         _repository.Commit("one", ("a.yaml", "1"));
         using var mirror = Open(name);
@@ -64,7 +64,7 @@ public sealed class RefTests : IDisposable
     }
 
     [Fact]
-    public async Task A_rewritten_branch_is_refused_until_it_is_allowed_or_put_right()
+    public async Task Rewritten_branch_is_rejected_until_allowed_or_restored()
     {
         _repository.Commit("zero", ("a.yaml", "0"));
         var accepted = _repository.Commit("one", ("a.yaml", "1"));
@@ -99,7 +99,7 @@ public sealed class RefTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_ref_in_the_configuration_is_a_new_start_and_not_a_rewrite()
+    public async Task Changing_the_configured_ref_is_not_treated_as_a_rewrite()
     {
         _repository.Commit("one", ("a.yaml", "1"));
         Git("checkout", "--quiet", "--orphan", "other");
@@ -115,7 +115,7 @@ public sealed class RefTests : IDisposable
     }
 
     [Fact]
-    public async Task The_accepted_revision_outlives_the_process()
+    public async Task Accepted_revision_survives_a_restart()
     {
         var first = _repository.Commit("one", ("a.yaml", "1"));
         using (var mirror = Open("main"))
@@ -131,7 +131,7 @@ public sealed class RefTests : IDisposable
     /// <summary>As in a new pod: Kubernetes knows the revision, and the folder is empty.</summary>
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_commit_that_was_accepted_elsewhere_is_fetched()
+    public async Task Previously_accepted_commit_is_fetched_into_an_empty_mirror()
     {
         var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
         using var mirror = Open(revision);
@@ -144,7 +144,7 @@ public sealed class RefTests : IDisposable
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public async Task A_name_may_have_letters_of_any_language_and_the_signs_of_prose(bool http)
+    public async Task Ref_name_may_contain_Unicode_and_punctuation(bool http)
     {
         const string Name = "größe/(3,5)!100%";
         var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
@@ -159,7 +159,7 @@ public sealed class RefTests : IDisposable
 
     [Theory]
     [InlineData("main^{tree}", "--annotate"), InlineData("main:a.yaml", "--annotate"), InlineData("main^{tree}", "--no-sign")]
-    public async Task A_tag_of_a_tree_or_a_file_is_told_and_is_no_damage(string target, string kind)
+    public async Task Tag_of_a_tree_or_blob_is_reported_as_unsupported(string target, string kind)
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
         _repository.Git(_repository.Bare, ["tag", kind, .. kind == "--annotate" ? (string[])["-m", "no commit"] : [], "v1", target]);
@@ -181,7 +181,7 @@ public sealed class RefTests : IDisposable
     [InlineData("relative/hush")]
     [InlineData("https:///hush")]
     [InlineData("")]
-    public void A_url_that_is_not_allowed_is_refused_without_being_repeated(string url)
+    public void Disallowed_URL_is_rejected_without_echoing_it(string url)
     {
         var error = Assert.Single(new RepositoryOptions { Url = url }.Validate());
         Assert.StartsWith("url ", error, StringComparison.Ordinal);
@@ -200,7 +200,7 @@ public sealed class RefTests : IDisposable
     [InlineData("a.lock")]
     [InlineData("a\n")]
     [InlineData("")]
-    public void A_ref_that_could_mean_something_else_is_refused(string name) =>
+    public void Unsafe_ref_name_is_rejected(string name) =>
         Assert.Contains("ref ", Assert.Single(new RepositoryOptions { Url = "/x", Ref = name }.Validate()), StringComparison.Ordinal);
 
     private GitMirror Open(string name, bool allowRewrite = false) =>

@@ -23,7 +23,7 @@ public sealed class SignatureTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Only_a_tip_that_a_named_key_has_signed_is_followed()
+    public async Task Tip_is_accepted_only_if_signed_by_a_trusted_key()
     {
         await SignAsync("ours", isNamed: true);
         var good = Commit("one");
@@ -45,7 +45,7 @@ public sealed class SignatureTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_signature_that_was_made_for_another_commit_is_bad()
+    public async Task Signature_copied_from_another_commit_is_rejected()
     {
         await SignAsync("ours", isNamed: true);
         var signed = Commit("one");
@@ -69,7 +69,7 @@ public sealed class SignatureTests : IDisposable
     [InlineData("-----BEGIN PGP SIGNATURE-----\n \n iQEz\n -----END PGP SIGNATURE-----", "verify.openPgpKeys is not set")]
     [InlineData("-----BEGIN SSH SIGNATURE-----\n AAAA\n -----END SSH SIGNATURE-----", "does not match the signed content")]
     [InlineData("-----BEGIN SSH SIGNATURE-----", "does not match the signed content")]
-    public async Task What_only_looks_like_a_signature_is_refused(string signature, string reason)
+    public async Task Malformed_signature_is_rejected(string signature, string reason)
     {
         await SignAsync("ours", isNamed: true);
         _repository.Git(_repository.Work, "config", "commit.gpgsign", "false");
@@ -92,7 +92,7 @@ public sealed class SignatureTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_signed_tag_vouches_for_the_commit_that_it_names()
+    public async Task Signed_tag_authenticates_its_unsigned_commit()
     {
         await SignAsync("ours", isNamed: true);
         _repository.Git(_repository.Work, "config", "commit.gpgsign", "false");
@@ -111,7 +111,7 @@ public sealed class SignatureTests : IDisposable
     }
 
     [Fact]
-    public async Task A_tag_that_is_not_signed_by_a_named_key_or_is_another_one_vouches_for_nothing()
+    public async Task Unsigned_untrusted_or_renamed_tag_is_rejected()
     {
         await SignAsync("ours", isNamed: true);
         _repository.Git(_repository.Work, "config", "commit.gpgsign", "false");
@@ -140,7 +140,7 @@ public sealed class SignatureTests : IDisposable
     /// <summary>What is signed is every byte of it.</summary>
     [Theory]
     [InlineData("-03:30"), InlineData("05:45"), InlineData("00:00")]
-    public void A_tag_is_read_as_git_stores_it(string zone)
+    public void Signed_tag_payload_matches_the_bytes_stored_by_Git(string zone)
     {
         var commit = Commit("one");
         using var repository = new Repository(_repository.Work);
@@ -160,7 +160,7 @@ public sealed class SignatureTests : IDisposable
 
     /// <summary>What was followed before anybody asked for signatures is no better for it.</summary>
     [Fact]
-    public async Task After_a_start_the_accepted_revision_is_checked_before_it_counts()
+    public async Task Accepted_revision_is_verified_again_after_a_restart()
     {
         await SignAsync("ours", isNamed: true);
         var good = Commit("one");
@@ -190,7 +190,7 @@ public sealed class SignatureTests : IDisposable
 
     /// <summary>As Kubernetes remembers it when the folder went with its pod.</summary>
     [Fact]
-    public async Task In_a_new_folder_the_revision_that_was_accepted_is_followed_while_the_tip_is_not_signed()
+    public async Task Empty_mirror_restores_the_accepted_revision_while_the_tip_is_unsigned()
     {
         await SignAsync("ours", isNamed: true);
         var good = Commit("one");
@@ -204,7 +204,7 @@ public sealed class SignatureTests : IDisposable
     }
 
     [Fact]
-    public async Task Keys_that_cannot_be_read_are_told_and_let_nothing_in()
+    public async Task Unreadable_key_file_is_reported_and_no_commit_is_accepted()
     {
         await SignAsync("ours", isNamed: true);
         Commit("one");

@@ -26,7 +26,7 @@ public sealed class SignedStatusTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_that_demands_signatures_takes_each_status_also_after_a_restart_with_another_key()
+    public async Task Status_commits_are_signed_before_and_after_a_key_rotation()
     {
         DemandSignatures();
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
@@ -58,7 +58,7 @@ public sealed class SignedStatusTests : IDisposable
     [Theory]
     [Tier(Tier.Long)]
     [InlineData("missing"), InlineData("no key"), InlineData("public"), InlineData("passphrase")]
-    public async Task A_key_that_cannot_sign_is_named_and_nothing_is_pushed_until_it_can(string kind)
+    public async Task Unusable_signing_key_is_reported_and_blocks_pushes_until_replaced(string kind)
     {
         await SpoilKeyAsync(kind);
         using var branch = Open(_repository.FileUrl, Key);
@@ -77,7 +77,7 @@ public sealed class SignedStatusTests : IDisposable
     [InlineData("a", "<a@example.org>", "", "statusAuthor.email")]
     [InlineData("a\nb", "a@example.org", "", "statusAuthor.name")]
     [InlineData("a", "a@example.org", "key", "statusAuthor.signingKeyFile")]
-    public void An_author_that_no_commit_can_have_is_refused(string name, string email, string key, string option)
+    public void Invalid_status_author_is_rejected(string name, string email, string key, string option)
     {
         var author = new StatusAuthor
         {

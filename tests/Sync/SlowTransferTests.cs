@@ -33,7 +33,7 @@ public sealed class SlowTransferTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_transfer_goes_on_while_something_arrives()
+    public async Task Slow_transfer_continues_while_data_arrives()
     {
         var (result, took) = await PollAsync(server => new(server) { Pause = TimeSpan.FromMilliseconds(2) }, TimeSpan.FromSeconds(14));
 
@@ -42,7 +42,7 @@ public sealed class SlowTransferTests : IDisposable
     }
 
     [Fact]
-    public async Task A_transfer_that_stops_in_the_middle_is_left_after_the_timeout()
+    public async Task Stalled_transfer_is_aborted_after_the_timeout()
     {
         var (result, took) = await PollAsync(server => new(server) { Length = 100_000, StaysOpen = true }, TimeSpan.FromSeconds(1));
 
@@ -54,7 +54,7 @@ public sealed class SlowTransferTests : IDisposable
     }
 
     [Fact]
-    public async Task A_transfer_without_end_is_left_after_twenty_timeouts()
+    public async Task Endless_transfer_is_aborted_after_twenty_timeouts()
     {
         using var network = new GitNetwork(_time, _repository.Program("while sleep 0.01; do echo \"Receiving: $((part += 1))\" >&2; done"));
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl }, network);

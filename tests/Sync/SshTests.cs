@@ -21,7 +21,7 @@ public sealed class SshTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task It_is_read_and_the_status_is_pushed_with_the_key()
+    public async Task SSH_key_is_used_to_fetch_and_push_status()
     {
         await using var server = await StartAsync();
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
@@ -37,7 +37,7 @@ public sealed class SshTests : IDisposable
 
     /// <summary>Azure DevOps gives such URLs where projects have names with spaces, and reads them itself.</summary>
     [Fact]
-    public async Task A_space_in_a_path_reaches_the_server_as_it_is_written()
+    public async Task Encoded_space_in_a_path_reaches_the_server_unchanged()
     {
         await using var server = await StartAsync();
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
@@ -56,7 +56,7 @@ public sealed class SshTests : IDisposable
     }
 
     [Fact]
-    public async Task A_rotated_key_is_used_at_once_and_the_old_one_is_told_as_refused()
+    public async Task Rejected_key_is_reported_and_a_rotated_key_is_used_immediately()
     {
         await using var server = await StartAsync();
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
@@ -78,7 +78,7 @@ public sealed class SshTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_with_another_key_than_the_known_one_is_refused()
+    public async Task Host_key_mismatch_is_rejected()
     {
         await using var server = await StartAsync();
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
@@ -97,7 +97,7 @@ public sealed class SshTests : IDisposable
     }
 
     [Fact]
-    public async Task A_repository_that_is_not_there_and_a_server_that_is_not_there_are_told_apart()
+    public async Task Missing_repository_and_unreachable_server_are_distinguished()
     {
         var server = await StartAsync();
         using var missing = GitMirror.Open(
@@ -122,7 +122,7 @@ public sealed class SshTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_machine_without_ssh_is_told_to_install_it()
+    public async Task Missing_SSH_client_is_reported()
     {
         var file = _repository.Folder("key");
         await File.WriteAllTextAsync(file, "", Token);
@@ -156,7 +156,7 @@ public sealed class SshTests : IDisposable
     [InlineData("ssh://git@host/a'b", false)]
     [InlineData("ssh://git@host/a$(touch x)", false)]
     [InlineData("git@host:a.git", false)]
-    public void Only_plain_ssh_URLs_are_allowed_and_passwords_are_not_repeated(string url, bool allowed)
+    public void Only_plain_SSH_URLs_are_allowed_and_errors_omit_passwords(string url, bool allowed)
     {
         var errors = new RepositoryOptions
         {
@@ -169,7 +169,7 @@ public sealed class SshTests : IDisposable
     }
 
     [Theory, InlineData(null), InlineData("relative"), InlineData("/a b"), InlineData("/a'; touch x; '")]
-    public void Its_files_are_named_by_plain_absolute_paths(string? file)
+    public void Key_file_must_be_a_plain_absolute_path(string? file)
     {
         var errors = new RepositoryOptions
         {
@@ -185,7 +185,7 @@ public sealed class SshTests : IDisposable
     [InlineData("git@host:~/repos/x.git", "'~/repos/x.git'")]
     [InlineData("ssh://git@host/~ana/x.git", "'~ana/x.git'")]
     [InlineData("git@host:team/x.git", "'/team/x.git'")]
-    public void A_path_in_a_home_folder_reaches_the_server_without_a_slash_before_it(string url, string path) =>
+    public void Home_relative_path_is_sent_without_a_leading_slash(string url, string path) =>
         Assert.Equal(path, SshCommand.Arguments(new() { Url = RepositoryUrl.Normalize(url) })[^1]);
 
     private Task<SshServer> StartAsync() => SshServer.StartAsync(_repository.Folder("sshd"), Token);

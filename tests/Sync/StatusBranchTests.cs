@@ -26,7 +26,7 @@ public sealed class StatusBranchTests : IDisposable
     [Tier(Tier.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_status_is_one_commit_and_the_same_status_is_none(bool http)
+    public async Task Changed_status_creates_one_commit_and_unchanged_status_creates_none(bool http)
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         var main = _repository.Commit("one", ("a.yaml", "a: 1\n"));
@@ -64,7 +64,7 @@ public sealed class StatusBranchTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task The_same_status_is_compared_with_the_branch_once()
+    public async Task Unchanged_status_is_not_compared_with_the_branch_again()
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         using var branch = Open("status", Url(server));
@@ -83,7 +83,7 @@ public sealed class StatusBranchTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task What_was_written_is_read_by_another_life_and_nothing_where_there_is_no_branch()
+    public async Task New_instance_reads_written_files_and_a_missing_branch_reads_as_empty()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
         using (var none = Open("none", _repository.FileUrl))
@@ -116,7 +116,7 @@ public sealed class StatusBranchTests : IDisposable
 
     /// <summary>One file may be on the branch many times: fetching it costs nothing, and reading it could take all memory.</summary>
     [Fact]
-    public async Task A_branch_that_somebody_has_filled_is_read_as_far_as_there_is_room()
+    public async Task Reading_an_oversized_branch_stops_at_the_size_limit()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
         var large = _repository.GitWithInput(_repository.Bare, new string('x', 1024 * 1024), "hash-object", "-w", "--stdin").Trim();
@@ -130,7 +130,7 @@ public sealed class StatusBranchTests : IDisposable
 
     /// <summary>Links are no files, so that no limit of files would end the walk through a million million of them.</summary>
     [Fact]
-    public async Task A_branch_of_folders_that_repeat_each_other_is_not_read_to_its_end()
+    public async Task Reading_a_tree_bomb_stops_early()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
         var entry = $"120000 blob {_repository.GitWithInput(_repository.Bare, "x", "hash-object", "-w", "--stdin").Trim()}";
@@ -147,7 +147,7 @@ public sealed class StatusBranchTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task The_same_inputs_give_the_same_commit_id()
+    public async Task Identical_inputs_produce_the_same_commit_ID()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
         var other = new TestRepository();
@@ -164,7 +164,7 @@ public sealed class StatusBranchTests : IDisposable
     }
 
     [Fact]
-    public async Task Two_writers_that_race_over_http_lose_no_commit()
+    public async Task Concurrent_writers_over_HTTP_lose_no_commit()
     {
         const int Rounds = 8;
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
@@ -197,7 +197,7 @@ public sealed class StatusBranchTests : IDisposable
     }
 
     [Fact]
-    public async Task A_hook_that_says_no_is_an_error_and_not_a_race()
+    public async Task Hook_rejection_is_reported_as_an_error_instead_of_a_race()
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         var hook = Path.Combine(_repository.Bare, "hooks", "update");
@@ -214,7 +214,7 @@ public sealed class StatusBranchTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_ones_commit_between_two_of_ours_is_kept()
+    public async Task Commit_by_another_writer_is_preserved()
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         using var branch = Open("status", Url(server));
@@ -234,7 +234,7 @@ public sealed class StatusBranchTests : IDisposable
     }
 
     [Fact]
-    public async Task After_a_restart_the_same_status_is_still_no_commit_and_a_deleted_branch_is_made_again()
+    public async Task Restart_skips_an_unchanged_status_and_recreates_a_deleted_branch()
     {
         using (var branch = Open("status", _repository.FileUrl))
         {
@@ -256,7 +256,7 @@ public sealed class StatusBranchTests : IDisposable
     }
 
     [Fact]
-    public async Task A_branch_that_someone_took_away_is_noticed_in_time()
+    public async Task Deleted_branch_is_recreated_after_the_recheck_interval()
     {
         var time = new FakeTimeProvider();
         using var branch = StatusBranch.Open(_repository.Folder("status"), new() { Url = _repository.FileUrl }, _network, "default", time);
@@ -272,7 +272,7 @@ public sealed class StatusBranchTests : IDisposable
     [InlineData("status/../x.yaml")]
     [InlineData("elsewhere/x.yaml")]
     [InlineData("status/.git/x")]
-    public async Task A_file_outside_of_the_own_folder_is_not_written(string path)
+    public async Task File_outside_the_operator_folders_is_rejected(string path)
     {
         using var branch = Open("status", _repository.FileUrl);
         await Assert.ThrowsAsync<ArgumentException>(() => branch.WriteAsync(Status((path, "x")), Token));
@@ -284,21 +284,21 @@ public sealed class StatusBranchTests : IDisposable
     [InlineData("a b")]
     [InlineData("..")]
     [InlineData("")]
-    public void An_operator_id_that_is_no_part_of_a_branch_name_is_refused(string id) =>
+    public void Operator_ID_that_is_invalid_in_a_branch_name_is_rejected(string id) =>
         Assert.Throws<ArgumentException>(() =>
             StatusBranch.Open(_repository.Folder("status"), new() { Url = _repository.FileUrl }, _network, id)
         );
 
     [Fact]
     [Tier(Tier.Test)]
-    public void The_watched_branch_is_never_the_one_written_to() =>
+    public void Status_branch_cannot_be_the_tracked_branch() =>
         Assert.Throws<ArgumentException>(() =>
             StatusBranch.Open(_repository.Folder("status"), new() { Url = _repository.FileUrl, Ref = Branch }, _network, "default")
         );
 
     [Fact]
     [Tier(Tier.Test)]
-    public void A_subject_is_one_line()
+    public void Commit_subject_is_flattened_to_one_line()
     {
         using var repository = new LibGit2Sharp.Repository(_repository.Bare);
         var commit = StatusCommitBuilder.Build(
@@ -315,7 +315,7 @@ public sealed class StatusBranchTests : IDisposable
 
     /// <summary>Files come, change and go at random, also such that a folder takes the place of a file.</summary>
     [Fact]
-    public void What_follows_a_known_status_is_the_same_as_if_all_were_written()
+    public void Incremental_commit_equals_a_full_rebuild()
     {
         using var repository = new LibGit2Sharp.Repository(_repository.Bare);
         var random = new Random(1);
@@ -339,7 +339,7 @@ public sealed class StatusBranchTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public void Of_a_status_that_follows_a_known_one_only_what_differs_is_written()
+    public void Incremental_commit_writes_only_changed_files()
     {
         using var repository = new LibGit2Sharp.Repository(_repository.Bare);
         var tip = StatusCommitBuilder.Build(repository, null, Status(("status/a", "as it is there"), ("status/b", "1")), new())!;

@@ -30,7 +30,7 @@ public sealed class StatusFaultTests : IDisposable
     [InlineData(".git", "")]
     [InlineData("..", "status")]
     [InlineData("..", "drift")]
-    public async Task A_tip_that_cannot_be_built_on_is_replaced_and_that_is_said(string name, string folder)
+    public async Task Unusable_branch_tip_is_replaced_and_reported(string name, string folder)
     {
         using var branch = Open("status");
         Expect.Is<StatusWriteResult.Written>(await branch.WriteAsync(Status("1"), Token));
@@ -57,7 +57,7 @@ public sealed class StatusFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_damaged_copy_of_the_branch_keeps_its_history()
+    public async Task Corrupt_local_copy_does_not_discard_the_branch_history()
     {
         using var branch = Open("status");
         Expect.Is<StatusWriteResult.Written>(await branch.WriteAsync(Status("1"), Token));
@@ -88,7 +88,7 @@ public sealed class StatusFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_a_long_history_only_the_tip_is_fetched_and_the_rest_stays_on_the_server()
+    public async Task Only_the_tip_is_fetched_and_the_remote_history_is_preserved()
     {
         using var first = Open("first");
         var oldest = Expect.Is<StatusWriteResult.Written>(await first.WriteAsync(Status("1"), Token)).Commit;
@@ -108,7 +108,7 @@ public sealed class StatusFaultTests : IDisposable
     [InlineData("one", "one shard 1", true)]
     [InlineData("one shard 0", "one", true)]
     [InlineData("one shard 0", "two", false)]
-    public async Task A_branch_belongs_to_one_shard(string first, string second, bool isWritten)
+    public async Task Branch_owned_by_another_shard_or_Kubernetes_cluster_is_not_overwritten(string first, string second, bool isWritten)
     {
         using var one = Open("one");
         using var other = Open("other");
@@ -121,7 +121,7 @@ public sealed class StatusFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_folder_that_takes_nothing_is_a_result()
+    public async Task Unwritable_folder_fails_the_write_until_it_is_fixed()
     {
         await File.WriteAllTextAsync(_repository.Folder("full"), "a file where the folder should be", Token);
         using var branch = Open("full/status");

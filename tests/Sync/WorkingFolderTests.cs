@@ -26,7 +26,7 @@ public sealed class WorkingFolderTests : IDisposable
     private readonly ManifestRenderer _renderer = new([], TimeProvider.System);
 
     [Fact]
-    public async Task Both_readers_see_the_same_files_and_find_the_same_wrong()
+    public async Task Commit_and_working_folder_readers_return_the_same_files_and_findings()
     {
         File.CreateSymbolicLink(Path.Combine(_repository.Work, "link.yaml"), "a.yaml");
         File.CreateSymbolicLink(Path.Combine(_repository.Work, "folder"), "clusters");
@@ -58,7 +58,7 @@ public sealed class WorkingFolderTests : IDisposable
     }
 
     [Fact]
-    public async Task What_an_ignore_file_names_is_left_out_by_both()
+    public async Task Both_readers_skip_files_matched_by_gitopsignore()
     {
         _repository.Commit(
             "Base, overlays and a chart",

@@ -4,7 +4,7 @@ public sealed class AlertmanagerModuleTests
 {
     /// <summary>The component in deploy/ gives the rights and says so; what a configuration says is laid over this.</summary>
     [Fact]
-    public void It_is_on_where_the_component_is()
+    public void Module_is_enabled_by_its_environment_variable()
     {
         Assert.False(new AlertmanagerModule().IsEnabled);
         Environment.SetEnvironmentVariable(AlertmanagerOptions.EnabledVariable, "true");

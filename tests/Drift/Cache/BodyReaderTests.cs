@@ -14,7 +14,7 @@ public sealed class BodyReaderTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_object_that_cannot_be_read_is_named_and_the_others_are_read()
+    public async Task Unreadable_object_is_reported_and_does_not_block_other_reads()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         using var admin = new Kubernetes(server.ClientConfiguration());

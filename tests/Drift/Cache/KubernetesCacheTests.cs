@@ -16,7 +16,7 @@ public sealed class KubernetesCacheTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Of_what_others_have_it_is_known_that_it_is_there_and_no_byte_of_it_comes_over_the_network()
+    public async Task Foreign_objects_are_cached_as_metadata_without_downloading_their_bodies()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         using var admin = new Kubernetes(server.ClientConfiguration());
@@ -40,7 +40,7 @@ public sealed class KubernetesCacheTests
     }
 
     [Fact]
-    public async Task An_object_that_loses_and_gets_back_its_label_stays_what_it_is()
+    public async Task Object_stays_cached_while_its_owner_label_is_removed_and_restored()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         using var admin = new Kubernetes(server.ClientConfiguration());
@@ -76,7 +76,7 @@ public sealed class KubernetesCacheTests
     }
 
     [Fact]
-    public async Task Kept_to_namespaces_it_asks_for_nothing_at_the_scope_of_the_cluster_and_sees_nothing_else()
+    public async Task Namespace_scoped_cache_requests_and_holds_only_its_own_namespaces()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         using var admin = new Kubernetes(server.ClientConfiguration());
@@ -96,7 +96,7 @@ public sealed class KubernetesCacheTests
     }
 
     [Fact]
-    public async Task Requests_for_one_kind_share_its_watches()
+    public async Task Views_of_the_same_kind_share_watches()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         await using var world = World.Start(server);
@@ -110,7 +110,7 @@ public sealed class KubernetesCacheTests
     }
 
     [Fact]
-    public async Task Names_that_nobody_waits_for_leave_nothing_behind()
+    public async Task Change_signals_exist_only_for_clusters_with_a_subscriber()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         using var admin = new Kubernetes(server.ClientConfiguration());

@@ -16,7 +16,7 @@ public sealed class MissingKindTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_kind_that_may_be_missing_and_is_counts_as_empty_until_the_server_has_it()
+    public async Task Missing_optional_kind_is_treated_as_empty_until_the_server_serves_it()
     {
         await using var api = await ScriptedApi.StartAsync();
         var time = new FakeTimeProvider();
@@ -74,7 +74,7 @@ public sealed class MissingKindTests
     }
 
     [Fact]
-    public async Task That_a_kind_is_missing_is_reported_once_whoever_asks_until_it_is_there()
+    public async Task Missing_kind_is_logged_once_across_reflectors_until_it_appears()
     {
         await using var api = await ScriptedApi.StartAsync();
         using var connection = api.Open(MaxAge);
@@ -115,7 +115,7 @@ public sealed class MissingKindTests
     }
 
     [Fact]
-    public async Task A_404_for_a_kind_that_every_server_has_is_a_fault()
+    public async Task Required_kind_that_returns_404_leaves_the_cache_stale_and_unsynced()
     {
         await using var api = await ScriptedApi.StartAsync();
         var time = new FakeTimeProvider();

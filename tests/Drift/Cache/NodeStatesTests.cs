@@ -13,7 +13,7 @@ public sealed class NodeStatesTests
     )]
     [InlineData("""{"type":"Ready","status":"False","reason":"KubeletNotReady"}""", "node node-2 is not ready: KubeletNotReady")]
     [InlineData("""{"type":"DiskPressure","status":"False"}""", "node node-2 has never reported a Ready condition")]
-    public Task What_a_node_says_of_itself_is_believed(string condition, string? reason) =>
+    public Task Node_readiness_and_reason_come_from_the_Ready_condition(string condition, string? reason) =>
         SaysAsync(
             $$$"""{"kind":"Node","apiVersion":"v1","metadata":{"name":"node-2"},"status":{"conditions":[{{{condition}}}]} }""",
             HttpStatusCode.OK,
@@ -27,7 +27,7 @@ public sealed class NodeStatesTests
         HttpStatusCode.ServiceUnavailable,
         "cannot check node node-2: Operation returned an invalid status code 'ServiceUnavailable', response body {}"
     )]
-    public Task A_node_that_cannot_be_asked_for_is_not_taken_for_ready(HttpStatusCode code, string reason) => SaysAsync("{}", code, reason);
+    public Task Unreadable_node_is_not_reported_as_ready(HttpStatusCode code, string reason) => SaysAsync("{}", code, reason);
 
     private static async Task SaysAsync(string answer, HttpStatusCode code, string? expected)
     {

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Drift.Tests.Cache;
 public sealed class ObjectsByNameTests
 {
     [Fact]
-    public void Those_whose_names_begin_alike_are_found_in_their_namespace_alone()
+    public void Prefix_lookup_returns_only_matches_in_the_given_namespace()
     {
         var objects = Of("a/orders", "a/orders-0", "a/orders-0-boot", "a/orders-10", "a/orders.x", "a/order-0", "b/orders-0", "A/orders-0");
 
@@ -18,7 +18,7 @@ public sealed class ObjectsByNameTests
     }
 
     [Fact]
-    public void One_that_comes_again_takes_the_place_of_the_one_that_was()
+    public void Replacing_or_removing_an_object_returns_an_updated_copy()
     {
         var before = Of("a/one", "a/two");
         var newer = new V1ConfigMap();

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Drift.Tests.Cache;
 public sealed class PodRefusalsTests
 {
     [Fact]
-    public Task The_last_complaint_counts_however_often_it_was_made() =>
+    public Task Latest_event_message_is_returned_as_the_rejection_reason() =>
         SaysAsync(
             """
             {"kind": "EventList", "apiVersion": "v1", "metadata": {}, "items": [
@@ -24,12 +24,12 @@ public sealed class PodRefusalsTests
     [InlineData(HttpStatusCode.OK)]
     [InlineData(HttpStatusCode.Forbidden)]
     [InlineData(HttpStatusCode.ServiceUnavailable)]
-    public Task None_is_invented(HttpStatusCode code) =>
+    public Task Rejection_reason_is_null_without_events(HttpStatusCode code) =>
         SaysAsync("""{"kind": "EventList", "apiVersion": "v1", "metadata": {}, "items": []}""", code, null);
 
     /// <summary>A quota may keep a fleet's pods from being made for days, and each cluster is looked at every few seconds.</summary>
     [Fact]
-    public async Task An_answer_that_stays_is_asked_for_less_and_less_often()
+    public async Task Unchanged_rejection_reason_is_polled_with_backoff()
     {
         await using var api = await ScriptedApi.StartAsync();
         using var client = api.Connect();

@@ -13,7 +13,7 @@ public sealed class ReflectorTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task It_lists_once_and_then_follows_the_watch()
+    public async Task Reflector_lists_once_and_then_applies_watch_events()
     {
         await using var world = await World.StartAsync();
         await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3"), Item("b", "4")));
@@ -32,7 +32,7 @@ public sealed class ReflectorTests
     }
 
     [Fact]
-    public async Task A_long_list_comes_in_pages_and_nothing_is_shown_before_the_last()
+    public async Task Paginated_list_is_published_only_after_the_last_page()
     {
         await using var world = await World.StartAsync();
         var first = await world.Api.NextListAsync();
@@ -48,7 +48,7 @@ public sealed class ReflectorTests
     }
 
     [Fact]
-    public async Task A_watch_that_ends_or_breaks_is_taken_up_from_the_last_version_that_a_bookmark_told()
+    public async Task Closed_or_broken_watch_resumes_from_the_last_bookmark_or_event()
     {
         await using var world = await World.StartAsync();
         await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3")));
@@ -68,7 +68,7 @@ public sealed class ReflectorTests
     }
 
     [Fact]
-    public async Task Watches_that_end_without_a_word_are_taken_up_and_no_failure()
+    public async Task Watch_that_closes_without_events_resumes_and_keeps_the_cache_fresh()
     {
         await using var world = await World.StartAsync();
         await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3")));
@@ -82,7 +82,7 @@ public sealed class ReflectorTests
     }
 
     [Fact]
-    public async Task An_expired_watch_is_replaced_by_a_list_and_what_went_unseen_is_announced()
+    public async Task Expired_watch_triggers_a_relist_that_reports_missed_changes()
     {
         await using var world = await World.StartAsync();
         await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3"), Item("b", "4")));
@@ -101,7 +101,7 @@ public sealed class ReflectorTests
     }
 
     [Fact]
-    public async Task A_line_that_cannot_be_read_is_a_failure_and_not_skipped()
+    public async Task Malformed_watch_event_restarts_the_watch_from_the_last_valid_version()
     {
         await using var world = await World.StartAsync();
         await (await world.Api.NextListAsync()).AnswerAsync(List("10"));
@@ -114,7 +114,7 @@ public sealed class ReflectorTests
 
     /// <summary>Whatever is wrong with it concerns its own cluster, and all others go on.</summary>
     [Fact]
-    public async Task Of_an_object_that_cannot_be_read_its_metadata_is_known_and_why()
+    public async Task Undeserializable_object_is_cached_with_its_metadata_and_error()
     {
         const string Odd = """{"metadata":{"namespace":"default","name":"odd","resourceVersion":"4"},"data":[1]}""";
         await using var world = await World.StartAsync();
@@ -138,7 +138,7 @@ public sealed class ReflectorTests
     }
 
     [Fact]
-    public async Task A_server_that_is_gone_makes_the_copy_stale_until_it_has_been_listed_again()
+    public async Task Server_outage_makes_the_cache_stale_until_a_relist_succeeds()
     {
         await using var world = await World.StartAsync(new FakeTimeProvider());
         var port = world.Api.Url.Port;
@@ -166,7 +166,7 @@ public sealed class ReflectorTests
     }
 
     [Fact]
-    public async Task A_refused_first_list_is_stale_and_not_synced()
+    public async Task Forbidden_initial_list_leaves_the_cache_stale_and_unsynced()
     {
         await using var world = await World.StartAsync(new FakeTimeProvider());
         await (await world.Api.NextListAsync()).AnswerAsync("""{"kind":"Status","message":"no"}""", HttpStatusCode.Forbidden);
@@ -178,7 +178,7 @@ public sealed class ReflectorTests
     }
 
     [Fact]
-    public async Task A_list_that_the_server_has_forgotten_in_the_middle_begins_anew()
+    public async Task Expired_continue_token_restarts_the_list()
     {
         await using var world = await World.StartAsync();
         await (await world.Api.NextListAsync()).AnswerAsync(FirstPage(Item("gone-meanwhile", "3")));
@@ -194,7 +194,7 @@ public sealed class ReflectorTests
     }
 
     [Fact]
-    public async Task A_watch_over_a_connection_that_is_not_pinged_is_asked_to_end_before_its_silence_would_make_the_view_too_old()
+    public async Task Watch_without_pings_times_out_before_the_cache_becomes_stale()
     {
         await using var world = await World.StartAsync(new FakeTimeProvider());
         await (await world.Api.NextListAsync()).AnswerAsync(List("10", Item("a", "3")));

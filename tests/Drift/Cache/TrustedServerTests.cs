@@ -10,7 +10,7 @@ public sealed class TrustedServerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_server_is_believed_by_the_authority_that_the_configuration_names_and_by_no_other()
+    public async Task API_server_is_trusted_only_through_the_configured_CA()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         await ProbeAsync(server.ClientConfiguration());

@@ -30,7 +30,7 @@ public sealed class WatchFaultTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Whatever_happens_to_lists_and_watches_nothing_is_missed(int seed)
+    public async Task Cache_misses_no_change_under_random_list_and_watch_faults(int seed)
     {
         var random = new Random(seed);
         var options = new ApiServerOptions { HistoryLimit = Remembered, BookmarkInterval = TimeSpan.FromMilliseconds(50) };

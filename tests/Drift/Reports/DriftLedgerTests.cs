@@ -17,7 +17,7 @@ public sealed class DriftLedgerTests
     );
 
     [Fact]
-    public void First_seen_stands_still_while_a_difference_stays()
+    public void First_seen_time_is_unchanged_while_the_drift_persists()
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
@@ -29,7 +29,7 @@ public sealed class DriftLedgerTests
     }
 
     [Fact]
-    public void What_is_cured_stays_in_the_report_for_a_while_and_then_leaves_it()
+    public void Resolved_drift_stays_in_the_report_briefly_and_then_expires()
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
@@ -42,7 +42,7 @@ public sealed class DriftLedgerTests
     }
 
     [Fact]
-    public void The_same_field_put_back_five_times_in_ten_minutes_is_left_and_its_other_owner_named()
+    public void Five_reverts_in_ten_minutes_pause_reverting_and_report_the_other_manager()
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
@@ -65,7 +65,7 @@ public sealed class DriftLedgerTests
     }
 
     [Fact]
-    public void A_field_that_another_owner_insists_on_is_tried_again_after_growing_pauses()
+    public void Contested_field_is_retried_with_exponential_backoff()
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
@@ -87,7 +87,7 @@ public sealed class DriftLedgerTests
     }
 
     [Fact]
-    public void A_field_that_its_other_owner_gives_up_is_reverted_at_once_from_then_on()
+    public void Backoff_resets_after_the_other_manager_stops_changing_the_field()
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
@@ -105,7 +105,7 @@ public sealed class DriftLedgerTests
     }
 
     [Fact]
-    public void Another_field_of_the_same_object_waits_as_long_as_the_one_that_is_fought_over()
+    public void Contested_field_delays_reverts_of_other_fields_of_the_same_object()
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
@@ -117,7 +117,7 @@ public sealed class DriftLedgerTests
     }
 
     [Fact]
-    public void Fewer_times_than_that_within_the_window_are_no_fight()
+    public void Reverts_below_the_conflict_threshold_are_never_paused()
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);
@@ -132,7 +132,7 @@ public sealed class DriftLedgerTests
 
     /// <summary>What cannot be reverted must not be the only thing that is tried.</summary>
     [Fact]
-    public void What_could_not_be_reverted_waits_longer_each_time()
+    public void Failed_revert_is_retried_with_exponential_backoff()
     {
         var time = new Clock();
         var ledger = new DriftLedger(new(), time);

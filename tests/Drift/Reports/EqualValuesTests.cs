@@ -134,7 +134,7 @@ public sealed class EqualValuesTests
     )]
     [InlineData("""{"selector":{"a":"1","b":"2"}}""", """{"selector":{"b":"2","a":"1"}}""", """{"selector":{"a":"1","b":"2","c":"3"}}""")]
     [InlineData("""{"command":["a","b"]}""", """{"command":["a","b"]}""", """{"command":["b","a"]}""")]
-    public void Values_that_mean_the_same_are_no_difference(string git, string live, string? other)
+    public void Equivalent_values_are_not_reported_as_drift(string git, string live, string? other)
     {
         Assert.Empty(Compare(git, live));
         if (other is not null)
@@ -144,7 +144,7 @@ public sealed class EqualValuesTests
     }
 
     [Fact]
-    public void Labels_and_annotations_of_others_are_no_difference_and_missing_ones_are()
+    public void Foreign_labels_and_annotations_are_ignored_but_a_missing_label_is_drift()
     {
         var git = JsonNode
             .Parse("""{"kind":"Service","metadata":{"name":"a","labels":{"ours":"1"},"annotations":{"ours":"1"}}}""")!

@@ -11,7 +11,7 @@ public sealed class FieldOwnersTests
     private static readonly JsonNode Container = JsonNode.Parse("""{"name":"etcd","ports":[{"containerPort":2379}]}""")!;
 
     [Fact]
-    public void A_field_of_a_list_item_is_found_by_the_item_keys()
+    public void Owner_of_a_list_item_field_is_found_by_the_item_keys()
     {
         var owners = Owners(
             """{"f:spec":{"f:containers":{"k:{\"name\":\"etcd\"}":{".":{},"f:image":{},"f:ports":{"k:{\"containerPort\":2379,"""
@@ -31,11 +31,11 @@ public sealed class FieldOwnersTests
     }
 
     [Fact]
-    public void What_is_owned_as_a_whole_is_owned_in_its_parts() =>
+    public void Owner_of_an_atomic_field_owns_its_nested_fields() =>
         Assert.NotNull(Owners("""{"f:spec":{"f:selector":{}}}""").Other(FieldPath.Root.Below("spec").Below("selector").Below("a")));
 
     [Fact]
-    public void Nobody_is_named_for_what_managedFields_does_not_hold()
+    public void Other_owner_is_null_for_absent_own_or_malformed_managedFields()
     {
         Assert.Null(new FieldOwners(new V1ObjectMeta()).Other(FieldPath.Root.Below("spec")));
         Assert.Null(

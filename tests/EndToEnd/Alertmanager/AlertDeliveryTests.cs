@@ -13,7 +13,7 @@ public sealed class AlertDeliveryTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Of_each_alert_there_is_one_notification_though_every_Alertmanager_is_restarted()
+    public async Task Each_alert_is_delivered_exactly_once_during_an_Alertmanager_rollout()
     {
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.ApplyAsync(AlertDeliveryCheck.Receiver, Token);

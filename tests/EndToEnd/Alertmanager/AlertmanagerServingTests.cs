@@ -47,7 +47,7 @@ public sealed class AlertmanagerServingTests
     [Theory]
     [InlineData(Binaries.Newest)]
     [InlineData(Binaries.Old)]
-    public async Task Replicas_go_over_to_TLS_one_by_one_load_what_comes_then_and_take_the_alerts_of_a_Prometheus(string role)
+    public async Task Replicas_switch_to_TLS_then_reload_configuration_and_receive_alerts(string role)
     {
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager(Volumes, Two, role), Token);
@@ -88,7 +88,7 @@ public sealed class AlertmanagerServingTests
     }
 
     [Fact]
-    public async Task Replicas_that_answer_inside_their_pods_alone_load_a_new_configuration_by_themselves()
+    public async Task ListenLocal_replicas_load_a_new_configuration_without_a_restart()
     {
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager("  listenLocal: true", Two), Token);

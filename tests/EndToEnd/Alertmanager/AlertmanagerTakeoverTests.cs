@@ -9,7 +9,7 @@ public sealed class AlertmanagerTakeoverTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task One_of_prometheus_operator_goes_over_with_its_silences_and_sends_nothing_twice()
+    public async Task Takeover_keeps_silences_and_sends_no_duplicate_notification()
     {
         await using var run = await StartAsync();
         await MakeAsync(run);
@@ -41,7 +41,7 @@ public sealed class AlertmanagerTakeoverTests
     }
 
     [Fact]
-    public async Task The_way_back_keeps_the_silences_and_sends_nothing_twice()
+    public async Task Handback_to_prometheus_operator_keeps_silences_and_sends_no_duplicates()
     {
         await using var run = await StartAsync();
         var uid = await MakeAsync(run);

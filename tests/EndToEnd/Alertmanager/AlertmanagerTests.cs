@@ -9,7 +9,7 @@ public sealed class AlertmanagerTests
 
     /// <summary>Without volumes: what is known then is known by the others alone.</summary>
     [Fact]
-    public async Task An_alert_is_sent_once_and_a_silence_stays_though_every_replica_is_restarted()
+    public async Task Rolling_restart_without_volumes_keeps_silences_and_sends_no_duplicates()
     {
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager(), Token);
@@ -36,7 +36,7 @@ public sealed class AlertmanagerTests
     }
 
     [Fact]
-    public async Task One_that_is_alone_and_has_no_volume_keeps_its_silences_through_a_change()
+    public async Task Single_replica_without_a_volume_keeps_its_silences_during_a_rollout()
     {
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager(replicas: 1), Token);
@@ -54,7 +54,7 @@ public sealed class AlertmanagerTests
     }
 
     [Fact]
-    public async Task With_volumes_silences_and_what_was_sent_outlive_all_pods_at_once()
+    public async Task Volumes_preserve_silences_and_the_notification_log_when_all_pods_restart()
     {
         await using var run = await StartAsync();
         await run.CommitAsync(
@@ -82,7 +82,7 @@ public sealed class AlertmanagerTests
     }
 
     [Fact]
-    public async Task A_bad_AlertmanagerConfig_is_left_out_alone_and_named_and_the_others_are_at_work()
+    public async Task Invalid_AlertmanagerConfig_is_skipped_and_reported_while_others_stay_active()
     {
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager("  alertmanagerConfigSelector: {}"), Token);
@@ -126,7 +126,7 @@ public sealed class AlertmanagerTests
 
     /// <summary>Kubernetes evicts no pod that has two disruption budgets, so ours gives way to somebody else's.</summary>
     [Fact]
-    public async Task Nodes_are_drained_of_one_replica_at_a_time_by_one_budget()
+    public async Task Disruption_budget_exists_only_while_no_other_budget_covers_the_pods()
     {
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager(), Token);

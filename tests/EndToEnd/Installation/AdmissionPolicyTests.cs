@@ -76,7 +76,7 @@ public sealed class AdmissionPolicyTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_encrypted_cluster_is_made_under_them_and_what_is_not_the_operators_is_refused()
+    public async Task Policies_admit_a_TLS_etcd_cluster_and_deny_out_of_scope_operator_writes()
     {
         _ = RealApiServer.Assets();
         var version = Binaries.Etcd(Binaries.Newer);
@@ -88,7 +88,7 @@ public sealed class AdmissionPolicyTests
     }
 
     [Fact]
-    public async Task The_example_of_Prometheus_and_an_Alertmanager_converge_under_them()
+    public async Task Prometheus_and_Alertmanager_converge_under_the_admission_policies()
     {
         _ = RealApiServer.Assets();
         var script = Monitoring

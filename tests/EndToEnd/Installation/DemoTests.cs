@@ -15,7 +15,7 @@ public sealed partial class DemoTests
     [InlineData("local")]
     [InlineData("local", "--all")]
     [InlineData("in-cluster")]
-    public async Task A_demo_runs_to_its_end(string demo, params string[] options)
+    public async Task Demo_runs_to_completion(string demo, params string[] options)
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         await SucceedsAsync(
@@ -33,7 +33,7 @@ public sealed partial class DemoTests
 
     /// <summary>A sandbox stands in for somebody's cluster: of it the demo knows a kubeconfig and an image, as of any.</summary>
     [Fact(Timeout = 900_000)]
-    public async Task A_cluster_that_the_demo_runs_on_is_left_as_it_was()
+    public async Task Demo_leaves_an_existing_Kubernetes_cluster_unchanged()
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         var cancellationToken = TestContext.Current.CancellationToken;
@@ -70,7 +70,7 @@ public sealed partial class DemoTests
     }
 
     [Fact(Timeout = 180_000)]
-    public async Task A_browser_on_this_machine_reaches_the_page_of_the_operator_in_the_sandbox()
+    public async Task Web_UI_in_the_sandbox_is_reachable_from_the_host()
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         var cancellationToken = TestContext.Current.CancellationToken;
@@ -100,7 +100,7 @@ public sealed partial class DemoTests
     [InlineData("registry.example.com:5000/tools/gitops-operator:1.0", "registry.example.com:5000/tools/gitops-sandbox:1.0")]
     [InlineData("registry.example.com:5000/tools/operator", "registry.example.com:5000/tools/gitops-sandbox")]
     [InlineData("example.com/gitops-operator:1.0@sha256:0123", "example.com/gitops-sandbox:1.0")]
-    public void The_sandbox_s_image_is_looked_for_beside_the_operator_s(string image, string beside) =>
+    public void Sandbox_image_name_is_derived_from_the_operator_image(string image, string beside) =>
         Assert.Equal(beside, ForeignCluster.Beside(image));
 
     [Theory]
@@ -108,7 +108,7 @@ public sealed partial class DemoTests
     [InlineData("add orders-3", "not as planned")]
     [InlineData("add orders-3,promote orders-3,restart orders-0", "not as planned")]
     [InlineData("promote orders-3,add orders-3", "not as planned")]
-    public async Task Steps_are_compared_with_the_plan(string done, string expected)
+    public async Task Executed_steps_are_compared_with_the_plan(string done, string expected)
     {
         const string plan = """
             {"clusters": [{"cluster": {"domain": "etcd", "namespace": "default", "name": "orders"}, "steps": [

@@ -11,7 +11,7 @@ public sealed partial class GettingStartedTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Every_command_of_docs_getting_started_works()
+    public async Task Commands_in_the_getting_started_guide_succeed()
     {
         var commands = Shell().Matches(await File.ReadAllTextAsync(Checkout.File("docs", "getting-started.md"), Token));
         Assert.Equal(9, commands.Count);

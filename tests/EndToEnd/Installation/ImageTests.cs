@@ -15,7 +15,7 @@ public sealed class ImageTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_operator_in_the_root_of_its_image_creates_a_cluster_and_grows_it_from_a_Kustomize_patch_after_a_restart()
+    public async Task Operator_image_creates_a_cluster_and_applies_a_Kustomize_patch_after_a_restart()
     {
         await using var image = new ImageRoot();
         await image.InitializeAsync();

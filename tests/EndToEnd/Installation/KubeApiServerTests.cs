@@ -9,7 +9,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed class KubeApiServerTests
 {
     [Fact]
-    public async Task Sizes_1_3_1_follow_commits_on_a_real_API_server_and_no_acknowledged_write_is_lost()
+    public async Task Resizing_on_a_real_API_server_loses_no_acknowledged_write()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, RealApiServer.Assets());

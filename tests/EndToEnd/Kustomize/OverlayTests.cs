@@ -83,7 +83,7 @@ public sealed class OverlayTests
     }
 
     [Fact]
-    public async Task Switch_from_the_plain_reading_to_an_equal_build_changes_no_pod_or_StatefulSet()
+    public async Task Switch_from_plain_rendering_to_an_equivalent_Kustomize_build_keeps_workloads()
     {
         const string EtcdStatus = "status/default/orders.yaml";
         const string PrometheusStatus = "status/default/prometheus-main.yaml";

@@ -18,7 +18,7 @@ public sealed class FencingTests
     [Theory]
     [InlineData(10)]
     [InlineData(50, Traits = [Tier.Trait, Tier.Storm])]
-    public async Task Nothing_arrives_from_a_replica_after_another_has_taken_over(int rounds)
+    public async Task Former_leader_makes_no_write_after_another_replica_takes_over(int rounds)
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         var folder = Directory.CreateTempSubdirectory("fencing-").FullName;

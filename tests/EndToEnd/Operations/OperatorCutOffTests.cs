@@ -20,7 +20,7 @@ public sealed class OperatorCutOffTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_member_that_only_the_operator_cannot_reach_is_left_alone()
+    public async Task Member_that_only_the_operator_cannot_reach_is_not_replaced()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newest), Token, inPod: true);
         var before = await run.ResizeAsync(3, Token);
@@ -52,7 +52,7 @@ public sealed class OperatorCutOffTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task What_was_begun_is_finished_once_the_operator_is_connected_again(string from, string change)
+    public async Task Change_completes_after_the_operator_reconnects(string from, string change)
     {
         var how = ChangeUnderWay.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token, inPod: true);

@@ -17,7 +17,7 @@ public sealed partial class OperatorKilledTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task Killed_after_the_record_says_that_a_member_joins_it_adds_exactly_two_members() =>
+    public Task Crash_after_recording_the_join_intent_still_adds_exactly_two_members() =>
         KilledAsync(
             async (run, commit) =>
             {
@@ -43,7 +43,7 @@ public sealed partial class OperatorKilledTests
         );
 
     [Fact]
-    public Task Killed_after_a_member_was_added_it_adds_exactly_two_members() =>
+    public Task Crash_after_adding_a_learner_still_adds_exactly_two_members() =>
         KilledAsync(
             async (run, commit) =>
             {
@@ -63,7 +63,7 @@ public sealed partial class OperatorKilledTests
         );
 
     [Fact]
-    public Task Killed_after_a_members_StatefulSet_was_created_it_adds_exactly_two_members() =>
+    public Task Crash_after_creating_the_StatefulSet_still_adds_exactly_two_members() =>
         KilledAsync(
             async (run, commit) =>
             {
@@ -81,7 +81,7 @@ public sealed partial class OperatorKilledTests
         );
 
     [Fact]
-    public Task Killed_before_a_learner_is_promoted_it_adds_exactly_two_members() =>
+    public Task Crash_before_promoting_a_learner_still_adds_exactly_two_members() =>
         KilledAsync(
             async (run, commit) =>
             {

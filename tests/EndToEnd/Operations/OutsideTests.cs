@@ -18,7 +18,7 @@ public sealed class OutsideTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_kubeconfig_and_a_folder_are_enough_to_be_told_what_the_operator_will_do()
+    public async Task Plan_from_a_kubeconfig_and_a_folder_matches_the_steps_of_the_operator()
     {
         await using var scene = await OutsideScene.StartAsync();
         var few = await scene.Commands.PlanAccountAsync(Token, "rbac.yaml");
@@ -64,7 +64,7 @@ public sealed class OutsideTests
     }
 
     [Fact]
-    public async Task A_pass_from_outside_does_what_the_operator_would()
+    public async Task Sync_command_converges_a_cluster_from_outside_Kubernetes()
     {
         await using var scene = await OutsideScene.StartAsync();
         var few = await scene.Commands.PlanAccountAsync(Token, "rbac.yaml");

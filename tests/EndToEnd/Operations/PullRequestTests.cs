@@ -14,7 +14,7 @@ public sealed class PullRequestTests
     private const int Nothing = 8;
 
     [GitHubFact]
-    public async Task A_size_is_reviewed_merged_carried_out_and_told_in_one_comment()
+    public async Task Resize_is_reviewed_merged_applied_and_reported_in_one_comment()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var forge = await GitHubStandIn.StartAsync();
@@ -54,7 +54,7 @@ public sealed class PullRequestTests
     /// writes are held, so that the merge is read before the member is replaced, and the operator is killed while it is.
     /// </summary>
     [GitHubFact]
-    public async Task A_change_whose_cluster_is_worse_than_reviewed_waits_until_it_is_mended_even_by_another_life_of_the_operator()
+    public async Task Change_worse_than_reviewed_is_held_until_repair_even_across_an_operator_restart()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var forge = await GitHubStandIn.StartAsync();

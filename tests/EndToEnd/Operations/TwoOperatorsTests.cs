@@ -18,7 +18,7 @@ public sealed class TwoOperatorsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Both_say_so_and_neither_changes_the_cluster_any_more()
+    public async Task Conflicting_operators_both_report_the_conflict_and_stop_changing_the_cluster()
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         var folder = Directory.CreateTempSubdirectory("two-operators-").FullName;

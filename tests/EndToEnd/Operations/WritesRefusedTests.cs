@@ -11,7 +11,7 @@ public sealed class WritesRefusedTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_corrupt_member_a_full_quota_and_authentication_are_told_and_cured()
+    public async Task Corruption_full_quota_and_enabled_auth_are_reported_and_resolved()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         await run.CommitAsync(3, Binaries.Etcd(Binaries.Newer), Token, "  options: {quotaBackendBytes: 16Mi}");
@@ -57,7 +57,7 @@ public sealed class WritesRefusedTests
     [Theory]
     [InlineData(Binaries.Newer)]
     [InlineData(Binaries.Newest)]
-    public async Task A_member_whose_data_has_changed_on_its_disk_is_found_and_replaced(string role)
+    public async Task Member_with_corrupted_data_on_disk_is_detected_and_replaced(string role)
     {
         const string Value = "a-value-that-one-member-will-have-otherwise";
         var version = Binaries.Etcd(role);

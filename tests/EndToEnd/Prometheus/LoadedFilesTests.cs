@@ -29,7 +29,7 @@ public sealed class LoadedFilesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_rule_that_somebody_emptied_is_at_work_again_once_the_operator_is_back()
+    public async Task Rule_file_emptied_during_operator_downtime_is_restored_and_reloaded()
     {
         await using var run = await StartedAsync();
         await run.KillOperatorAsync();
@@ -42,7 +42,7 @@ public sealed class LoadedFilesTests
 
     /// <summary>Nothing but the process tells of it.</summary>
     [Fact]
-    public async Task An_edit_that_was_undone_after_a_pod_had_read_it_is_replaced_too()
+    public async Task Edit_that_a_pod_loaded_is_replaced_even_if_the_ConfigMap_was_restored()
     {
         await using var run = await StartedAsync();
         await run.KillOperatorAsync();
@@ -60,7 +60,7 @@ public sealed class LoadedFilesTests
 
     /// <summary>A job is renamed, in a configuration that is the same otherwise.</summary>
     [Fact]
-    public async Task A_configuration_that_somebody_edited_is_replaced_in_the_process_too()
+    public async Task Manually_edited_configuration_is_restored_and_reloaded()
     {
         await using var run = await StartedAsync();
         await run.KillOperatorAsync();

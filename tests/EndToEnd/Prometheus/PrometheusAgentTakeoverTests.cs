@@ -17,7 +17,7 @@ public sealed class PrometheusAgentTakeoverTests
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 3)]
-    public async Task Agents_go_over_and_back_one_after_the_other_and_the_store_misses_nothing(bool onEachNode, int count)
+    public async Task Agent_takeover_and_handback_roll_one_pod_at_a_time_and_lose_no_samples(bool onEachNode, int count)
     {
         var upstream = new UpstreamAgent(onEachNode);
         var kind = onEachNode ? "daemonset" : "statefulset";
@@ -98,7 +98,7 @@ public sealed class PrometheusAgentTakeoverTests
 
     /// <summary>Their configuration is a Secret without an owner then, where ours would have to go.</summary>
     [Fact]
-    public async Task Agents_of_which_only_volumes_and_files_are_left_are_made_anew_on_these()
+    public async Task Agents_are_recreated_on_orphaned_upstream_volumes()
     {
         await using var run = await PrometheusRun.StartAsync(Token);
         await MakeAsync(run, new UpstreamAgent(onEachNode: false), 2);

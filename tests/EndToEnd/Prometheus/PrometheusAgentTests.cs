@@ -21,7 +21,7 @@ public sealed class PrometheusAgentTests
         """;
 
     [Fact]
-    public async Task An_agent_sends_what_the_selected_monitors_find_and_loads_another_one_without_a_restart()
+    public async Task Agent_loads_a_new_monitor_without_a_restart_and_remote_writes_its_samples()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
@@ -38,7 +38,7 @@ public sealed class PrometheusAgentTests
     }
 
     [Fact]
-    public async Task Agents_are_restarted_in_turn_leave_with_their_shard_and_stay_as_git_says()
+    public async Task Agents_handle_rolling_restarts_shard_removal_and_configuration_drift()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
@@ -91,7 +91,7 @@ public sealed class PrometheusAgentTests
     }
 
     [Fact]
-    public async Task On_each_node_an_agent_scrapes_the_pods_of_its_own_and_they_go_when_the_mode_changes()
+    public async Task DaemonSet_agents_scrape_only_their_own_node_and_are_removed_on_a_mode_change()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartOnRealServerAsync(cancellationToken);

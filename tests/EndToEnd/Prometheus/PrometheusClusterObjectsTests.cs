@@ -9,7 +9,7 @@ public sealed class PrometheusClusterObjectsTests
     private const string Job = "serviceMonitor/default/by-chart/0";
 
     [Fact]
-    public async Task What_charts_install_is_selected_followed_and_let_go_without_a_restart()
+    public async Task Cluster_resources_are_loaded_updated_and_removed_without_a_restart()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(

@@ -11,7 +11,7 @@ public sealed class PrometheusCrashTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task Configuration() =>
+    public Task Configuration_change_completes_after_a_crash_at_any_write() =>
         ChangeAsync(
             1,
             Prometheus(Newest),
@@ -26,7 +26,7 @@ public sealed class PrometheusCrashTests
         );
 
     [Fact]
-    public Task Version() =>
+    public Task Version_upgrade_completes_after_a_crash_at_any_write() =>
         ChangeAsync(
             2,
             Prometheus(Newer, replicas: 2),
@@ -46,7 +46,7 @@ public sealed class PrometheusCrashTests
         );
 
     [Fact]
-    public Task Volumes() =>
+    public Task Volume_expansion_completes_after_a_crash_at_any_write() =>
         ChangeAsync(
             2,
             Prometheus(Newest, replicas: 2),
@@ -63,7 +63,7 @@ public sealed class PrometheusCrashTests
         );
 
     [Fact]
-    public Task Retention() =>
+    public Task Retention_change_completes_after_a_crash_at_any_write() =>
         ChangeAsync(
             1,
             Prometheus(Newest, more: "  retention: 15d"),

@@ -6,7 +6,7 @@ public sealed class PrometheusExampleTests
     private const string Status = "status/monitoring/prometheus-main.yaml";
 
     [Fact]
-    public async Task The_example_works_as_it_stands_and_the_status_says_what_was_forgotten()
+    public async Task Example_reports_missing_prerequisites_and_converges_once_they_exist()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var example = Path.Combine(Checkout.Root, "examples", "prometheus");

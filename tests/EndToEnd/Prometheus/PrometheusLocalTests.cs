@@ -8,7 +8,7 @@ public sealed class PrometheusLocalTests
     [Theory]
     [InlineData(Binaries.Newest)]
     [InlineData(Binaries.Newer)]
-    public async Task It_loads_a_new_rule_by_itself_and_the_status_claims_no_confirmation(string role)
+    public async Task ListenLocal_replica_loads_a_new_rule_and_is_reported_as_not_confirmable(string role)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

@@ -27,7 +27,7 @@ public sealed class PrometheusSecretTests
         """;
 
     [Fact]
-    public async Task Credentials_and_certificates_of_Secrets_are_used_followed_and_shown_to_nobody()
+    public async Task Credentials_from_Secrets_are_used_kept_up_to_date_and_never_exposed()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

@@ -27,7 +27,7 @@ public sealed class PrometheusSizeTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_alert_fires_on_while_rules_come_to_need_more_ConfigMaps_and_all_of_them_are_at_work()
+    public async Task Added_rules_reset_no_alert_and_restart_the_pod_only_for_new_ConfigMap_mounts()
     {
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.CommitAsync("firing.yaml", Firing, Token);
@@ -55,7 +55,7 @@ public sealed class PrometheusSizeTests
     }
 
     [Fact]
-    public async Task Monitors_of_more_than_a_MiB_are_loaded_and_one_that_changes_restarts_nothing()
+    public async Task Monitors_over_one_MiB_are_loaded_and_updated_without_a_restart()
     {
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.CommitAsync("itself.yaml", OwnMonitor, Token);

@@ -11,7 +11,7 @@ public sealed class PrometheusTakeoverTests
     private const string Claims = "jsonpath={range .items[*]}{.metadata.uid} {end}";
 
     [Fact]
-    public async Task Pods_and_history_go_over_while_one_replica_always_serves()
+    public async Task Takeover_keeps_history_while_at_least_one_replica_serves()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
@@ -68,7 +68,7 @@ public sealed class PrometheusTakeoverTests
 
     /// <summary>Somebody was quicker to delete than to read: what is left are volumes, and files without an owner.</summary>
     [Fact]
-    public async Task A_Prometheus_of_which_only_volumes_are_left_goes_on_with_its_history()
+    public async Task Prometheus_is_recreated_on_orphaned_volumes_with_its_history()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
@@ -87,7 +87,7 @@ public sealed class PrometheusTakeoverTests
     }
 
     [Fact]
-    public async Task The_way_back_keeps_pods_volumes_and_what_was_written_since()
+    public async Task Handback_to_prometheus_operator_keeps_pods_volumes_and_new_samples()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

@@ -59,7 +59,7 @@ public sealed class PrometheusTests
     }
 
     [Fact]
-    public async Task A_bad_rule_is_refused_for_that_object_alone_and_what_a_running_Prometheus_refuses_is_rolled_back()
+    public async Task Invalid_rule_is_skipped_alone_and_a_rejected_reload_is_rolled_back()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
@@ -106,7 +106,7 @@ public sealed class PrometheusTests
     }
 
     [Fact]
-    public async Task A_first_configuration_that_no_process_starts_with_is_told_and_the_mended_one_gets_to_work()
+    public async Task Invalid_initial_configuration_is_reported_and_recovers_after_a_fix()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
@@ -124,7 +124,7 @@ public sealed class PrometheusTests
     }
 
     [Fact]
-    public async Task While_pods_keep_the_old_file_a_reload_answers_200_and_nothing_is_called_confirmed()
+    public async Task Successful_reload_is_not_confirmed_while_the_pod_still_has_the_old_files()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken, TimeSpan.FromSeconds(30));
@@ -152,7 +152,7 @@ public sealed class PrometheusTests
     }
 
     [Fact]
-    public async Task Two_replicas_are_restarted_one_after_the_other_for_another_version()
+    public async Task Version_upgrade_restarts_two_replicas_one_at_a_time()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
@@ -186,7 +186,7 @@ public sealed class PrometheusTests
     }
 
     [Fact]
-    public async Task A_shorter_retention_waits_for_the_approval_of_just_that_and_then_is_in_force()
+    public async Task Shorter_retention_is_applied_only_after_a_matching_approval()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
@@ -247,7 +247,7 @@ public sealed class PrometheusTests
     }
 
     [Fact]
-    public async Task A_volume_grows_under_running_pods_and_does_not_shrink()
+    public async Task Volumes_expand_without_a_restart_and_shrinking_is_rejected()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
@@ -318,7 +318,7 @@ public sealed class PrometheusTests
     }
 
     [Fact]
-    public async Task What_somebody_changes_by_hand_is_put_back_and_told_without_a_word_of_a_secret()
+    public async Task Manual_changes_are_reverted_and_reported_without_exposing_secrets()
     {
         const string Report = "drift/default/prometheus-main.yaml";
         var cancellationToken = TestContext.Current.CancellationToken;

@@ -7,7 +7,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed partial class PrometheusVolumeTests
 {
     [Fact]
-    public async Task Volumes_come_replica_by_replica_once_that_is_approved()
+    public async Task Volumes_are_added_to_each_replica_after_approval()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

@@ -14,7 +14,7 @@ public sealed class PrometheusWebTlsTests
     [InlineData(Binaries.Newest)]
     [InlineData(Binaries.Newer)]
     [InlineData(Binaries.Old)]
-    public async Task Replicas_go_over_one_by_one_reloads_are_confirmed_and_a_renewed_certificate_restarts_nobody(string role)
+    public async Task Replicas_switch_to_TLS_confirm_reloads_and_renew_certificates_without_restart(string role)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

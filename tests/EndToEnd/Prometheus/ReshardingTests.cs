@@ -26,7 +26,7 @@ public sealed class ReshardingTests(ITestOutputHelper output)
         """;
 
     [Fact]
-    public async Task No_target_is_let_go_before_another_shard_has_it_and_a_shard_that_is_kept_scrapes_nothing_and_answers()
+    public async Task Resharding_leaves_no_target_unscraped_and_a_retained_shard_stays_queryable()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
@@ -87,7 +87,7 @@ public sealed class ReshardingTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_removed_shard_answers_as_long_as_the_document_asks_for_and_comes_back_with_its_history()
+    public async Task Removed_shard_is_retained_for_its_period_and_returns_with_its_history()
     {
         const string removed = "prometheus-main-shard-1-0";
         var cancellationToken = TestContext.Current.CancellationToken;

@@ -15,7 +15,7 @@ public sealed class EtcdStoryTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Cluster_loses_no_write_through_growth_operator_crash_upgrade_restore_and_uninstall()
+    public async Task Cluster_loses_no_write_through_growth_crash_upgrade_restore_and_uninstall()
     {
         await using var run = await EtcdRun.StartAsync(OldVersion, Token);
         await run.ResizeAsync(1, Token);

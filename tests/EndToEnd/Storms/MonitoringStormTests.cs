@@ -23,7 +23,7 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
     [Fact]
-    public async Task At_each_rest_every_replica_runs_what_git_says_and_each_alert_is_sent_once()
+    public async Task Replicas_converge_to_Git_and_alerts_are_delivered_once_under_random_faults()
     {
         var seed = TestSeed.Choose();
         var minutes = Environment.GetEnvironmentVariable("TEST_STORM_MINUTES") is { Length: > 0 } given ? given : DefaultMinutes;

@@ -21,7 +21,7 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_is_said_to_be_at_work_is_at_work()
+    public async Task Converged_status_matches_every_replica_under_random_faults()
     {
         var seed = TestSeed.Choose();
         var minutes = Number("TEST_STORM_MINUTES", DefaultMinutes);

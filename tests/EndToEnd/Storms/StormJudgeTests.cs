@@ -17,7 +17,7 @@ public sealed class StormJudgeTests
     [InlineData(990, "repeated", 1002, 1051, 1171)]
     [InlineData(1020, "repeated", 1002, 1081)]
     [InlineData(900, "repeated", 1002, 1017)]
-    public void A_repetition_is_excused_only_if_a_silent_replica_missed_the_first_notification(
+    public void Duplicate_is_allowed_only_if_an_unresponsive_replica_missed_the_notification(
         int silent,
         string verdict,
         params int[] sent
@@ -49,7 +49,7 @@ public sealed class StormJudgeTests
     [InlineData(true, 2, 3, false)]
     [InlineData(true, 1, 1, false)]
     [InlineData(true, StormFile.Absent, StormFile.Absent, false)]
-    public void Replicas_agree_on_the_last_good_version_or_stay_as_a_typo_found_them(bool hasTypo, int first, int second, bool passes)
+    public void Replicas_must_run_the_last_good_version_unless_a_typo_froze_the_file(bool hasTypo, int first, int second, bool passes)
     {
         var file = new StormFile("sums", StormDocuments.Prometheus, _ => "");
         file.AddGood(1);

@@ -18,7 +18,7 @@ public sealed class StormTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Nothing_is_lost_in_a_storm(bool tls)
+    public async Task Random_faults_lose_no_acknowledged_write(bool tls)
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         var seed = TestSeed.Choose();

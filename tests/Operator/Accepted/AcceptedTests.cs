@@ -43,7 +43,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task What_golden_documents_and_examples_lead_to_is_accepted()
+    public async Task Kubernetes_accepts_objects_rendered_from_golden_manifests_and_examples()
     {
         await kubernetes.StartAsync(Token);
         var files = Folders
@@ -75,7 +75,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
     [Theory]
     [Tier(Tier.Long)]
     [MemberData(nameof(Kinds))]
-    public async Task What_generated_documents_lead_to_is_accepted(string kind)
+    public async Task Kubernetes_accepts_objects_rendered_from_generated_manifests(string kind)
     {
         await kubernetes.StartAsync(Token);
         var (create, count) = Generated[kind];
@@ -131,7 +131,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
     }
 
     [Fact]
-    public async Task Each_rule_of_the_policies_refuses_what_it_is_for_and_allows_the_nearest_thing()
+    public async Task Each_admission_policy_rule_denies_a_violation_and_allows_a_similar_valid_object()
     {
         await kubernetes.StartAsync(Token);
         var rules = new PolicyRules(kubernetes, Token);

@@ -11,7 +11,7 @@ public sealed class DisruptionLimiterTests
     private readonly ChangeSignal _changes = new();
 
     [Fact]
-    public void No_more_are_in_than_the_limit_and_one_that_is_in_stays_in()
+    public void Limiter_rejects_clusters_over_the_limit_and_keeps_admitting_slot_holders()
     {
         var limiter = new DisruptionLimiter(2, _changes, _time);
 
@@ -22,7 +22,7 @@ public sealed class DisruptionLimiterTests
     }
 
     [Fact]
-    public void Whoever_leaves_wakes_those_who_wait_and_the_longest_wait_comes_first()
+    public void Release_notifies_waiters_and_the_longest_waiter_gets_the_slot()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
         limiter.TryAcquire(Of("a"), false);
@@ -40,7 +40,7 @@ public sealed class DisruptionLimiterTests
     }
 
     [Fact]
-    public void Repairs_and_changes_do_not_wait_for_each_other_and_each_have_the_limit()
+    public void Repairs_and_changes_have_separate_limits()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
         Assert.Null(limiter.TryAcquire(Of("a"), false));
@@ -54,7 +54,7 @@ public sealed class DisruptionLimiterTests
     }
 
     [Fact]
-    public void A_cluster_in_the_middle_of_a_change_needs_no_second_slot_for_a_repair()
+    public void Cluster_with_a_change_slot_needs_no_second_slot_for_a_repair()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
         limiter.TryAcquire(Of("a"), false);
@@ -64,7 +64,7 @@ public sealed class DisruptionLimiterTests
     }
 
     [Fact]
-    public void A_repaired_cluster_waits_for_its_turn_before_it_is_changed()
+    public void Cluster_with_a_repair_slot_must_still_wait_for_a_change_slot()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
         limiter.TryAcquire(Of("a"), false);
@@ -76,7 +76,7 @@ public sealed class DisruptionLimiterTests
 
     /// <summary>Else what waits for its window would follow the repair.</summary>
     [Fact]
-    public void A_repair_is_no_change_that_is_to_be_finished()
+    public void Repair_slot_does_not_count_as_a_change_in_progress()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
         limiter.TryAcquire(Of("a"), false);
@@ -87,7 +87,7 @@ public sealed class DisruptionLimiterTests
     }
 
     [Fact]
-    public void Who_has_stopped_asking_holds_up_nobody()
+    public void Waiter_that_stops_retrying_does_not_block_the_queue()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
         limiter.TryAcquire(Of("a"), false);
@@ -99,7 +99,7 @@ public sealed class DisruptionLimiterTests
     }
 
     [Fact]
-    public void One_that_makes_no_progress_makes_room_in_the_end()
+    public void Slot_expires_after_the_timeout_without_progress()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
         limiter.TryAcquire(Of("a"), false);
@@ -113,7 +113,7 @@ public sealed class DisruptionLimiterTests
     }
 
     [Fact]
-    public void One_that_completes_steps_keeps_its_slot()
+    public void Renewed_slot_does_not_expire()
     {
         var limiter = new DisruptionLimiter(1, _changes, _time);
         limiter.TryAcquire(Of("a"), false);
@@ -127,7 +127,7 @@ public sealed class DisruptionLimiterTests
     }
 
     [Theory, InlineData(1), InlineData(3), InlineData(7)]
-    public void Over_a_long_time_all_have_their_turns_and_the_limit_holds(int limit)
+    public void Random_workload_never_exceeds_the_limit_and_starves_no_cluster(int limit)
     {
         var random = new Random(limit);
         var limiter = new DisruptionLimiter(limit, _changes, _time);

@@ -19,7 +19,7 @@ public sealed class MaintenanceWindowTests
     // Summer time: the same wall clock is an hour earlier.
     [InlineData("2026-07-01T19:59:59Z", false)]
     [InlineData("2026-07-01T20:00:00Z", true)]
-    public void It_is_open_by_the_clocks_of_its_time_zone(string now, bool open)
+    public void Window_is_evaluated_in_its_configured_time_zone(string now, bool open)
     {
         Assert.Equal(open, State(now, Window()) is null);
         Assert.Equal(open, State(now, Window("0 22 * * MON-FRI")) is null);
@@ -30,11 +30,11 @@ public sealed class MaintenanceWindowTests
     [InlineData("0 0 22 ? * 1", "2026-11-29 22:00")]
     [InlineData("0  22 27 * 1", "2026-11-27 22:00")]
     [InlineData("@weekly", "2026-11-29 00:00")]
-    public void Each_spelling_counts_days_as_its_origin_does(string cron, string opening) =>
+    public void Unix_and_Quartz_cron_expressions_keep_their_own_day_of_week_semantics(string cron, string opening) =>
         Assert.EndsWith($"opens at {opening} Europe/Berlin", State("2026-11-25T12:00:00Z", Window(cron))!.Reason, StringComparison.Ordinal);
 
     [Fact]
-    public void While_it_is_closed_the_next_opening_is_told_in_local_time()
+    public void Closed_window_reports_the_next_opening_in_local_time()
     {
         var held = State("2026-11-27T23:30:00Z", Window(), Window(cron: "0 30 6 ? * SUN"))!;
 
@@ -52,7 +52,7 @@ public sealed class MaintenanceWindowTests
     [InlineData("etcd/shop/orders", false)]
     [InlineData("prometheus/*", true)]
     [InlineData("etcd/team-b/*", true)]
-    public void It_is_about_the_clusters_that_it_names(string pattern, bool free)
+    public void Window_applies_only_to_clusters_that_match_its_patterns(string pattern, bool free)
     {
         var window = Window();
         window.Clusters = [pattern];
@@ -66,14 +66,14 @@ public sealed class MaintenanceWindowTests
     [InlineData("etcd/orders", "default", true)]
     [InlineData("etcd/default/*", "shop", false)]
     [InlineData("etcd/orders", "shop", false)]
-    public void The_namespace_default_may_be_written_or_left_out(string pattern, string @namespace, bool matches) =>
+    public void Cluster_pattern_matches_with_or_without_the_default_namespace(string pattern, string @namespace, bool matches) =>
         Assert.Equal(matches, ClusterPatterns.Match(pattern, new("etcd", @namespace, "orders")));
 
     [Fact]
-    public void Where_there_is_none_every_time_is_good() => Assert.Null(State("2026-11-25T12:00:00Z"));
+    public void Changes_are_always_allowed_if_no_window_is_configured() => Assert.Null(State("2026-11-25T12:00:00Z"));
 
     [Fact]
-    public void One_that_never_opens_again_is_said_to() =>
+    public void Window_without_a_future_opening_is_reported_as_never_opening() =>
         Assert.Contains("no upcoming", State("2026-11-25T12:00:00Z", Window(cron: "0 0 0 1 1 ? 2026"))!.Reason, StringComparison.Ordinal);
 
     [Theory]
@@ -86,7 +86,7 @@ public sealed class MaintenanceWindowTests
     [InlineData("0 0 22 ? * MON-FRI", "UTC", 0, "w[0].duration: 0 s is too short")]
     [InlineData("0 0 22 ? * MON-FRI", "UTC", 200, "w[0].duration: 8.33")]
     [InlineData("0 0 0 30 2 ?", "UTC", 4, "w[0]: ")]
-    public void What_is_no_window_is_a_fault_of_the_configuration(string cron, string zone, int hours, string? fault)
+    public void Invalid_window_is_a_configuration_error(string cron, string zone, int hours, string? fault)
     {
         var faults = new MaintenanceWindowConfiguration
         {

@@ -14,14 +14,14 @@ public sealed class OperatorAdmissionTests
 
     /// <summary>A new operator knows of no slot that the one before has given.</summary>
     [Fact]
-    public void What_has_begun_in_a_window_is_finished_by_an_operator_that_was_started_after_it()
+    public void Restarted_operator_finishes_a_started_change_after_the_window_closes()
     {
         Assert.Equal("maintenance-window", Started().Admit(Restart)?.Rule.Id);
         Assert.Null(Started().Admit(Restart with { HasBegun = true }));
     }
 
     [Fact]
-    public void What_is_stopped_by_hand_is_not_finished()
+    public void Stop_switch_also_blocks_a_change_that_has_already_started()
     {
         var denied = new Denied(AdmissionBlockers.OperatorStopped, "storage is being moved", "Resume");
 

@@ -16,7 +16,7 @@ public sealed class StopSwitchTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task While_it_is_thrown_nothing_is_changed_and_then_the_operator_goes_on()
+    public async Task Stop_switch_blocks_all_changes_until_its_annotation_is_removed()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -57,7 +57,7 @@ public sealed class StopSwitchTests
     }
 
     [Fact]
-    public async Task Thrown_in_the_middle_it_ends_what_follows_the_step()
+    public async Task Stop_switch_set_during_a_change_blocks_further_steps_until_it_is_removed()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());

@@ -45,7 +45,7 @@ public sealed partial class EngineTests
 
     [Theory]
     [MemberData(nameof(Projects))]
-    public void Folders_of_a_project_have_no_cycle(string project, string rootNamespace)
+    public void Project_folders_have_no_dependency_cycle(string project, string rootNamespace)
     {
         var cycle = SourceFolders.CycleIn(SourceFolders.Uses(project, rootNamespace));
 
@@ -53,7 +53,7 @@ public sealed partial class EngineTests
     }
 
     [Fact]
-    public void Generic_code_names_no_domain()
+    public void Generic_code_does_not_mention_any_domain()
     {
         var domains = Modules.Create().Select(module => module.Kinds[0].Domain).ToArray();
         Assert.Equal(["etcd", "prometheus", "alertmanager"], domains);
@@ -83,7 +83,7 @@ public sealed partial class EngineTests
     /// </summary>
     [Theory]
     [MemberData(nameof(Steps))]
-    public void A_step_is_one_file_with_all_its_parts(string name)
+    public void Each_step_has_its_own_file_and_implements_Describe_ExecuteAsync_and_ApplyTo(string name)
     {
         var step = StepTypes.Single(type => $"{type.DeclaringType!.Name}.{type.Name}" == name);
 

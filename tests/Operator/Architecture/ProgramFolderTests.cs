@@ -13,7 +13,7 @@ public sealed class ProgramFolderTests
     private static readonly Dictionary<string, IReadOnlySet<string>> Uses = SourceFolders.Uses("Operator", Program);
 
     [Fact]
-    public void Dependencies_between_folders_point_one_way()
+    public void Operator_folders_have_no_dependency_cycle()
     {
         var cycle = SourceFolders.CycleIn(Uses);
 
@@ -21,10 +21,10 @@ public sealed class ProgramFolderTests
     }
 
     [Fact]
-    public void The_state_knows_no_other_folder() => Assert.Empty(Uses[State]);
+    public void State_folder_depends_on_no_other_folder() => Assert.Empty(Uses[State]);
 
     [Fact]
-    public void Outputs_know_the_state_and_each_other_alone()
+    public void Output_folders_depend_only_on_State_and_on_each_other()
     {
         var outputs = Uses.Where(entry => SourceFolders.IsWithin(entry.Key, Outputs)).ToList();
 
@@ -37,7 +37,7 @@ public sealed class ProgramFolderTests
     }
 
     [Fact]
-    public void A_cycle_is_found_and_shown_from_end_to_end()
+    public void Cycle_detection_returns_the_full_path_of_the_cycle()
     {
         var uses = new Dictionary<string, IReadOnlySet<string>>
         {

@@ -37,7 +37,7 @@ public sealed class CanaryTests : IDisposable
 
     [Theory]
     [InlineData("log"), InlineData("status file"), InlineData("status commit"), InlineData("exception"), InlineData("revision")]
-    public async Task Words_around_a_token_arrive_in_it_and_the_token_does_not(string channel)
+    public async Task Token_is_redacted_in_every_output_channel_and_the_surrounding_text_is_kept(string channel)
     {
         var reported = await ReportedAsync(channel);
 

@@ -12,7 +12,7 @@ public sealed class BranchScopeTests
     [InlineData("staging", "staging")]
     [InlineData("production", "production")]
     [InlineData("elsewhere", "staging")]
-    public void Of_two_branches_the_one_that_may_use_the_namespace_owns_a_cluster(string @namespace, string owner)
+    public void Cluster_belongs_to_the_branch_that_is_allowed_to_use_its_namespace(string @namespace, string owner)
     {
         var scopes = new RepositoryScopes(Branch("staging").Scope, Branch("production").Scope);
 

@@ -13,7 +13,7 @@ public sealed class ClusterSupervisorTests
 
     /// <summary>Else <c>sync</c> would end in the middle of a change.</summary>
     [Fact]
-    public async Task A_cluster_whose_last_pass_has_failed_is_not_idle()
+    public async Task Supervisor_is_not_idle_while_a_cluster_is_progressing_or_its_last_pass_failed()
     {
         var seen = ClusterReport.Unseen(Orders, revision: null);
 
@@ -24,7 +24,7 @@ public sealed class ClusterSupervisorTests
 
     /// <summary>Else <c>wait</c> would find it converged at a commit that was refused.</summary>
     [Fact]
-    public async Task Until_a_kept_cluster_was_looked_at_its_report_is_of_the_commit_before()
+    public async Task Report_of_a_kept_cluster_is_pending_until_the_next_observation()
     {
         var known = new ClusterReportStore();
         await using var clusters = new ClusterSupervisor([new RecordingDomain()], new(), known);

@@ -20,7 +20,7 @@ public sealed class OrphanRenewalTests
 
     /// <summary>A git server may be away for longer than a certificate is valid.</summary>
     [Fact]
-    public async Task So_do_clusters_that_were_left_alone_when_git_could_not_be_read_any_more()
+    public async Task Certificates_are_still_renewed_while_the_repository_is_unreadable()
     {
         var domain = new RecordingDomain { Renew = _ => [new("orders-tls-0", Expires, Expires.AddDays(-30))] };
         domain.There[Orders] = new("https://git.example/fleet.git", "orders.yaml");
@@ -44,7 +44,7 @@ public sealed class OrphanRenewalTests
     }
 
     [Fact]
-    public async Task The_status_of_an_orphan_says_until_when_it_can_go_on()
+    public async Task Orphan_status_shows_the_earliest_certificate_expiry()
     {
         var time = new FakeTimeProvider();
         var domain = new RecordingDomain

@@ -18,7 +18,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Before_it_is_installed_it_says_what_to_apply()
+    public async Task Check_before_installation_lists_the_files_to_apply()
     {
         await using var world = await OperatorWorld.StartAsync();
 
@@ -35,7 +35,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
     /// <summary>The file of its token is a Secret's, which is mounted in the operator's pod.</summary>
     [Fact]
-    public async Task Before_it_is_installed_a_private_repository_hides_nothing_else()
+    public async Task Missing_token_file_before_installation_does_not_hide_the_other_checks()
     {
         await using var world = await OperatorWorld.StartAsync();
         var configuration = world.Write(
@@ -57,7 +57,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_folder_that_is_not_there_and_a_window_that_is_about_no_cluster_are_named()
+    public async Task Check_reports_a_missing_path_and_a_window_pattern_that_matches_no_cluster()
     {
         await using var world = await OperatorWorld.StartAsync();
         var configuration = world.Write(
@@ -81,7 +81,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
     /// <summary>The operator has the network of the pods, and the command has the API server alone.</summary>
     [Fact]
-    public async Task A_member_that_is_not_reached_from_outside_is_no_error()
+    public async Task Unreachable_member_is_a_warning_when_check_runs_outside_the_operator_pod()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -106,7 +106,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_right_that_is_missing_is_named_and_an_error()
+    public async Task Missing_permission_is_reported_as_an_error()
     {
         await using var world = await OperatorWorld.StartAsync();
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.File("deploy"));
@@ -138,7 +138,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
     /// <summary>Without it the operator would wait for the right to Secrets, and begin nothing.</summary>
     [Fact]
-    public async Task Who_is_kept_to_namespaces_is_told_the_file_for_each_of_them()
+    public async Task Namespace_scoped_check_names_the_RBAC_file_to_apply_in_each_namespace()
     {
         await using var world = await OperatorWorld.StartAsync();
         var deploy = await DeployCopy.WithAsync(world.Folder, ["namespaced"], Token);
@@ -167,7 +167,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_team_for_which_nothing_exists_is_set_up_by_the_commands_of_one_run()
+    public async Task Commands_suggested_by_one_run_fully_set_up_a_new_tenant_account()
     {
         await using var world = await OperatorWorld.StartAsync();
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.Deploy);
@@ -198,7 +198,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task The_account_of_a_team_is_told_each_role_that_it_lacks_in_its_namespaces()
+    public async Task Check_reports_each_role_that_a_tenant_account_lacks_in_its_namespaces()
     {
         await using var world = await OperatorWorld.StartAsync();
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.Deploy);
@@ -263,7 +263,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task An_API_server_out_of_reach_is_one_line()
+    public async Task Unreachable_API_server_is_reported_on_one_line()
     {
         await using var world = await OperatorWorld.StartAsync();
         var kubeconfig = world.Write(

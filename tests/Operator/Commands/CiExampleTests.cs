@@ -40,7 +40,7 @@ public sealed class CiExampleTests : IDisposable
     [Theory]
     [InlineData("github-actions.yaml")]
     [InlineData("gitlab-ci.yaml")]
-    public async Task A_good_pull_request_passes_and_a_broken_or_refused_one_does_not(string example)
+    public async Task CI_example_passes_a_valid_pull_request_and_fails_an_invalid_or_forbidden_one(string example)
     {
         await using var world = await OperatorWorld.StartAsync();
         _git.Commit("One cluster", ("orders.yaml", world.Document));

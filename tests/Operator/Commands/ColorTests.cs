@@ -17,7 +17,7 @@ public sealed partial class ColorTests : IDisposable
     [InlineData(false, null, "xterm", false)]
     [InlineData(true, "1", "xterm", false)]
     [InlineData(true, null, "dumb", false)]
-    public void They_are_for_terminals_that_have_them_and_for_people_who_want_them(
+    public void Colors_require_a_capable_terminal_and_respect_NO_COLOR(
         bool isTerminal,
         string? noColor,
         string term,
@@ -25,7 +25,7 @@ public sealed partial class ColorTests : IDisposable
     ) => Assert.Equal(expected, TerminalColors.AreWanted(isTerminal, variable => variable == "NO_COLOR" ? noColor : term));
 
     [Fact]
-    public async Task They_repeat_what_the_text_says_and_are_in_no_pipe()
+    public async Task Colors_are_off_for_redirected_output_and_do_not_change_the_text()
     {
         var path = Path.Combine(_folder.FullName, "orders.yaml");
         await File.WriteAllTextAsync(
@@ -44,7 +44,7 @@ public sealed partial class ColorTests : IDisposable
     }
 
     [Fact]
-    public void They_leave_the_columns_of_a_table_where_they_are()
+    public void Colors_do_not_affect_table_column_alignment()
     {
         TextCell[][] rows =
         [

@@ -34,7 +34,7 @@ public sealed class CommandLineTests : IDisposable
         "gitops-operator wait: --timeout: invalid duration 'soon'. Use a positive value up to one day, such as 90, 90s or 15m. "
             + "See gitops-operator wait --help"
     )]
-    public async Task A_wrong_one_is_said_on_one_line_of_standard_error(string line, string expected)
+    public async Task Usage_error_prints_one_line_to_standard_error_and_exits_with_2(string line, string expected)
     {
         var (code, output, error) = await RunAsync(line.Split(' '));
 
@@ -46,11 +46,11 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("plan --out", "--output")]
     [InlineData("plan --output m", "markdown")]
     [InlineData("completion z", "zsh")]
-    public async Task Words_are_completed(string line, string expected) =>
+    public async Task Shell_completion_suggests_matching_words(string line, string expected) =>
         Assert.Equal((0, $"{expected}\n", ""), await RunAsync(["__complete", .. line.Split(' ')]));
 
     [Fact]
-    public void As_a_plugin_of_kubectl_it_names_itself_so() =>
+    public void Plugin_name_replaces_the_program_name_in_usage_text_but_not_in_paths() =>
         Assert.Equal(
             "Usage:\n  kubectl gitops plan\n/etc/gitops-operator/config.yaml gitops-operator-system/default",
             ProgramName.In(
@@ -61,7 +61,7 @@ public sealed class CommandLineTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_link_makes_it_a_plugin_of_kubectl()
+    public async Task Help_uses_the_plugin_name_when_invoked_through_a_kubectl_symlink()
     {
         var link = Path.Combine(_folder.FullName, "kubectl-gitops");
         File.CreateSymbolicLink(link, Path.Combine(AppContext.BaseDirectory, "gitops-operator"));
@@ -73,7 +73,7 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
-    public async Task Documents_of_a_domain_that_the_configuration_switches_off_are_a_warning_and_not_judged()
+    public async Task Manifests_of_a_disabled_domain_cause_one_warning_and_are_not_validated()
     {
         await File.WriteAllTextAsync(
             Path.Combine(_folder.FullName, "prometheus.yaml"),
@@ -98,7 +98,7 @@ public sealed class CommandLineTests : IDisposable
     [Theory]
     [InlineData("metadata: {name: main, namespace: monitoring}\nspec: {}", "[namespace-not-allowed]")]
     [InlineData("metadata: {name: main, namespace: shop}\nspec: {replicas: many}", "[wrong-type]")]
-    public async Task Documents_are_judged_also_where_the_configuration_does_not_enable_their_domain(string document, string error)
+    public async Task Manifests_are_validated_if_the_configuration_does_not_mention_their_domain(string document, string error)
     {
         await File.WriteAllTextAsync(
             Path.Combine(_folder.FullName, "main.yaml"),
@@ -121,7 +121,7 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("etcd/orders", "shop", "etcd/shop/orders")]
     [InlineData("etcd/orders/orders-0", "shop", "etcd/shop/orders:orders-0")]
     [InlineData("etcd/shop/orders/orders-0", null, "etcd/shop/orders:orders-0")]
-    public void A_log_is_that_of_a_cluster_or_of_one_member(string named, string? @namespace, string expected) =>
+    public void Logs_argument_resolves_to_a_cluster_or_a_single_member(string named, string? @namespace, string expected) =>
         Assert.Equal(
             expected,
             string.Join(
@@ -131,7 +131,7 @@ public sealed class CommandLineTests : IDisposable
         );
 
     [Fact]
-    public void Progress_is_a_line_that_changes_on_a_terminal_and_a_line_for_each_change_elsewhere()
+    public void Progress_updates_in_place_on_a_terminal_and_prints_each_change_elsewhere()
     {
         var time = new FakeTimeProvider();
         using var terminal = new StringWriter();

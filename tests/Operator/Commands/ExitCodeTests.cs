@@ -19,7 +19,7 @@ public sealed partial class ExitCodeTests : IDisposable
 
     /// <summary>With UPDATE_DOCS=1 it writes the page instead.</summary>
     [Fact]
-    public void The_documentation_says_what_the_commands_do()
+    public void CLI_reference_page_is_up_to_date()
     {
         var page = Checkout.File("docs", "cli.md");
         var text = CliReference.Write();
@@ -33,7 +33,7 @@ public sealed partial class ExitCodeTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task The_help_of_a_command_and_the_table_name_the_same_codes(string name)
+    public async Task Command_help_and_the_reference_table_list_the_same_exit_codes(string name)
     {
         using var help = new StringWriter();
         Assert.Equal(0, await CommandLine.RunAsync([name, "--help"], Modules.Create, new() { Output = help }));
@@ -46,7 +46,7 @@ public sealed partial class ExitCodeTests : IDisposable
     }
 
     [Fact]
-    public void The_table_has_every_code_of_the_scheme_and_no_other() =>
+    public void Reference_table_lists_exactly_the_defined_exit_codes() =>
         Assert.Equal(
             Enum.GetValues<ExitCode>().Select(code => (int)code),
             Row()
@@ -55,7 +55,7 @@ public sealed partial class ExitCodeTests : IDisposable
         );
 
     [Fact]
-    public void The_scheme_is_kubectl_diffs_as_far_as_that_goes() =>
+    public void Success_changes_and_error_codes_match_kubectl_diff() =>
         Assert.Equal((0, 1, 2), ((int)ExitCode.Success, (int)ExitCode.Changes, (int)ExitCode.Error));
 
     [Theory]
@@ -65,7 +65,7 @@ public sealed partial class ExitCodeTests : IDisposable
     [InlineData("sync", "--config", "/no/such/config.yaml"), InlineData("run", "--config", "/no/such/config.yaml")]
     [InlineData("explain", "etcd/orders", "--config", "/no/such/config.yaml"), InlineData("explain", "prometheus/k8s", "/no/such/folder")]
     [InlineData("snapshot", "orders"), InlineData("validate", "/no/such/folder")]
-    public async Task What_could_not_be_done_is_an_error_and_never_a_result(params string[] arguments)
+    public async Task Command_that_cannot_run_prints_a_message_and_exits_with_the_error_code(params string[] arguments)
     {
         var (code, text) = await RunAsync(arguments);
 
@@ -77,7 +77,7 @@ public sealed partial class ExitCodeTests : IDisposable
     [Theory]
     [Tier(Tier.Long)]
     [InlineData(3, 0), InlineData(0, 4)]
-    public async Task Validation_ends_with_what_a_plan_of_the_same_documents_would_end_with(int size, int expected)
+    public async Task Validate_exit_code_reflects_whether_the_manifests_are_valid(int size, int expected)
     {
         await File.WriteAllTextAsync(
             Path.Combine(_folder.FullName, "orders.yaml"),
@@ -94,7 +94,7 @@ public sealed partial class ExitCodeTests : IDisposable
     }
 
     [Fact]
-    public async Task What_nobody_thought_of_is_an_error_with_its_stack_trace()
+    public async Task Unhandled_exception_exits_with_the_error_code()
     {
         var command = new OperatorCommand("fail", "Fails.", OperatorCommand.Exit(ExitCode.Success, "never"));
         command.SetAction((_, _) => throw new InvalidOperationException("not thought of"));
@@ -106,7 +106,7 @@ public sealed partial class ExitCodeTests : IDisposable
     [Theory]
     [Tier(Tier.Test)]
     [InlineData("github-actions.yaml"), InlineData("gitlab-ci.yaml")]
-    public async Task The_examples_for_CI_know_the_scheme(string example)
+    public async Task CI_examples_fail_only_on_the_error_and_blocked_exit_codes(string example)
     {
         var content = await File.ReadAllTextAsync(Checkout.File("examples", "ci", example), Token);
         var verdict = Verdict().Match(content).Value.Replace("${{ steps.plan.outputs.code }}", "$code", StringComparison.Ordinal);

@@ -110,7 +110,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
     public static TheoryData<string, string> Cases => [.. Rows.Select(row => (row.Situation, row.Command))];
 
     [Fact]
-    public void Every_command_is_held_to_it() =>
+    public void Every_command_has_an_exit_code_test_case() =>
         Assert.Equal(
             CliReference.Commands.Select(command => command.Name).Order(),
             Rows.Select(row => row.Command.Split(' ')[0]).Distinct().Order()
@@ -119,7 +119,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
     [Theory]
     [Tier(Tier.Long)]
     [MemberData(nameof(Cases))]
-    public async Task A_command_ends_with_0_only_if_all_was_read_and_is_in_order(string situation, string command)
+    public async Task Command_exits_with_0_only_if_all_input_was_read_and_has_no_problems(string situation, string command)
     {
         var (_, _, code, says) = Rows.Single(row => (row.Situation, row.Command) == (situation, command));
         var arguments = await situations.ReadAsync(situation, command);

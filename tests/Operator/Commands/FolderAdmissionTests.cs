@@ -28,23 +28,23 @@ public sealed class FolderAdmissionTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void A_cluster_that_another_repository_still_defines_is_an_error() =>
+    public void Cluster_still_defined_by_another_repository_is_an_error() =>
         Assert.StartsWith("etcd/orders belongs to repository 'a'", Judge(Elsewhere, Clone, [_orders]), StringComparison.Ordinal);
 
     [Fact]
-    public void A_move_between_two_entries_of_one_repository_is_no_error() =>
+    public void Move_between_two_entries_of_the_same_repository_is_not_an_error() =>
         Assert.StartsWith(NotChecked, Judge(Clone, Clone, [_orders]), StringComparison.Ordinal);
 
     [Fact]
-    public void Without_an_answer_of_the_operator_the_owner_is_not_checked() =>
+    public void Ownership_is_not_checked_without_a_status_from_the_operator() =>
         Assert.StartsWith(NotChecked, Judge(Elsewhere, Clone, []), StringComparison.Ordinal);
 
     [Fact]
-    public void An_owner_that_the_settings_do_not_show_is_not_checked() =>
+    public void Ownership_is_not_checked_if_the_owner_is_missing_from_the_settings() =>
         Assert.StartsWith(NotChecked, Judge(Elsewhere, Clone, [_orders], origin: "/srv/git/hidden.git"), StringComparison.Ordinal);
 
     [Fact]
-    public void An_orphan_is_no_error()
+    public void Orphaned_cluster_of_another_repository_is_not_an_error()
     {
         _orders.Phase = "Orphaned";
 
@@ -52,11 +52,11 @@ public sealed class FolderAdmissionTests : IDisposable
     }
 
     [Fact]
-    public void A_repository_that_was_only_guessed_is_not_taken_for_the_owner() =>
+    public void Guessed_repository_is_not_assumed_to_be_the_owner() =>
         Assert.StartsWith(NotChecked, Judge(Elsewhere, "/srv/git/b.git", [_orders], file: "a/orders.yaml"), StringComparison.Ordinal);
 
     [Fact]
-    public void Nothing_is_said_of_a_cluster_of_the_own_repository() =>
+    public void Cluster_owned_by_the_same_repository_produces_no_message() =>
         Assert.Equal("", Judge(Clone, Elsewhere, [_orders], file: "a/orders.yaml"));
 
     /// <summary>Returns the errors, or else what was not checked.</summary>

@@ -10,7 +10,7 @@ public sealed class InitCommandTests
     [InlineData("etcd/locks", "  name: locks\n")]
     [InlineData("etcd/shop/locks", "  namespace: shop\n")]
     [InlineData("prometheus/shop/metrics", "  name: metrics\n")]
-    public async Task A_document_to_begin_with_is_without_findings(string cluster, string expected)
+    public async Task Generated_manifest_validates_without_errors_or_warnings(string cluster, string expected)
     {
         var (code, text) = await RunAsync("init", cluster);
         Assert.Equal(ExitCode.Success, code);
@@ -33,7 +33,7 @@ public sealed class InitCommandTests
     [InlineData("etcd/Orders_1")]
     [InlineData("etcd/My_Shop/orders")]
     [InlineData("prometheus/main.eu")]
-    public async Task A_name_that_no_cluster_can_have_is_refused(string cluster)
+    public async Task Invalid_cluster_name_is_rejected(string cluster)
     {
         var (code, text) = await RunAsync("init", cluster);
 
@@ -42,7 +42,7 @@ public sealed class InitCommandTests
     }
 
     [Fact]
-    public async Task The_schema_is_for_documents_of_this_operator()
+    public async Task Schema_command_supports_etcd_and_rejects_other_domains()
     {
         var (code, text) = await RunAsync("schema", "etcd");
         Assert.Equal(ExitCode.Success, code);

@@ -14,7 +14,7 @@ public sealed class LiveDiffTests
     [InlineData(PlanVerdict.Changes, 1, null, true, true)]
     [InlineData(PlanVerdict.Waits, 0, "update-failed", false, false)]
     [InlineData(PlanVerdict.Refused, 0, "rendering-refused", true, false)]
-    public void An_accepted_document_is_followed_once_only_drift_is_left(
+    public void Accepted_manifest_counts_as_applied_once_only_drift_remains(
         PlanVerdict verdict,
         int restarts,
         string? rule,
@@ -32,7 +32,7 @@ public sealed class LiveDiffTests
     }
 
     [Fact]
-    public void An_approval_that_is_one_way_out_is_shown_and_refuses_nothing()
+    public void Optional_approval_is_shown_as_a_remediation_but_is_not_required()
     {
         var rule = new BlockerRule("member-without-node");
         var offering = new Blocker(rule, "reason", $"Bring the node back, or add {ClusterDocument.ApprovalAnnotation}");

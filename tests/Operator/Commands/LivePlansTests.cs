@@ -17,7 +17,7 @@ public sealed class LivePlansTests
     [InlineData("maintenance-window", PlanVerdict.Changes)]
     [InlineData("operator-stopped", PlanVerdict.Changes)]
     [InlineData("quorum-lost", PlanVerdict.Waits)]
-    public async Task Steps_are_hidden_only_if_the_cluster_itself_keeps_them_from_being_made(string rule, PlanVerdict verdict)
+    public async Task Plan_shows_changes_despite_a_closed_window_or_stop_but_waits_on_quorum_loss(string rule, PlanVerdict verdict)
     {
         await using var world = await OperatorWorld.StartAsync();
         var running = new PageSample(healthy: 0);

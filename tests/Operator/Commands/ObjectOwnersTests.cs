@@ -20,7 +20,7 @@ public sealed class ObjectOwnersTests
     [InlineData("prometheus", "prometheus", false)]
     [InlineData("prometheus-agent", "prometheusagent", false)]
     [InlineData("prometheus-agent", "prometheusagent", true)]
-    public async Task The_labels_of_its_objects_name_the_operator(string application, string domain, bool onEachNode)
+    public async Task Owning_operator_is_found_from_the_labels_of_the_cluster_objects(string application, string domain, bool onEachNode)
     {
         await using var api = await ApiServer.StartAsync(new ApiServerOptions(), Token);
         using var client = new Kubernetes(api.ClientConfiguration());
@@ -33,7 +33,7 @@ public sealed class ObjectOwnersTests
     }
 
     [Fact]
-    public async Task Whoever_may_not_list_DaemonSets_finds_the_others()
+    public async Task Owners_are_found_without_permission_to_list_DaemonSets()
     {
         await using var api = await ApiServer.StartAsync(new ApiServerOptions(), Token);
         using var client = new Kubernetes(api.ClientConfiguration(), new WithoutDaemonSets());

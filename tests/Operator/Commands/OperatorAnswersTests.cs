@@ -43,24 +43,24 @@ public sealed class OperatorAnswersTests
     }
 
     [Fact]
-    public async Task All_is_known_and_in_order() => await ExpectAsync(ExitCode.Success, ExitCode.Success);
+    public async Task Plan_and_diff_succeed_if_all_clusters_are_observed_and_converged() => await ExpectAsync(ExitCode.Success, ExitCode.Success);
 
     [Fact]
-    public async Task A_repository_that_cannot_be_read_is_named()
+    public async Task Unreadable_repository_is_reported_as_an_error()
     {
         SetRepository("teams", new("teams", Commit, "the server does not answer", []));
         await ExpectAsync(ExitCode.Error, ExitCode.Error, "repository teams: the server does not answer");
     }
 
     [Fact]
-    public async Task A_repository_that_was_not_read_since_the_start_is_named()
+    public async Task Repository_not_read_since_startup_is_reported_as_an_error()
     {
         _sample.State.Repositories.Set(new("teams", "/srv/git/teams.git"));
         await ExpectAsync(ExitCode.Error, ExitCode.Error, "repository teams: the operator has not read the repository yet");
     }
 
     [Fact]
-    public async Task A_cluster_that_was_never_looked_at_is_named()
+    public async Task Cluster_that_was_never_reconciled_is_reported_as_an_error()
     {
         var next = new ClusterKey("etcd", "default", "next");
         _withoutPlan.Add(next);
@@ -69,7 +69,7 @@ public sealed class OperatorAnswersTests
     }
 
     [Fact]
-    public async Task A_cluster_whose_passes_fail_is_named_with_the_error()
+    public async Task Cluster_that_cannot_be_observed_is_reported_with_the_cause()
     {
         _withoutPlan.Add(First);
         _sample.Add("platform", PageSample.Converged("team-000", 0).AfterFailure(new IOException("no route to host")));
@@ -77,7 +77,7 @@ public sealed class OperatorAnswersTests
     }
 
     [Fact]
-    public async Task A_cluster_that_was_not_looked_at_since_the_last_commit_is_named()
+    public async Task Cluster_not_reconciled_since_the_latest_commit_is_reported_as_an_error()
     {
         _sample.State.Clusters.MarkReportPending(First);
         await ExpectAsync(
@@ -88,7 +88,7 @@ public sealed class OperatorAnswersTests
     }
 
     [Fact]
-    public async Task A_commit_that_waits_for_its_wave_is_named()
+    public async Task Commit_waiting_for_a_rollout_wave_is_reported_as_progressing()
     {
         var rollout = new RolloutReport(Commit, [new("canary", 1, 1, 0, 0, false), new("rest", 2, 0, 0, 0, false)]);
         SetRepository("teams", new("teams", Commit, null, []) { Rollout = rollout });
@@ -100,7 +100,7 @@ public sealed class OperatorAnswersTests
     }
 
     [Fact]
-    public async Task An_error_in_a_document_is_no_success_and_an_orphan_is_nothing_to_wait_for()
+    public async Task Invalid_manifest_blocks_plan_and_diff_but_an_orphan_does_not()
     {
         var orphan = new ClusterKey("etcd", "default", "orphan");
         _withoutPlan.Add(orphan);
@@ -116,7 +116,7 @@ public sealed class OperatorAnswersTests
 
     /// <summary>Such as a rule that Prometheus refuses: the cluster has converged without it.</summary>
     [Fact]
-    public async Task A_part_that_is_left_out_is_named_and_only_a_commit_mends_it()
+    public async Task Skipped_selected_resource_blocks_plan_and_diff()
     {
         const string Fault = "rules.yaml:1: PrometheusRule a/b is left out: bad expression";
         _sample.Add("platform", PageSample.Converged("team-000", 0) with { LeftOut = [new(Fault)] });
@@ -126,7 +126,7 @@ public sealed class OperatorAnswersTests
     }
 
     [Fact]
-    public async Task A_missing_approval_is_no_waiting()
+    public async Task Missing_approval_blocks_plan_but_not_diff()
     {
         _stop = new(AdmissionBlockers.TooManyChanged, "data would be lost", "Approve it") { Approval = "0123456789ab" };
 
@@ -136,7 +136,7 @@ public sealed class OperatorAnswersTests
     [Theory]
     [InlineData(ClusterPhase.Refused, "version-downgrade")]
     [InlineData(ClusterPhase.Blocked, "needs-approval")]
-    public async Task Diff_names_a_cluster_whose_document_a_rule_refuses(ClusterPhase phase, string rule)
+    public async Task Diff_reports_a_rejected_change_with_its_rule_and_exits_as_blocked(ClusterPhase phase, string rule)
     {
         var refused = PageSample.Converged("team-000", 0) with
         {
@@ -156,7 +156,7 @@ public sealed class OperatorAnswersTests
 
     /// <summary>Nobody has changed it, and it is not as git says all the same.</summary>
     [Fact]
-    public async Task Diff_names_a_cluster_in_the_middle_of_a_change()
+    public async Task Diff_reports_a_progressing_cluster_as_not_yet_in_sync()
     {
         var changing = PageSample.Converged("team-000", 0) with { Phase = ClusterPhase.Progressing, CurrentStep = "restart team-000-1" };
         _sample.Add("platform", changing);
@@ -181,7 +181,7 @@ public sealed class OperatorAnswersTests
     }
 
     [Fact]
-    public void Standard_output_says_what_is_wrong_also_without_any_answer()
+    public void Text_output_reports_problems_even_without_cluster_results()
     {
         var finding = new Finding(FindingSeverity.Error, new("broken.yaml", 1, 1), "spec.size", "is no number", "size");
         var answers = new ClusterResults([], [finding]) { NotChecked = ["Not checked: a limit."] };

@@ -20,7 +20,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Suspend_stops_all_and_resume_has_it_go_on()
+    public async Task Suspend_stops_the_operator_and_resume_clears_the_stop()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator", configure: configuration => configuration.OperatorId = "of-a-test");
@@ -38,7 +38,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task An_operator_that_does_not_answer_is_stopped_as_well()
+    public async Task Suspend_request_is_saved_even_if_the_operator_is_unreachable()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -68,7 +68,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Reconcile_polls_now_and_says_what_came_of_it()
+    public async Task Reconcile_polls_immediately_and_reports_the_result()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync(
@@ -89,7 +89,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Restart_is_asked_of_the_operator_that_has_the_cluster()
+    public async Task Restart_records_a_request_for_a_known_cluster_and_rejects_an_unknown_one()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -109,7 +109,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 
     /// <summary>The request would be carried out on the day on which somebody lets the operator change the cluster again.</summary>
     [Fact]
-    public async Task A_suspended_cluster_is_not_restarted_and_that_is_no_success()
+    public async Task Restart_of_a_suspended_cluster_is_rejected()
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("orders.yaml", text => $"{text}\n  suspend: true\n");
@@ -127,7 +127,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Requests_that_are_written_at_the_same_time_are_all_kept()
+    public async Task Concurrent_ConfigMap_requests_are_all_preserved()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -141,7 +141,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 
     /// <summary>Shards that Helm installs have all their Leases in the namespace of the first.</summary>
     [Fact]
-    public async Task The_pod_of_an_operator_is_looked_for_in_its_own_namespace_and_not_beside_its_Lease()
+    public async Task Logs_looks_for_the_operator_pod_in_the_pod_namespace_not_the_Lease_namespace()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -158,7 +158,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Wait_says_how_far_it_is_and_ends_by_the_common_scheme()
+    public async Task Wait_reports_progress_on_timeout_and_rejects_an_unknown_cluster()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
@@ -183,7 +183,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Events_are_those_that_the_operator_remembers()
+    public async Task Events_command_lists_the_events_recorded_by_the_operator()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
@@ -203,7 +203,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Logs_say_where_there_are_none()
+    public async Task Logs_reports_an_error_if_the_cluster_or_operator_has_no_pods()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");

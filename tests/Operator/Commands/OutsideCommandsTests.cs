@@ -24,7 +24,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_running_operator_says_what_it_manages()
+    public async Task Plan_uses_the_settings_of_the_running_operator_unless_a_file_overrides_them()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await StartAsync(world, tls: true);
@@ -53,7 +53,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Plan_diff_and_explain_need_neither_a_folder_nor_a_configuration()
+    public async Task Plan_diff_and_explain_work_without_a_folder_or_configuration()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await StartAsync(world, tls: false);
@@ -71,7 +71,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Where_no_operator_runs_the_settings_are_assumed_and_said()
+    public async Task Plan_lists_its_assumed_settings_if_no_operator_is_running()
     {
         await using var world = await OperatorWorld.StartAsync();
         var folder = Write(world, Encrypted);
@@ -91,7 +91,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task The_operator_of_a_live_cluster_is_found_by_itself_and_so_is_its_shard()
+    public async Task Commands_discover_the_operator_and_shard_that_manage_a_cluster()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -130,7 +130,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
 
     /// <summary>Its shards have names of their own that begin with it.</summary>
     [Fact]
-    public async Task An_operator_whose_Lease_has_a_name_of_its_own_is_found_by_that_and_stopped_with_its_shards()
+    public async Task Suspend_finds_all_shards_of_an_operator_by_its_custom_Lease_name()
     {
         await using var world = await OperatorWorld.StartAsync();
         var hosts = new List<IHost>();
@@ -162,7 +162,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task The_stop_outlasts_a_change_of_the_number_of_shards()
+    public async Task Suspension_survives_a_change_in_the_number_of_shards()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -194,7 +194,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_folder_is_planned_in_the_mode_of_its_repository()
+    public async Task Folder_manifests_use_the_drift_mode_of_their_repository()
     {
         await using var world = await OperatorWorld.StartAsync();
         var configuration = new OperatorConfiguration(Modules.Create())

@@ -22,7 +22,7 @@ public sealed class SlowOperatorTests
     [Tier(Tier.Test)]
     [InlineData("status")]
     [InlineData("events")]
-    public async Task An_answer_is_waited_for_as_long_as_the_flag_says(string command)
+    public async Task Request_to_an_unresponsive_operator_times_out_as_set_by_the_timeout_flag(string command)
     {
         await using var server = await ServeAsync(context => Task.Delay(Timeout.InfiniteTimeSpan, context.RequestAborted));
 
@@ -32,7 +32,7 @@ public sealed class SlowOperatorTests
     }
 
     [Fact]
-    public async Task A_watch_goes_on_after_a_question_that_is_not_answered()
+    public async Task Status_watch_continues_after_a_failed_request()
     {
         var answers = new Queue<RequestDelegate>([
             context => SayAsync(context, Status("Progressing")),
@@ -50,7 +50,7 @@ public sealed class SlowOperatorTests
     }
 
     [Fact]
-    public async Task A_wait_that_ends_without_an_answer_shows_the_last_one_with_its_age()
+    public async Task Wait_shows_the_last_status_and_its_age_if_the_operator_stops_responding()
     {
         var asked = 0;
         await using var server = await ServeAsync(context =>
@@ -73,7 +73,7 @@ public sealed class SlowOperatorTests
     }
 
     [Fact]
-    public async Task A_poll_that_goes_on_is_neither_an_error_nor_a_success()
+    public async Task Reconcile_exits_as_progressing_if_the_poll_is_still_running()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -106,7 +106,7 @@ public sealed class SlowOperatorTests
     }
 
     [Fact]
-    public async Task The_stop_is_written_before_any_shard_has_answered()
+    public async Task Suspend_request_is_saved_before_any_shard_responds()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -141,7 +141,7 @@ public sealed class SlowOperatorTests
     }
 
     [Fact]
-    public async Task Where_no_replica_is_active_it_is_said_since_when()
+    public async Task Status_reports_when_the_Lease_was_released_if_no_replica_is_active()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 public sealed class StatusCommandTests(ITestOutputHelper output)
 {
     [Fact]
-    public async Task It_shows_clusters_a_line_each_and_one_of_them_on_a_page()
+    public async Task Status_shows_a_table_of_clusters_or_the_details_of_one_cluster()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
@@ -38,7 +38,7 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Where_no_operator_is_it_says_what_is_known_of_it()
+    public async Task Status_names_the_expected_Lease_if_no_operator_is_found()
     {
         await using var world = await OperatorWorld.StartAsync();
 

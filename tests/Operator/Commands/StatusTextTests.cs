@@ -35,14 +35,14 @@ public sealed class StatusTextTests
     private string Page => StatusText.Format(Status, _main, TerminalColors.Disabled);
 
     [Fact]
-    public void The_table_counts_and_lists_what_a_converged_cluster_goes_on_without()
+    public void Table_counts_and_lists_the_skipped_resources_of_a_converged_cluster()
     {
         Assert.StartsWith($"{Fault}\n\nCLUSTER ", Table, StringComparison.Ordinal);
         Assert.EndsWith("0       1 selected resource rejected or skipped\n", Table, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Rows_and_findings_name_their_repository_where_there_are_several()
+    public void Rows_and_findings_show_the_repository_if_several_are_configured()
     {
         Status.Repositories!.Add(new() { Name = "shop", Findings = ["clusters/copied.yaml:1:1: error: not allowed"] });
 
@@ -51,7 +51,7 @@ public sealed class StatusTextTests
     }
 
     [Fact]
-    public void The_error_of_a_repository_that_was_never_read_is_printed_once_and_its_parts_are_not_listed()
+    public void Repository_that_was_never_read_shows_its_error_once_and_no_skipped_resources()
     {
         _platform.Polled = null;
         _platform.Error = Error;
@@ -62,7 +62,7 @@ public sealed class StatusTextTests
     }
 
     [Fact]
-    public async Task Faults_of_a_revision_from_the_local_copy_are_listed()
+    public async Task Errors_of_a_revision_from_the_local_mirror_are_listed_before_the_first_poll()
     {
         _platform.Polled = null;
         _platform.Error = Error;
@@ -72,7 +72,7 @@ public sealed class StatusTextTests
     }
 
     [Fact]
-    public async Task A_repository_that_cannot_be_followed_any_more_is_shown_with_its_error()
+    public async Task Sync_error_of_a_previously_read_repository_appears_in_the_table_and_details()
     {
         Assert.Equal(ExitCode.Success, await StatusCommand.CheckReadAsync(Status));
         Assert.Contains("  repository    platform at 91cca633\n", Page, StringComparison.Ordinal);
@@ -85,7 +85,7 @@ public sealed class StatusTextTests
     }
 
     [Fact]
-    public void The_page_of_a_cluster_names_its_snapshots_and_old_volumes()
+    public void Cluster_details_list_snapshots_and_old_volumes()
     {
         _main.Conditions =
         [
@@ -101,7 +101,7 @@ public sealed class StatusTextTests
     }
 
     [Fact]
-    public void An_explanation_does_not_repeat_the_findings_of_the_status() =>
+    public void Explain_omits_findings_that_the_status_already_shows() =>
         Assert.Equal(
             "- PrometheusRule a/b\n  ! another warning\n",
             ExplainCommand.WithoutFindings($"- PrometheusRule a/b\n! {Fault}\n  ! {Fault}\n  ! another warning\n", [Fault])

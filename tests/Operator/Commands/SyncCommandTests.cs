@@ -11,7 +11,7 @@ public sealed class SyncCommandTests
     private const string Broken = "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: NAME}\nspec: {size: 0}\n";
 
     [Fact]
-    public async Task Broken_documents_alone_are_an_answer_at_once()
+    public async Task Sync_exits_as_blocked_without_waiting_if_all_manifests_are_invalid()
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("orders.yaml", _ => Broken.Replace("NAME", "orders", StringComparison.Ordinal));
@@ -21,7 +21,7 @@ public sealed class SyncCommandTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Of_a_cluster_that_has_not_come_to_rest_it_says_so()
+    public async Task Sync_exits_as_progressing_if_a_cluster_does_not_converge_in_time()
     {
         await using var world = await OperatorWorld.StartAsync();
 
@@ -29,7 +29,7 @@ public sealed class SyncCommandTests
     }
 
     [Fact]
-    public async Task A_blocked_cluster_ends_it_with_the_code_that_wait_has()
+    public async Task Sync_exits_as_blocked_if_a_cluster_is_blocked()
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("orders.yaml", text => text.Replace("name: orders", "name: orders\n  namespace: missing", StringComparison.Ordinal));

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 public sealed partial class ValidateCasesTests
 {
     [Fact]
-    public async Task Documents_are_judged_as_their_writers_expect()
+    public async Task Validate_output_matches_the_expectations_of_each_case_file()
     {
         var folder = CaseFolder.Find("cases", "CASES_DIR");
         Assert.SkipWhen(

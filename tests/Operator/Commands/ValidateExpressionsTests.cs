@@ -25,7 +25,7 @@ public sealed class ValidateExpressionsTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task An_expression_that_promtool_refuses_is_an_error_of_its_document()
+    public async Task Expression_rejected_by_promtool_is_an_error_at_its_manifest_location()
     {
         var (code, said) = await ValidateAsync(Promtool.Versions);
 
@@ -38,7 +38,7 @@ public sealed class ValidateExpressionsTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_promtool_it_is_said_that_nobody_has_read_them()
+    public async Task Missing_promtool_is_reported_as_unvalidated_rules()
     {
         var (code, said) = await ValidateAsync(_folder.FullName);
 
@@ -47,7 +47,7 @@ public sealed class ValidateExpressionsTests : IDisposable
     }
 
     [Fact]
-    public async Task Programs_are_told_as_well_that_nobody_has_read_them()
+    public async Task JSON_output_lists_unvalidated_rules_under_notChecked()
     {
         var (_, said) = await ValidateAsync(_folder.FullName, "json");
 

@@ -17,7 +17,7 @@ public sealed class ValidateRepositoryTests : IDisposable
     [InlineData("https://git.example.com/other.git", "--repository a", 4, "settings of repository a\n")]
     [InlineData(UrlOfA, "", 4, "settings of repository a\n")]
     [InlineData(UrlOfA, "--repository b", 0, "settings of repository b\n")]
-    public async Task It_says_whose_allow_applies(string remote, string options, int code, string says)
+    public async Task Validate_reports_which_repository_allow_list_it_applies(string remote, string options, int code, string says)
     {
         Write("clone/.git/config", $"[remote \"origin\"]\nurl = {remote}\n");
         Write("clone/orders.yaml", Cluster("team-b"));
@@ -29,7 +29,7 @@ public sealed class ValidateRepositoryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_machine_is_told_that_the_repository_was_guessed()
+    public async Task JSON_output_flags_a_guessed_repository()
     {
         Write("clone/orders.yaml", Cluster("team-b"));
 
@@ -43,7 +43,7 @@ public sealed class ValidateRepositoryTests : IDisposable
     [InlineData("maxFileBytes: 500", "big.yaml:1:1: error: the file is too large (1000 bytes). The limit is 500 bytes")]
     [InlineData("maxFiles: 1", "[too-many-files]")]
     [InlineData("maxTotalBytes: 500", "[too-many-bytes]")]
-    public async Task The_limits_of_the_repository_apply_unless_it_is_guessed(string limit, string error)
+    public async Task Repository_limits_apply_unless_the_repository_was_guessed(string limit, string error)
     {
         Write("clone/orders.yaml", Cluster("team-a"));
         Write("clone/big.yaml", new('#', 1000));
@@ -65,7 +65,7 @@ public sealed class ValidateRepositoryTests : IDisposable
         "are ignored"
     )]
     [InlineData("Alertmanager", "{alertmanagerConfigNamespaceSelector: {matchLabels: {kubernetes.io/metadata.name: NAME}}}", "are ignored")]
-    public async Task A_selector_that_names_another_teams_namespace_is_a_warning(string kind, string spec, string effect)
+    public async Task Selector_for_a_disallowed_namespace_is_a_warning(string kind, string spec, string effect)
     {
         var document = $"apiVersion: monitoring.coreos.com/v1\nkind: {kind}\nmetadata: {{name: main, namespace: team-a}}\nspec: {spec}\n";
         Write("clone/main.yaml", document.Replace("NAME", "team-a", StringComparison.Ordinal));
@@ -79,7 +79,7 @@ public sealed class ValidateRepositoryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_namespace_that_is_left_out_is_said_to_be_missing()
+    public async Task Disallowed_namespace_error_explains_that_the_namespace_is_not_set()
     {
         Write("clone/orders.yaml", Cluster("team-a").Replace(", namespace: team-a", "", StringComparison.Ordinal));
 

@@ -11,7 +11,7 @@ public sealed partial class VersionTests
     private static string Version { get; } = XDocument.Load(Checkout.File("Directory.Build.props")).Descendants("Version").Single().Value;
 
     [Fact]
-    public async Task The_program_prints_it()
+    public async Task Version_flag_prints_the_build_version()
     {
         var output = new StringWriter();
 
@@ -26,7 +26,7 @@ public sealed partial class VersionTests
     }
 
     [Fact]
-    public void The_newest_release_in_the_changelog_is_not_newer()
+    public void Changelog_has_no_release_newer_than_the_build_version()
     {
         var released = Release().Matches(File.ReadAllText(Checkout.File("CHANGELOG.md"))).Select(match => match.Groups[1].Value);
 
@@ -34,7 +34,7 @@ public sealed partial class VersionTests
     }
 
     [Fact]
-    public void No_project_has_one_of_its_own()
+    public void Projects_do_not_override_the_shared_version()
     {
         var own = Directory
             .EnumerateFiles(Checkout.Root, "*.csproj", SearchOption.AllDirectories)
@@ -44,7 +44,7 @@ public sealed partial class VersionTests
     }
 
     [Fact]
-    public void The_image_that_deploy_names_is_the_one_that_is_built()
+    public void Kustomization_uses_the_built_image_name_and_version()
     {
         var built = BuiltImage().Match(File.ReadAllText(Checkout.File("scripts", "image.sh"))).Groups[1].Value;
         var deployed = DeployedImage().Match(File.ReadAllText(Checkout.File("deploy", "kustomization.yaml")));
@@ -53,7 +53,7 @@ public sealed partial class VersionTests
     }
 
     [Fact]
-    public void The_chart_is_of_this_version()
+    public void Chart_version_and_appVersion_match_the_build_version()
     {
         var chart = File.ReadAllLines(Checkout.File("deploy", "chart", "Chart.yaml"));
 
@@ -64,7 +64,7 @@ public sealed partial class VersionTests
     }
 
     [Fact]
-    public void The_install_page_names_this_version()
+    public void Install_page_mentions_only_the_build_version()
     {
         var named = NamedVersion().Matches(File.ReadAllText(Checkout.File("docs", "install.md"))).Select(match => match.Groups[1].Value);
 

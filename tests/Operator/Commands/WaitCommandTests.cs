@@ -17,7 +17,7 @@ public sealed class WaitCommandTests
     public WaitCommandTests() => _sample.Add("platform", PageSample.Converged("team-000", 0));
 
     [Fact]
-    public async Task A_poll_that_takes_long_is_waited_for()
+    public async Task Wait_retries_until_a_slow_poll_completes()
     {
         var waited = new ConcurrentQueue<int>();
         await using var page = await ServedPage.StartPollingAsync(
@@ -50,7 +50,7 @@ public sealed class WaitCommandTests
     }
 
     [Fact]
-    public async Task What_was_known_before_the_poll_is_no_success()
+    public async Task Wait_does_not_succeed_on_a_status_from_before_the_poll()
     {
         await using var page = await ServedPage.StartPollingAsync(_sample, _ => Results.Accepted());
 

@@ -21,7 +21,7 @@ public sealed class WaitProgressTests
     [InlineData("Blocked", true, false, false, ExitCode.Blocked, "etcd/orders: Blocked: 3/3 healthy")]
     [InlineData("Refused", true, false, true, ExitCode.Blocked, "etcd/orders: Refused: 3/3 healthy")]
     [InlineData("Suspended", true, false, true, ExitCode.Blocked, "etcd/orders: Suspended: 3/3 healthy")]
-    public void It_is_final_where_waiting_changes_nothing(
+    public void Progress_is_final_only_if_further_waiting_cannot_change_the_result(
         string phase,
         bool isFollowed,
         bool isPending,
@@ -54,7 +54,7 @@ public sealed class WaitProgressTests
     [InlineData("too-many-clusters-changed", true)]
     [InlineData("quorum-lost", false)]
     [InlineData("wave-not-begun", false)]
-    public void It_is_final_where_a_person_has_to_commit_something(string rule, bool isFinal)
+    public void Blocker_is_final_only_if_it_requires_a_commit(string rule, bool isFinal)
     {
         var progress = Judge(
             new()
@@ -70,7 +70,7 @@ public sealed class WaitProgressTests
     [Theory]
     [InlineData("0123abcd", true)]
     [InlineData(null, false)]
-    public void A_missing_approval_is_final_under_the_rule_of_any_domain(string? digest, bool isFinal)
+    public void Missing_approval_is_final_for_any_blocker_rule(string? digest, bool isFinal)
     {
         var remediation = $"Wait, or put the annotation {ClusterDocument.ApprovalAnnotation} on the document";
         var report = new ClusterReportDto { Cluster = $"{Orders}", Phase = "Blocked" }.Read()! with
@@ -85,7 +85,7 @@ public sealed class WaitProgressTests
     }
 
     [Fact]
-    public void A_refused_document_is_final_also_while_the_cluster_is_busy_with_an_older_one()
+    public void Rejected_manifest_is_final_even_while_the_cluster_is_progressing()
     {
         var progress = Judge(
             new()
@@ -109,7 +109,7 @@ public sealed class WaitProgressTests
     /// <summary>Each entry of the configuration polls by itself, though several may follow folders of one repository.</summary>
     [Theory]
     [InlineData("a", ExitCode.Success), InlineData("b", ExitCode.Progressing), InlineData(null, ExitCode.Progressing)]
-    public void Of_several_entries_the_one_that_defines_the_cluster_has_to_follow_the_commit(string? repository, ExitCode code)
+    public void Wait_requires_the_commit_in_the_repository_entry_that_defines_the_cluster(string? repository, ExitCode code)
     {
         var status = new OperatorStatusDto
         {
@@ -152,7 +152,7 @@ public sealed class WaitProgressTests
     /// <summary>Nobody knows then what git says now.</summary>
     [Theory]
     [InlineData(null, ExitCode.Success), InlineData("the server does not answer", ExitCode.Progressing)]
-    public void Without_a_commit_the_repository_has_to_be_readable(string? error, ExitCode code)
+    public void Wait_without_a_revision_requires_a_readable_repository(string? error, ExitCode code)
     {
         var status = new OperatorStatusDto
         {
@@ -174,7 +174,7 @@ public sealed class WaitProgressTests
 
     [Theory]
     [InlineData(SyncErrorKind.Rewritten, ExitCode.Progressing), InlineData(SyncErrorKind.Unreachable, ExitCode.Success)]
-    public void A_followed_commit_does_not_count_while_the_branch_is_rewritten(SyncErrorKind kind, ExitCode code)
+    public void Applied_commit_does_not_count_while_the_branch_is_rewritten(SyncErrorKind kind, ExitCode code)
     {
         var status = new OperatorStatusDto
         {
@@ -205,7 +205,7 @@ public sealed class WaitProgressTests
     }
 
     [Fact]
-    public void A_part_that_is_left_out_keeps_a_commit_from_being_carried_out()
+    public void Skipped_selected_resource_ends_the_wait_as_blocked()
     {
         var status = new OperatorStatusDto
         {
@@ -241,7 +241,7 @@ public sealed class WaitProgressTests
 
     /// <summary>A replica that does not serve keeps nothing from being as git says.</summary>
     [Fact]
-    public void What_is_wrong_is_said_of_a_cluster_that_has_converged()
+    public void Converged_result_includes_the_Degraded_message()
     {
         var status = new OperatorStatusDto
         {
@@ -274,7 +274,7 @@ public sealed class WaitProgressTests
     [InlineData("etcd/other", "2026-12-22T20:00:00Z", null, true)]
     [InlineData("etcd/other", "2026-12-22T20:00:00Z", "cannot be reached", false)]
     [InlineData("etcd/other", null, null, false)]
-    public void That_there_is_no_such_cluster_is_certain_once_every_repository_was_read(
+    public void Cluster_is_known_to_be_absent_only_after_every_repository_was_read(
         string known,
         string? polled,
         string? error,
@@ -300,7 +300,7 @@ public sealed class WaitProgressTests
     }
 
     [Fact]
-    public void An_operator_without_repositories_is_one_that_is_not_active() =>
+    public void Cluster_absence_is_uncertain_if_the_operator_reports_no_repositories() =>
         Assert.False(WaitProgress.IsCertain(new() { Repositories = [], Clusters = [] }, Orders));
 
     private static WaitProgress Judge(ClusterReportDto report)

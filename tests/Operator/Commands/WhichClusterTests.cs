@@ -16,7 +16,7 @@ public sealed class WhichClusterTests
     /// <summary>A CI runner is a pod of one cluster, and is given the kubeconfig of another.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task In_a_pod_the_variable_KUBECONFIG_comes_before_the_service_account()
+    public async Task KUBECONFIG_takes_precedence_over_the_service_account_in_a_pod()
     {
         await using var production = await OperatorWorld.StartAsync();
         await using var runner = await ApiServer.StartAsync(new(), Token);
@@ -45,7 +45,7 @@ public sealed class WhichClusterTests
     /// <summary>Pipelines set a variable to nothing where they have no value.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task The_files_of_KUBECONFIG_are_read_together_and_empty_variables_say_nothing()
+    public async Task KUBECONFIG_files_are_merged_and_empty_variables_are_ignored()
     {
         await using var world = await OperatorWorld.StartAsync();
         var access = world.Api.KubeconfigYaml;

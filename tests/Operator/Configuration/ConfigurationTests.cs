@@ -9,7 +9,7 @@ public sealed class ConfigurationTests : IDisposable
     private readonly string _path = Path.Combine(Directory.CreateTempSubdirectory("configuration-").FullName, "config.yaml");
 
     [Fact]
-    public void Defaults_are_laid_under_what_the_file_says()
+    public void Omitted_options_use_their_defaults()
     {
         var configuration = Read(
             """
@@ -30,7 +30,7 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("", 2)]
     [InlineData("leaseDuration: 6s, renewDeadline: 3s", 1.5)]
     [InlineData("leaseDuration: 6s, renewDeadline: 3s, retryPeriod: 1s", 1)]
-    public void A_lease_that_is_shorter_than_usual_is_asked_for_often_enough_by_itself(string election, double seconds) =>
+    public void Default_retry_period_shrinks_for_a_short_Lease(string election, double seconds) =>
         Assert.Equal(
             TimeSpan.FromSeconds(seconds),
             Read($"repositories: [{{name: a, url: /tmp/a}}]\nleaderElection: {{{election}}}").LeaderElection.RetryPeriod
@@ -40,7 +40,7 @@ public sealed class ConfigurationTests : IDisposable
     [Theory]
     [InlineData(1, "operators")]
     [InlineData(3, "")]
-    public void Clusters_are_reached_from_the_operators_namespace_and_from_any_where_there_are_shards(int shards, string expected)
+    public void Operator_namespace_restricts_cluster_access_only_without_sharding(int shards, string expected)
     {
         var configuration = Read($"repositories: [{{name: a, url: /tmp/a}}]\nshard: {{index: 0, of: {shards}}}");
 
@@ -53,11 +53,11 @@ public sealed class ConfigurationTests : IDisposable
     [Theory]
     [InlineData("repositories: [{name: a, url: /tmp/a}]\nrepositories: [{name: b, url: /tmp/b}]", "2")]
     [InlineData("repositories:\n  - name: a\n    url: /tmp/a\n    allow: {namespaces: [a]}\n    allow: {images: [quay.io]}", "5")]
-    public void A_key_that_is_there_twice_is_an_error(string text, string line) =>
+    public void Duplicate_key_is_an_error_with_its_line_number(string text, string line) =>
         Assert.Contains($":{line}:", Assert.Throws<ConfigurationException>(() => Read(text)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void A_domain_reads_its_own_section_and_no_other_root_key_is_taken()
+    public void Domain_section_is_parsed_and_an_unknown_root_key_is_rejected()
     {
         var configuration = Read(
             """
@@ -83,7 +83,7 @@ public sealed class ConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void A_typo_is_one_sentence_with_its_line_and_what_was_meant() =>
+    public void Misspelled_option_is_reported_with_its_location_and_a_suggestion() =>
         Assert.Equal(
             $"Invalid configuration: {_path}:2:1: unknown option 'limts': did you mean \"limits\"?",
             Assert.Throws<ConfigurationException>(() => Read("repositories: [{name: a, url: /tmp/a}]\nlimts: {}")).Message
@@ -92,7 +92,7 @@ public sealed class ConfigurationTests : IDisposable
     [Theory]
     [InlineData("enabled: true, kubeletService: kubelet", "prometheus.kubeletService: invalid value 'kubelet'")]
     [InlineData("kubeletService: kube-system/kubelet", "prometheus.kubeletService: this setting requires prometheus.enabled")]
-    public void What_is_wrong_in_the_section_of_a_domain_is_said_with_its_name(string section, string expected) =>
+    public void Error_in_a_domain_section_names_the_section(string section, string expected) =>
         Assert.Contains(
             expected,
             Assert
@@ -105,14 +105,14 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("", DriftMode.Correct)]
     [InlineData("mode: report", DriftMode.Report)]
     [InlineData("mode: correct", DriftMode.Correct)]
-    public void What_a_repository_does_about_drift_is_said_in_the_file(string mode, DriftMode expected) =>
+    public void Drift_mode_is_read_for_each_repository(string mode, DriftMode expected) =>
         Assert.Equal(
             expected,
             Assert.Single(Read($"repositories: [{{name: a, url: /tmp/a{(mode.Length > 0 ? $", {mode}" : "")}}}]").Repositories).Mode
         );
 
     [Fact]
-    public void The_environment_is_laid_over_the_file_and_flags_over_the_environment()
+    public void Flags_override_environment_variables_which_override_the_file()
     {
         var file = """
             operatorId: from-file
@@ -131,7 +131,7 @@ public sealed class ConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void An_empty_variable_leaves_what_the_file_says()
+    public void Empty_environment_variable_does_not_override_the_file()
     {
         var configuration = Read(
             "operatorId: from-file\nstateDirectory: /from-file\nrepositories: [{name: a, url: /tmp/a}]",
@@ -142,7 +142,7 @@ public sealed class ConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void All_faults_are_told_at_once()
+    public void All_validation_errors_are_reported_together()
     {
         var faults = Assert
             .Throws<ConfigurationException>(() =>
@@ -176,7 +176,7 @@ public sealed class ConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void What_a_repository_may_decide_on_is_said_in_the_file()
+    public void Allow_policy_is_read_for_each_repository_and_defaults_to_all_namespaces()
     {
         var policy = Assert
             .Single(
@@ -194,7 +194,7 @@ public sealed class ConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void Documents_of_other_operators_are_read_of_the_repositories_that_ask_for_it()
+    public void AlsoRead_adds_known_API_groups_only_to_its_own_repository()
     {
         var configuration = Read(
             "repositories: [{name: a, url: /tmp/a, alsoRead: [operator.etcd.io]}, {name: b, url: /tmp/b, alsoRead: }]"
@@ -217,7 +217,7 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("kinds: [EtcdClusters]", "allow.kinds: unknown kind 'EtcdClusters'")]
     [InlineData("images: [\"gcr.io/*\"]", "allow.images: 'gcr.io/*' must not contain '*'")]
     [InlineData("images: [\"\"]", "allow.images: the list contains an empty entry")]
-    public void A_policy_that_means_something_else_than_it_says_is_a_fault(string allow, string fault) =>
+    public void Invalid_allow_list_is_rejected(string allow, string fault) =>
         Assert.Contains(
             fault,
             Assert.Throws<ConfigurationException>(() => Read($"repositories: [{{name: a, url: /tmp/a, allow: {{{allow}}}}}]")).Message,
@@ -242,7 +242,7 @@ public sealed class ConfigurationTests : IDisposable
     )]
     [InlineData("namespaces: default", ":1:13: ", "\"default\". Specify a list")]
     [InlineData("repositories: [{name: a, branch: main}]", ":1:26: ", "'branch'. Use 'ref'")]
-    public void A_file_that_cannot_be_read_says_where_and_why(string text, string where, string why)
+    public void Unparsable_file_is_reported_with_the_location_and_cause(string text, string where, string why)
     {
         var fault = Assert.Single(Assert.Throws<ConfigurationException>(() => Read(text + "\n")).Errors);
 
@@ -255,7 +255,7 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData(":8080", 0, "[::]:8081")]
     [InlineData("127.0.0.1:8080", 9000, "127.0.0.1:9000")]
     [InlineData("127.0.0.1:0", 0, "127.0.0.1:0")]
-    public void Probes_have_a_port_of_their_own_without_a_word(string listen, int healthPort, string expected) =>
+    public void Health_endpoint_uses_a_separate_port_by_default(string listen, int healthPort, string expected) =>
         Assert.Equal(
             expected,
             Read($"{{repositories: [{{name: a, url: /tmp/a}}], http: {{listen: '{listen}', healthPort: {healthPort}}}}}")
@@ -270,7 +270,7 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("pageUrl: gitops.example.com", "http.pageUrl: invalid URL 'gitops.example.com'")]
     [InlineData("pageUrl: 'https://gitops.example.com/) @all'", "http.pageUrl: invalid URL")]
     [InlineData("healthPort: 8081", "http.listen is empty")]
-    public void A_port_for_probes_that_cannot_be_is_refused(string http, string fault) =>
+    public void Invalid_health_port_is_rejected(string http, string fault) =>
         Assert.Contains(
             fault,
             Assert.Throws<ConfigurationException>(() => Read($"{{repositories: [{{name: a, url: /tmp/a}}], http: {{{http}}}}}")).Message,
@@ -282,7 +282,7 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("", true)]
     [InlineData(", repositories: []", false)]
     [InlineData(", repositories: ", false)]
-    public void A_viewer_sees_all_repositories_only_without_a_list(string repositories, bool seesAll)
+    public void Viewer_sees_all_repositories_only_if_the_list_is_omitted(string repositories, bool seesAll)
     {
         var configuration = Read(
             $"{{repositories: [{{name: a, url: /tmp/a}}], http: {{listen: '*:8080', viewers: [{{tokenFile: /dev/null{repositories}}}]}}}}"
@@ -295,7 +295,7 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("{}", "http.viewers[0].tokenFile: missing")]
     [InlineData("{tokenFile: /tmp/gone-since}", "http.viewers[0].tokenFile: /tmp/gone-since does not exist")]
     [InlineData("{tokenFile: /dev/null, repositories: [b]}", "http.viewers[0].repositories: unknown repository 'b'")]
-    public void A_viewer_who_could_see_nothing_is_refused(string viewer, string fault) =>
+    public void Viewer_with_a_missing_token_file_or_unknown_repository_is_rejected(string viewer, string fault) =>
         Assert.Contains(
             fault,
             Assert
@@ -311,7 +311,7 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("10s", 10)]
     [InlineData("5m", 300)]
     [InlineData("1h30m", 5400)]
-    public void Durations_are_written_as_in_Kubernetes(string text, double seconds)
+    public void Durations_are_parsed_in_Kubernetes_format(string text, double seconds)
     {
         Assert.True(Duration.TryParse(text, out var duration));
         Assert.Equal(TimeSpan.FromSeconds(seconds), duration);
@@ -322,7 +322,7 @@ public sealed class ConfigurationTests : IDisposable
     [InlineData("10")]
     [InlineData("-5s")]
     [InlineData("1w")]
-    public void What_is_no_duration_is_refused(string text) => Assert.False(Duration.TryParse(text, out _));
+    public void Invalid_duration_is_rejected(string text) => Assert.False(Duration.TryParse(text, out _));
 
     public void Dispose() => Directory.Delete(Path.GetDirectoryName(_path)!, recursive: true);
 

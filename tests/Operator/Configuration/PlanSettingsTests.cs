@@ -33,7 +33,7 @@ public sealed class PlanSettingsTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void Whoever_asks_the_operator_plans_by_the_same_settings()
+    public void Served_settings_round_trip_to_the_same_configuration()
     {
         var read = ReadOver(null, Served(_ => true));
 
@@ -53,7 +53,7 @@ public sealed class PlanSettingsTests : IDisposable
     }
 
     [Fact]
-    public void Nobody_is_told_of_credentials_or_of_repositories_that_are_not_theirs()
+    public void Served_settings_omit_credentials_and_hidden_repositories()
     {
         var served = Served(name => name == "apps");
 
@@ -63,7 +63,7 @@ public sealed class PlanSettingsTests : IDisposable
     }
 
     [Fact]
-    public void Whoever_sees_some_repositories_is_told_of_their_namespaces_and_no_others()
+    public void Served_settings_list_only_the_namespaces_of_visible_repositories()
     {
         const string Shared = """
             namespaces: [team-a, team-a-test, team-b, team-c]
@@ -82,7 +82,7 @@ public sealed class PlanSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_file_holds_against_the_operator_and_the_operator_says_the_rest()
+    public void Local_file_overrides_served_settings_and_inherits_the_rest()
     {
         var differing = new List<string>();
 
@@ -98,7 +98,7 @@ public sealed class PlanSettingsTests : IDisposable
     [InlineData("clusters", "ssh://git@git.example.com/platform/clusters.git", "clusters")]
     [InlineData("platform", "https://mirror.example.com/clusters.git", "clusters", "https://git.example.com/platform/clusters.git")]
     [InlineData("other", "https://git.example.com/other.git", "")]
-    public void A_job_names_a_repository_and_the_operator_knows_how_it_is_followed(
+    public void Local_repository_inherits_served_settings_if_its_name_or_URL_matches(
         string name,
         string url,
         string path,
@@ -117,7 +117,7 @@ public sealed class PlanSettingsTests : IDisposable
     [InlineData("platform", "https://git.example.com/clusters.git")]
     [InlineData("platform", "https://elsewhere.example.com/new.git")]
     [InlineData("new", "https://elsewhere.example.com/platform/clusters.git")]
-    public void Another_repository_is_not_taken_for_the_operators(string name, string url)
+    public void Unrelated_local_repository_does_not_inherit_served_settings(string name, string url)
     {
         var differing = new List<string>();
         var served = PlanSettings.Write(ReadOver(Own, ""), repository => repository == "platform");
@@ -131,7 +131,7 @@ public sealed class PlanSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_file_says_that_a_repository_was_reached_by_the_operators_url()
+    public void Local_repository_matches_a_served_repository_through_formerUrls()
     {
         const string File = """
             repositories:
@@ -143,7 +143,7 @@ public sealed class PlanSettingsTests : IDisposable
 
     /// <summary>Of two lists of what a repository may do, one would be gone in silence.</summary>
     [Fact]
-    public void A_key_that_is_given_twice_is_an_error()
+    public void Duplicate_key_is_an_error_with_its_line_number()
     {
         var path = Path.Combine(_folder.FullName, "operator.yaml");
         File.WriteAllText(path, "operatorId: first\noperatorId: second\n");
@@ -154,7 +154,7 @@ public sealed class PlanSettingsTests : IDisposable
     }
 
     [Fact]
-    public void What_a_newer_operator_says_beyond_this_program_is_passed_over()
+    public void Unknown_settings_from_a_newer_operator_are_ignored()
     {
         var read = ReadOver(null, "operatorId: newer\nwarp: {speed: 9}\netcd: {tls: true, teleport: true}\n");
 
@@ -162,7 +162,7 @@ public sealed class PlanSettingsTests : IDisposable
     }
 
     [Fact]
-    public void An_error_in_the_file_is_told_with_its_line()
+    public void Error_in_the_local_file_is_reported_with_its_line_number()
     {
         var error = Assert.Throws<ConfigurationException>(() => ReadOver("etcd:\n  tlss: true\n", Served(_ => true)));
 

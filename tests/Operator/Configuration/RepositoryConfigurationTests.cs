@@ -15,7 +15,7 @@ public sealed partial class RepositoryConfigurationTests
     [InlineData("https://org@dev.azure.com/org/My%20Project/_git/repo", "https://dev.azure.com/org/My%20Project/_git/repo")]
     [InlineData("https://git.example/org/repo.git", "https://git.example/org/repo.git")]
     [InlineData("/srv/repo.git", "/srv/repo.git")]
-    public void A_url_is_taken_in_each_form_that_forges_give(string written, string url)
+    public void Clone_URLs_of_Git_providers_are_accepted_and_normalized(string written, string url)
     {
         var repository = new RepositoryConfiguration { Url = written };
         Assert.Equal(url, repository.Url);
@@ -29,7 +29,7 @@ public sealed partial class RepositoryConfigurationTests
     [InlineData("git@host:a b")]
     [InlineData("ssh://git@host/a%27b")]
     [InlineData("C:\\repo")]
-    public void Any_other_url_is_a_finding_that_does_not_repeat_it(string written)
+    public void Invalid_URL_is_rejected_without_revealing_its_credentials(string written)
     {
         var error = Assert.Single(Errors($"url: '{written}'"), error => error.Contains(".url", StringComparison.Ordinal));
         Assert.DoesNotContain("secret", error, StringComparison.Ordinal);
@@ -43,7 +43,7 @@ public sealed partial class RepositoryConfigurationTests
     [InlineData(".", "")]
     [InlineData("/", "")]
     [InlineData("", "")]
-    public void A_path_is_taken_however_it_is_written(string written, string path)
+    public void Repository_path_is_normalized(string written, string path)
     {
         Assert.Equal(path, new RepositoryConfiguration { Path = written }.Path);
         Assert.Empty(Errors($"url: /srv/a, path: '{written}'"));
@@ -77,7 +77,7 @@ public sealed partial class RepositoryConfigurationTests
         "url: /srv/a, waves: [{name: a, selector: {matchExpressions: [{key: b, operator: In}]}}]",
         "waves[0].selector.matchExpressions[0].values: the 'In' operator requires"
     )]
-    public void What_cannot_be_used_is_a_finding(string options, string named)
+    public void Invalid_repository_option_is_reported_without_revealing_secrets(string options, string named)
     {
         var error = Assert.Single(Errors(options));
         Assert.Contains(named, error, StringComparison.Ordinal);
@@ -86,7 +86,7 @@ public sealed partial class RepositoryConfigurationTests
 
     /// <summary>For each name of the whole configuration: null where a string, list or number should be.</summary>
     [Fact]
-    public void A_name_without_a_value_keeps_its_default()
+    public void Option_with_a_null_value_keeps_its_default()
     {
         var names = File.ReadLines(Checkout.File("docs", "configuration.md"))
             .SkipWhile(line => line != "## `repositories[]`")
@@ -113,11 +113,11 @@ public sealed partial class RepositoryConfigurationTests
         "repositories:\n  - name: a\n    url: /srv/a\n    allow:\n      kinds: [EtcdCluster, ]\n      images:\n        -\n",
         "images[0]"
     )]
-    public void An_empty_entry_of_a_list_is_a_finding(string yaml, string where) =>
+    public void Empty_list_entry_is_rejected(string yaml, string where) =>
         Assert.Contains(where, Assert.Throws<ConfigurationException>(() => Read(yaml)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void What_is_configured_reaches_git()
+    public void Repository_options_are_passed_to_the_Git_client()
     {
         var remote = Assert
             .Single(
@@ -143,7 +143,7 @@ public sealed partial class RepositoryConfigurationTests
 
     /// <summary>Whoever reads in a message that an option is to be set has to be able to set it.</summary>
     [Fact]
-    public void Every_option_that_a_message_names_is_in_the_configuration()
+    public void Every_option_named_in_a_sync_message_exists_in_the_configuration()
     {
         var options = Options(typeof(RepositoryConfiguration), "")
             .Concat(typeof(OperatorConfiguration).GetProperties().Select(property => Camel(property.Name)))

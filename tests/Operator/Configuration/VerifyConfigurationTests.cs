@@ -14,7 +14,7 @@ public sealed class VerifyConfigurationTests
     [InlineData("{openPgpKeys: /there/is/none}", "verify.openPgpKeys: /there/is/none does not exist")]
     [InlineData("{keys: /dev/null}", null)]
     [InlineData("{openPgpKeys: /dev/null}", null)]
-    public void Keys_are_named_by_an_absolute_path_to_a_file_that_is_there(string verify, string? expected)
+    public void Signing_keys_must_be_an_absolute_path_to_an_existing_file(string verify, string? expected)
     {
         var path = Path.GetTempFileName();
         File.WriteAllText(path, $"repositories: [{{name: a, url: /tmp/a, verify: {verify}}}]");

@@ -25,7 +25,7 @@ public sealed class AccessTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task An_operator_with_the_rights_of_deploy_begins_a_cluster()
+    public async Task Operator_can_create_a_cluster_with_the_shipped_RBAC_rules()
     {
         await using var world = await OperatorWorld.StartAsync();
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.File("deploy"));
@@ -54,7 +54,7 @@ public sealed class AccessTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task An_operator_that_is_kept_to_namespaces_begins_a_cluster_and_asks_for_nothing_beyond_them()
+    public async Task Namespace_scoped_operator_creates_a_cluster_without_forbidden_requests()
     {
         await using var world = await OperatorWorld.StartAsync();
         var deploy = await DeployCopy.WithAsync(world.Folder, ["prometheus", "namespaced"], Token);
@@ -131,7 +131,7 @@ public sealed class AccessTests
     /// <summary>By the command that the manual gives, with the options for etcd that deploy/ has.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task An_operator_that_is_kept_to_namespaces_starts_as_the_manual_installs_it()
+    public async Task Namespace_scoped_operator_becomes_ready_after_the_documented_installation()
     {
         await using var world = await OperatorWorld.StartAsync();
         var deploy = await DeployCopy.WithAsync(world.Folder, ["namespaced"], Token);
@@ -187,7 +187,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task What_no_rule_allows_is_forbidden_in_the_words_of_Kubernetes()
+    public async Task Sandbox_API_server_denies_unauthorized_requests_with_Kubernetes_messages()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var admin = new Kubernetes(world.Api.ClientConfiguration());

@@ -12,7 +12,7 @@ public sealed partial class CommandLineFromGitTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task It_is_installed_and_works_when_the_clone_is_gone()
+    public async Task CLI_installed_from_Git_works_after_the_clone_is_deleted()
     {
         Assert.SkipUnless(Path.Exists(Checkout.File(".git")), $"{Checkout.Root} is no git repository");
         var commands = Commands()

@@ -30,7 +30,7 @@ public sealed partial class DeployTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task It_can_be_applied_twice_and_the_second_time_changes_nothing()
+    public async Task Applying_the_manifests_twice_changes_nothing()
     {
         await using var api = await ApiServer.StartAsync(new ApiServerOptions(), Token);
         var kubeconfig = Path.Combine(_folder.FullName, "kubeconfig");
@@ -58,7 +58,7 @@ public sealed partial class DeployTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Its_pods_satisfy_the_restricted_security_standard_and_stay_within_their_limits()
+    public async Task Operator_pods_meet_the_restricted_standard_and_have_a_memory_limit_and_probes()
     {
         var deployment = await RenderedAsync<V1Deployment>();
         Assert.Equal(2, deployment.Spec.Replicas);
@@ -86,7 +86,7 @@ public sealed partial class DeployTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Its_configuration_is_one_and_fits_its_other_objects()
+    public async Task Shipped_configuration_is_valid_and_matches_the_other_manifests()
     {
         var configuration = ConfigurationReader.Read(Checkout.File("deploy", "config.yaml"), _ => null, _ => { });
         var terms = new LeaderElectionConfiguration { Enabled = true, Namespace = Namespace }.Terms(configuration.OperatorId, "")!;
@@ -122,7 +122,7 @@ public sealed partial class DeployTests : IDisposable
     }
 
     [Fact]
-    public async Task No_rule_is_for_everything_or_reads_a_Secret()
+    public async Task Base_RBAC_has_no_wildcards_and_no_access_to_Secrets()
     {
         var text = await File.ReadAllLinesAsync(Checkout.File("deploy", "rbac.yaml"), Token);
         Assert.DoesNotContain(
@@ -132,7 +132,7 @@ public sealed partial class DeployTests : IDisposable
     }
 
     [Fact]
-    public async Task The_account_for_plans_only_reads_and_forwards_ports()
+    public async Task Plan_account_can_only_read_and_forward_ports()
     {
         var roles = KubernetesYaml
             .LoadAllFromString(await File.ReadAllTextAsync(Checkout.File("deploy", "plan", "rbac.yaml"), Token))
@@ -146,7 +146,7 @@ public sealed partial class DeployTests : IDisposable
     [Theory]
     [InlineData("prometheus", "list, watch, get, create, patch")]
     [InlineData("etcd-tls", "list, watch, get, create, patch, delete")]
-    public async Task Secrets_are_for_components_that_need_them_alone(string component, string verbs)
+    public async Task Components_grant_only_the_Secret_verbs_that_they_need(string component, string verbs)
     {
         var text = await File.ReadAllLinesAsync(Checkout.File("deploy", component, "rbac.yaml"), Token);
         var secrets = Assert.Single(text.Index(), line => line.Item.Contains("resources: [secrets]", StringComparison.Ordinal)).Index;
@@ -156,7 +156,7 @@ public sealed partial class DeployTests : IDisposable
     /// <summary>It was not always part of the whole.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task An_overlay_that_names_the_TLS_component_renders_the_same()
+    public async Task Listing_the_TLS_component_in_an_overlay_does_not_change_the_output()
     {
         var deploy = await DeployCopy.WithAsync(_folder.FullName, [], Token);
         var plain = await Kubectl.RunAsync(Token, "kustomize", deploy);
@@ -168,7 +168,7 @@ public sealed partial class DeployTests : IDisposable
     /// <summary>Programs of others run there.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Only_the_operators_own_container_gets_the_token_of_its_account()
+    public async Task Service_account_token_is_mounted_only_in_the_operator_container()
     {
         var text = await RenderWithAsync("prometheus", "alertmanager");
         var pod = KubernetesYaml.LoadAllFromString(text).OfType<V1Deployment>().Single().Spec.Template.Spec;
@@ -188,7 +188,7 @@ public sealed partial class DeployTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task With_the_monitoring_component_it_renders_too()
+    public async Task Monitoring_component_adds_a_PodMonitor_rules_and_a_dashboard()
     {
         var text = await RenderWithAsync("monitoring");
         Assert.Contains("kind: PodMonitor", text, StringComparison.Ordinal);
@@ -198,7 +198,7 @@ public sealed partial class DeployTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task With_the_Prometheus_component_there_is_a_promtool_of_each_major_version_where_the_operator_looks_for_it()
+    public async Task Prometheus_component_installs_promtool_2_and_3_at_the_default_path()
     {
         var text = await RenderWithAsync("prometheus");
         var pod = KubernetesYaml.LoadAllFromString(text).OfType<V1Deployment>().Single().Spec.Template.Spec;
@@ -222,7 +222,7 @@ public sealed partial class DeployTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task With_the_Alertmanager_component_there_is_an_amtool_where_the_operator_looks_for_it()
+    public async Task Alertmanager_component_installs_amtool_at_the_default_path()
     {
         var text = await RenderWithAsync("prometheus", "alertmanager");
         var pod = KubernetesYaml.LoadAllFromString(text).OfType<V1Deployment>().Single().Spec.Template.Spec;
@@ -237,7 +237,7 @@ public sealed partial class DeployTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task With_the_namespaced_component_nothing_is_granted_at_the_scope_of_the_cluster()
+    public async Task Namespaced_component_grants_no_cluster_wide_permissions()
     {
         var objects = KubernetesYaml.LoadAllFromString(await RenderWithAsync("prometheus", "alertmanager", "namespaced"));
         Assert.Empty(objects.OfType<V1ClusterRoleBinding>());
@@ -263,7 +263,7 @@ public sealed partial class DeployTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Its_dashboard_asks_only_for_what_is_served_in_expressions_that_Prometheus_reads()
+    public async Task Dashboard_queries_are_valid_PromQL_and_use_only_known_metrics()
     {
         using var dashboard = JsonDocument.Parse(
             await File.ReadAllTextAsync(Checkout.File("deploy", "monitoring", "dashboard.json"), Token)
@@ -314,7 +314,7 @@ public sealed partial class DeployTests : IDisposable
 
     /// <summary>The port of clients wants a certificate where a cluster has TLS.</summary>
     [Fact]
-    public async Task Members_with_TLS_are_scraped_at_the_port_that_wants_no_certificate()
+    public async Task PodMonitor_scrapes_etcd_on_the_metrics_port_that_needs_no_certificate()
     {
         var state = new DocumentReader(Modules.AllKinds).Read([
             new("orders.yaml", "blob", Encoding.UTF8.GetBytes(EtcdDocumentWithEverything.Text)),
@@ -338,7 +338,7 @@ public sealed partial class DeployTests : IDisposable
     [Tier(Tier.Long)]
     [InlineData("operator")]
     [InlineData("etcd")]
-    public async Task Its_alert_rules_fire_when_they_should(string name)
+    public async Task Alert_rules_pass_promtool_tests_that_cover_every_alert(string name)
     {
         var rules = KubernetesYaml.Deserialize<Dictionary<string, object>>(
             await File.ReadAllTextAsync(Checkout.File("deploy", "monitoring", $"{name}-rules.yaml"), Token)
@@ -361,7 +361,7 @@ public sealed partial class DeployTests : IDisposable
     /// <summary>Policies look at the port of the pods behind a Service, which is 5353 on OpenShift.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Its_network_policy_lets_it_resolve_names()
+    public async Task Network_policy_allows_DNS_on_ports_53_and_5353()
     {
         var ports = (await RenderedAsync<V1NetworkPolicy>()).Spec.Egress.SelectMany(rule => rule.Ports ?? []);
 

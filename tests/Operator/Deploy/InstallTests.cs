@@ -19,7 +19,7 @@ public sealed class InstallTests : IDisposable
     private string Kubeconfig => Path.Combine(_folder.FullName, "kubeconfig");
 
     [Fact]
-    public async Task Manifests_and_chart_are_taken_as_they_are()
+    public async Task Manifests_and_chart_pass_strict_API_server_validation()
     {
         await using var server = await StartAsync();
         var deploy = await DeployCopy.WithAsync(_folder.FullName, ["prometheus", "alertmanager"], Token);
@@ -52,7 +52,7 @@ public sealed class InstallTests : IDisposable
     [Tier(Tier.Long)]
     [InlineData(Helm.Oldest)]
     [InlineData(Helm.Newest)]
-    public async Task Helm_installs_upgrades_uninstalls_and_installs_again_and_the_credentials_stay(string helm)
+    public async Task Git_credentials_survive_Helm_upgrade_uninstall_and_reinstall(string helm)
     {
         // The chart takes git.example.com for its own placeholder.
         const string Url = "https://git.example.org/private.git";

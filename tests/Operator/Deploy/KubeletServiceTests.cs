@@ -20,7 +20,7 @@ public sealed class KubeletServiceTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Nodes_that_come_and_go_are_in_the_Service_of_the_kubelets()
+    public async Task Kubelet_Service_endpoints_track_added_and_removed_nodes()
     {
         await using var world = await OperatorWorld.StartAsync();
         await ApplyAsync(world, "namespace.yaml");
@@ -70,7 +70,7 @@ public sealed class KubeletServiceTests
     }
 
     [Fact]
-    public async Task An_operator_keeps_it_where_its_configuration_names_one()
+    public async Task Operator_creates_the_kubelet_Service_if_it_is_configured()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());

@@ -24,7 +24,7 @@ public sealed class ReleaseTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task It_names_the_image_by_its_digest_and_everything_by_its_checksum()
+    public async Task Release_pins_the_image_by_digest_and_lists_a_checksum_for_every_file()
     {
         // It builds the program three times.
         // Skipped where there is no helm.
@@ -75,7 +75,7 @@ public sealed class ReleaseTests : IDisposable
     }
 
     [Fact]
-    public async Task A_folder_that_holds_something_is_refused_and_stays_as_it_is()
+    public async Task Nonempty_output_folder_is_rejected_and_left_unchanged()
     {
         await Helm.RunAsync(Token, "version");
         await File.WriteAllTextAsync(PathOf("older.tgz"), "", Token);
@@ -88,7 +88,7 @@ public sealed class ReleaseTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_version_than_the_program_says_is_refused()
+    public async Task Version_that_differs_from_the_build_version_is_rejected()
     {
         var (code, text) = await ReleaseAsync("99.0.0");
 
@@ -99,7 +99,7 @@ public sealed class ReleaseTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Chart_and_manifests_name_promtool_and_amtool_by_the_digests_that_a_release_is_given()
+    public async Task Chart_and_manifests_pin_promtool_and_amtool_to_the_given_digests()
     {
         var deploy = await DeployCopy.WithAsync(_folder.FullName, ["prometheus", "alertmanager"], Token);
         string[] pins = [.. (await ListToolsAsync()).Select((image, index) => $"{image}@sha256:{new string((char)('a' + index), 64)}")];
@@ -125,7 +125,7 @@ public sealed class ReleaseTests : IDisposable
     [InlineData("FIRST@sha256:0123", "64 hexadecimal digits")]
     [InlineData("registry.example.com/prometheus:v1@" + Digest, "unknown image")]
     [InlineData("none", "PINS=none is for a trial")]
-    public async Task Without_the_digest_of_each_tool_nothing_is_released(string pins, string said)
+    public async Task Release_fails_without_a_digest_for_every_tool_image(string pins, string said)
     {
         var (code, text) = await ReleaseAsync(Version, pins.Replace("FIRST", (await ListToolsAsync())[0], StringComparison.Ordinal));
 

@@ -10,7 +10,7 @@ public sealed partial class SupplyChainTests
         [.. Directory.EnumerateFiles(Checkout.File(".github", "workflows")).Select(path => Path.GetFileName(path))];
 
     [Fact]
-    public void Every_image_of_deploy_has_a_version()
+    public void Every_deployed_image_has_a_version_tag()
     {
         var images = Directory
             .EnumerateFiles(Checkout.Deploy, "*.yaml", SearchOption.AllDirectories)
@@ -27,7 +27,7 @@ public sealed partial class SupplyChainTests
     [Theory]
     [InlineData("Dockerfile")]
     [InlineData("sandbox", "Dockerfile")]
-    public void Every_image_that_is_built_on_can_be_given_by_its_digest(params string[] path)
+    public void Base_images_and_the_apt_snapshot_can_be_pinned_with_build_arguments(params string[] path)
     {
         var text = File.ReadAllText(Checkout.File(path));
         var stages = From().Matches(text).ToList();
@@ -48,7 +48,7 @@ public sealed partial class SupplyChainTests
     }
 
     [Fact]
-    public void Kustomize_in_the_image_is_pinned_by_version_and_by_a_checksum_for_each_architecture()
+    public void Kustomize_download_is_pinned_by_version_and_per_architecture_checksum()
     {
         var dockerfile = File.ReadAllText(Checkout.File("Dockerfile"));
         var script = File.ReadAllText(Checkout.File("scripts", "image-kustomize.sh"));
@@ -63,7 +63,7 @@ public sealed partial class SupplyChainTests
 
     [Theory]
     [MemberData(nameof(Workflows))]
-    public void Every_action_of_a_workflow_is_pinned_to_a_commit(string workflow)
+    public void Every_workflow_action_is_pinned_to_a_commit(string workflow)
     {
         var uses = Uses().Matches(File.ReadAllText(Checkout.File(".github", "workflows", workflow)));
 
@@ -73,7 +73,7 @@ public sealed partial class SupplyChainTests
 
     /// <summary>A job of <c>pull_request</c> runs as its branch has it, and a secret of the repository goes to every branch.</summary>
     [Fact]
-    public void The_example_workflow_runs_as_main_has_it_and_takes_the_kubeconfig_from_an_environment()
+    public void Example_workflow_uses_pull_request_target_an_environment_and_no_actions()
     {
         var text = File.ReadAllText(Checkout.File("examples", "ci", "github-actions.yaml"));
 
@@ -83,7 +83,7 @@ public sealed partial class SupplyChainTests
     }
 
     [Fact]
-    public void The_image_gets_its_version_only_after_it_is_signed()
+    public void Image_is_signed_before_it_gets_its_version_tag()
     {
         var workflow = File.ReadAllText(Checkout.File(".github", "workflows", "release.yaml"));
 

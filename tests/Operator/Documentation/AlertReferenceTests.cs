@@ -3,7 +3,7 @@ namespace GitOpsOperator.Operator.Tests.Documentation;
 public sealed class AlertReferenceTests
 {
     [Fact]
-    public void Each_alert_has_an_entry_and_each_entry_an_alert()
+    public void Reference_page_documents_exactly_the_defined_alerts()
     {
         Assert.NotEmpty(AlertReference.Alerts);
         Assert.Equal(AlertReference.Alerts.Order(), AlertReference.Entries.Order());

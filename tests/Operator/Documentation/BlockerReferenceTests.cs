@@ -19,10 +19,10 @@ public sealed class BlockerReferenceTests
 
     /// <summary>With UPDATE_DOCS=1 it writes the table instead.</summary>
     [Fact]
-    public void Whatever_blocks_a_cluster_is_documented() => GeneratedPage.PartMatches(Table(), "docs", "reference", "rules.md");
+    public void Every_blocker_rule_is_documented() => GeneratedPage.PartMatches(Table(), "docs", "reference", "rules.md");
 
     [Fact]
-    public void No_two_blockers_have_one_id() => Assert.Distinct(Rules().Select(field => ((BlockerRule)field.GetValue(null)!).Id));
+    public void Blocker_rule_IDs_are_unique() => Assert.Distinct(Rules().Select(field => ((BlockerRule)field.GetValue(null)!).Id));
 
     private static string Table()
     {

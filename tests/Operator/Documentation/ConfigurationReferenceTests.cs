@@ -6,6 +6,6 @@ public sealed class ConfigurationReferenceTests
 {
     /// <summary>With UPDATE_DOCS=1 it writes the page instead.</summary>
     [Fact]
-    public void The_documentation_says_what_the_code_does() =>
+    public void Configuration_reference_page_is_up_to_date() =>
         GeneratedPage.Matches(ConfigurationReference.Write(), "docs", "configuration.md");
 }

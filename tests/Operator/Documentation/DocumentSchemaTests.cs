@@ -11,7 +11,7 @@ public sealed class DocumentSchemaTests
     private const string Kept = "x-kubernetes-preserve-unknown-fields";
 
     [Fact]
-    public void The_schema_for_editors_is_that_of_the_definition()
+    public void Editor_schema_matches_the_CRD()
     {
         var definition = Manifests.Parse(File.ReadAllText(Checkout.File("deploy", "definitions.yaml")).Split("\n---\n")[0])!;
         var version = definition["spec"]!["versions"]![0]!;

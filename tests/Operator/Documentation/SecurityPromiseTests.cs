@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Tests.Documentation;
 public sealed partial class SecurityPromiseTests
 {
     [Fact]
-    public void Every_promise_has_a_test_that_exists()
+    public void Every_security_guarantee_references_an_existing_test()
     {
         var sources = Directory
             .EnumerateFiles(Checkout.File("tests"), "*Tests.cs", SearchOption.AllDirectories)

@@ -25,7 +25,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Of_two_contenders_one_holds_and_goes_on_holding()
+    public async Task Exactly_one_of_two_candidates_acquires_and_keeps_the_Lease()
     {
         await using var first = new Contender(_api, "first");
         await using var second = new Contender(_api, "second");
@@ -38,7 +38,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task When_the_holder_is_gone_another_takes_over_after_the_lease_duration_and_not_before()
+    public async Task Standby_takes_over_from_a_lost_leader_only_after_the_Lease_expires()
     {
         await using var holder = await HolderAsync("holder");
         holder.Line.Cut = true;
@@ -51,7 +51,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lease_that_was_given_back_is_taken_at_the_next_look()
+    public async Task Released_Lease_is_acquired_at_the_next_retry()
     {
         await using var holder = await HolderAsync("holder");
         await using var other = new Contender(_api, "other");
@@ -66,7 +66,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
 
     /// <summary>It had arrived when the process was told to stop, and its answer had not.</summary>
     [Fact]
-    public async Task A_lease_whose_last_renewal_nobody_waited_for_is_given_back_as_well()
+    public async Task Lease_is_released_even_if_the_last_renewal_was_not_acknowledged()
     {
         await using var holder = await HolderAsync("holder");
         var renewed = await LeaseAsync();
@@ -85,7 +85,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
 
     /// <summary>As often as a standby of client-go's election.</summary>
     [Fact]
-    public async Task A_standby_asks_for_the_lease_every_two_seconds()
+    public async Task Standby_polls_the_Lease_every_two_seconds()
     {
         await using var holder = await HolderAsync("holder");
         await using var other = new Contender(_api, "other");
@@ -98,7 +98,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lease_that_cannot_be_given_back_holds_up_the_end_for_a_moment_only()
+    public async Task Unresponsive_API_server_does_not_block_shutdown_during_Lease_release()
     {
         await using var holder = await HolderAsync("holder");
         holder.Line.Silent = true;
@@ -109,7 +109,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_holder_that_is_cut_off_stops_acting_well_before_another_may()
+    public async Task Partitioned_leader_stops_acting_well_before_a_standby_takes_over()
     {
         await using var holder = await HolderAsync("holder");
         await using var other = new Contender(_api, "other");
@@ -126,7 +126,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_holder_that_is_cut_off_for_a_while_goes_on_when_nobody_has_taken_over()
+    public async Task Leader_resumes_after_a_partition_if_no_standby_took_over()
     {
         await using var holder = await HolderAsync("holder");
         holder.Line.Cut = true;
@@ -136,7 +136,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_holder_that_was_paused_past_its_lease_wakes_up_holding_nothing_and_writes_nothing()
+    public async Task Leader_paused_past_Lease_expiry_loses_leadership_and_cannot_renew()
     {
         await using var paused = await HolderAsync("paused");
         await using var other = new Contender(_api, "other");
@@ -157,7 +157,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_renewal_whose_answer_was_lost_is_known_as_its_own()
+    public async Task Leader_keeps_the_Lease_after_a_lost_renewal_response()
     {
         await using var holder = await HolderAsync("holder");
         holder.Line.LoseNextAnswer = true;
@@ -166,7 +166,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_clock_that_is_hours_ahead_takes_no_lease_early()
+    public async Task Clock_skew_does_not_cause_an_early_takeover()
     {
         await using var holder = await HolderAsync("holder");
         await using var ahead = new Contender(_api, "ahead", holder.Clock.GetUtcNow() + TimeSpan.FromHours(5));
@@ -176,7 +176,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lease_that_somebody_deletes_is_lost()
+    public async Task Leader_loses_leadership_if_the_Lease_is_deleted()
     {
         await using var holder = await HolderAsync("holder");
         await _client.CoordinationV1.DeleteNamespacedLeaseAsync("gitops-operator-default", "default", cancellationToken: Token);

@@ -13,7 +13,7 @@ public sealed class ShardTests
     ];
 
     [Fact]
-    public void Each_cluster_is_of_one_shard_and_one_more_takes_from_all_alike()
+    public void Shards_are_balanced_and_adding_one_moves_clusters_only_to_the_new_shard()
     {
         var three = Clusters.ToDictionary(cluster => cluster, cluster => OwnerOf(cluster, 3));
         var four = Clusters.ToDictionary(cluster => cluster, cluster => OwnerOf(cluster, 4));
@@ -26,7 +26,7 @@ public sealed class ShardTests
 
     /// <summary>Two shards are replaced by three, one after the other, as a rolling update does it.</summary>
     [Fact]
-    public async Task While_their_number_changes_no_cluster_is_managed_by_two()
+    public async Task Resharding_never_assigns_a_cluster_to_two_active_shards()
     {
         await using var api = await ApiServer.StartAsync(new ApiServerOptions(), TestContext.Current.CancellationToken);
         var old = Enumerable.Range(0, 2).Select(index => new Contender(api, $"old-{index}", new Shard(index, 2))).ToList();

@@ -11,7 +11,7 @@ public sealed class ForeignTextTests
     private const string Orders = "a\u001b[2J ##vso[task.setvariable variable=x]y";
 
     [Fact]
-    public void Not_in_the_log()
+    public void Untrusted_text_is_escaped_in_log_lines()
     {
         using var line = new StringWriter();
 
@@ -25,7 +25,7 @@ public sealed class ForeignTextTests
     }
 
     [Fact]
-    public void Not_in_a_plan()
+    public void Untrusted_text_is_escaped_in_plans()
     {
         var plan = new PlanForecast(
             new("etcd", "default", "a"),
@@ -51,7 +51,7 @@ public sealed class ForeignTextTests
     [InlineData("GL-12")]
     [InlineData("GH-12")]
     [InlineData("!4")]
-    public void Not_as_a_reference_in_a_comment(string reference)
+    public void Untrusted_text_cannot_create_references_in_pull_request_comments(string reference)
     {
         var escaped = MarkdownText.Escape($"see {reference}");
 

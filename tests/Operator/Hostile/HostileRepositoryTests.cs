@@ -81,7 +81,7 @@ public sealed class HostileRepositoryTests : IDisposable
 
     [Theory, MemberData(nameof(Attacks))]
     [Tier(Tier.Long)]
-    public async Task It_is_told_and_nothing_of_it_reaches_a_cluster(string name)
+    public async Task Hostile_content_is_reported_with_bounded_memory_and_reaches_no_cluster(string name)
     {
         var attack = Table[name];
         _repository.Commit("One cluster", (OrdersFile, Document("orders", 3)));
@@ -130,7 +130,7 @@ public sealed class HostileRepositoryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_proposal_that_would_merge_into_billions_of_entries_is_not_merged()
+    public async Task Pull_request_with_a_Git_tree_bomb_is_rejected_as_too_large_to_merge()
     {
         _repository.Commit("One cluster", (OrdersFile, Document("orders", 3)));
         using (var bare = new Repository(_repository.Bare))

@@ -42,7 +42,7 @@ public sealed class UnreadableDocumentTests
     [InlineData(Etcd, 10, "spec.podTemplate.spec.volumes")]
     [InlineData(Prometheus, 5, "spec.volumes")]
     [InlineData(Alertmanager, 5, "spec.volumes")]
-    public void It_is_an_error_of_that_document_alone(string text, int line, string field)
+    public void Invalid_timestamp_is_an_error_only_for_its_own_manifest(string text, int line, string field)
     {
         var state = new DocumentReader(Modules.AllKinds).Read([
             File("bad.yaml", Document(text, "bad", created: "")),

@@ -30,7 +30,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
     [Theory]
     [InlineData(null, "https://a.example:6443", "orders", "kubernetes", "secret")]
     [InlineData("two", "https://b.example:6443", null, null, null)]
-    public void A_context_says_where_the_server_is_and_who_asks(
+    public void Context_selects_the_server_namespace_and_credentials(
         string? context,
         string host,
         string? @namespace,
@@ -47,7 +47,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
     [InlineData("", "is empty")]
     [InlineData("clusters: [", "config:2: ")]
     [InlineData("apiVersion: v1\nkind: Config\n", "context")]
-    public void One_that_cannot_be_used_is_named_with_the_reason_and_the_way_out(string text, string reason)
+    public void Invalid_kubeconfig_is_reported_with_its_path_cause_and_fix(string text, string reason)
     {
         var file = Write(text);
 
@@ -59,7 +59,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
     }
 
     [Fact]
-    public void One_that_may_not_be_read_is_named_as_well() =>
+    public void Unreadable_kubeconfig_is_reported_with_its_path() =>
         Assert.StartsWith(
             $"Cannot load kubeconfig {_folder}: ",
             Assert.Throws<CommandException>(() => KubernetesAccess.Configuration(_folder)).Message,
@@ -67,7 +67,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
         );
 
     [Fact]
-    public void Files_that_it_names_are_looked_for_beside_it()
+    public void Relative_paths_are_resolved_from_the_kubeconfig_folder()
     {
         var file = Write(Two.Replace("insecure-skip-tls-verify: true", "certificate-authority: authority.pem", StringComparison.Ordinal));
 
@@ -77,7 +77,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
     }
 
     [Fact, Tier(Tier.Test)]
-    public async Task A_server_of_another_authority_is_not_believed_although_the_machine_trusts_that()
+    public async Task Server_must_match_the_kubeconfig_CA_even_if_the_system_trusts_its_certificate()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var server = await ApiServer.StartAsync(new(), cancellationToken);

@@ -13,7 +13,7 @@ public sealed class SteadyTimeTests
 
     /// <summary>Repositories were not read any more until the clock had come to where it had been.</summary>
     [Fact]
-    public async Task A_schedule_goes_on_when_the_clock_is_set_back()
+    public async Task Scheduled_jobs_keep_running_after_the_clock_is_set_back()
     {
         var clock = new TurnedClock();
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });

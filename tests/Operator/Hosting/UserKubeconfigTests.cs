@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Tests.Hosting;
 public sealed class UserKubeconfigTests
 {
     [Fact]
-    public void Of_two_entries_with_one_name_the_first_counts_and_each_path_begins_at_its_own_file()
+    public void Merge_keeps_the_first_duplicate_entry_and_resolves_paths_per_file()
     {
         var merged = UserKubeconfig.Merge([
             File(

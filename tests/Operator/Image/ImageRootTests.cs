@@ -22,7 +22,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Documents_and_maintenance_windows_may_name_a_time_zone()
+    public async Task Image_supports_time_zones_in_manifests_and_maintenance_windows()
     {
         var document = (await File.ReadAllTextAsync(Checkout.File("examples", "repo", "clusters", "orders.yaml"), Token)).TrimEnd();
         await WriteAsync("clusters/orders.yaml", $"{document}\n  backup: {{schedule: \"54 * * * *\", timeZone: Europe/Berlin}}\n");
@@ -64,7 +64,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
     }
 
     [Fact]
-    public async Task Repositories_are_followed_over_ssh_and_from_a_folder()
+    public async Task Image_can_fetch_repositories_over_SSH_and_from_a_local_path()
     {
         await using var server = await SshServer.StartAsync(Path.Combine(_repository.Work, "sshd"), Token);
         var revision = _repository.Commit("one", ("clusters/README.yaml", "# no document\n"));
@@ -89,7 +89,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
     }
 
     [Fact]
-    public async Task Repositories_are_followed_over_http_and_https()
+    public async Task Image_can_fetch_repositories_over_HTTP_and_HTTPS()
     {
         using var certificate = SelfSignedCertificate.Create();
         await WriteAsync("authorities.pem", certificate.ExportCertificatePem());
@@ -114,7 +114,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
     }
 
     [Fact]
-    public async Task A_signed_commit_is_followed_and_its_status_is_signed()
+    public async Task Image_can_verify_a_signed_commit_and_sign_the_status_commit()
     {
         await using var api = await ApiServer.StartAsync(new(), Token);
         await api.WriteKubeconfigAsync(Path.Combine(_repository.Work, "kubeconfig"), Token);
@@ -139,7 +139,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
     }
 
     [Fact]
-    public async Task A_backup_goes_to_and_comes_back_from_an_object_store_with_a_private_authority()
+    public async Task Image_can_upload_and_fetch_a_backup_from_an_object_store_with_a_private_CA()
     {
         using var certificate = SelfSignedCertificate.Create();
         Directory.CreateDirectory(_repository.Folder("store/backups"));
@@ -172,7 +172,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
 
     /// <summary>As where a platform gives each namespace user ids of its own.</summary>
     [Fact]
-    public async Task A_user_that_the_image_does_not_have_is_not_taken_for_a_bad_signature()
+    public async Task Unknown_UID_is_reported_as_the_cause_instead_of_a_bad_signature()
     {
         await SignedRepositoryAsync();
 

@@ -17,7 +17,7 @@ public sealed class ClusterDebouncerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_comes_within_a_window_is_answered_at_once_and_each_cluster_is_told_once()
+    public async Task Notifications_within_a_window_are_batched_and_deduplicated()
     {
         _debouncer.Notify(Of("a"));
         var waiting = _debouncer.WaitAsync(Token);
@@ -34,7 +34,7 @@ public sealed class ClusterDebouncerTests
     }
 
     [Fact]
-    public async Task What_comes_while_something_is_answered_is_answered_next()
+    public async Task Notification_during_processing_goes_into_the_next_batch()
     {
         _debouncer.Notify(Of("a"));
         await PassAsync();
@@ -46,7 +46,7 @@ public sealed class ClusterDebouncerTests
     }
 
     [Fact]
-    public async Task What_could_not_be_answered_comes_back_with_the_next_news_and_wakes_nobody_by_itself()
+    public async Task Deferred_clusters_wait_for_the_next_notification()
     {
         _debouncer.Notify(Of("a"));
         await PassAsync();

@@ -24,7 +24,7 @@ public sealed class LeftOutRuleTests : IDisposable
     public void Dispose() => _git.Dispose();
 
     [GitHubFact]
-    public async Task A_pull_request_is_red_for_a_rule_that_it_adds_or_edits_and_that_is_left_out()
+    public async Task Pull_request_fails_only_if_a_rule_that_it_adds_or_edits_would_be_skipped()
     {
         await using var forge = await GitHubStandIn.StartAsync();
         await using var world = await OperatorWorld.StartAsync();

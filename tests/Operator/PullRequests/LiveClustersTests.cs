@@ -21,7 +21,7 @@ public sealed class LiveClustersTests
 
     /// <summary>What a review has read with more rights would be known to the cluster's own loop.</summary>
     [Fact]
-    public async Task A_review_may_read_no_more_than_the_account_of_its_repository()
+    public async Task Review_impersonates_the_service_account_of_its_repository()
     {
         string? asked = null;
         var domain = new RecordingDomain
@@ -56,7 +56,7 @@ public sealed class LiveClustersTests
 
     /// <summary>A merge that changes only rules leaves the commit of the cluster's own document as it was.</summary>
     [Fact]
-    public async Task A_report_of_before_the_last_change_does_not_count_for_a_merge()
+    public async Task Stale_report_is_ignored_while_a_newer_one_is_pending()
     {
         var cluster = new ClusterKey("prometheus", "default", "main");
         var state = new OperatorState(
@@ -76,7 +76,7 @@ public sealed class LiveClustersTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public async Task A_review_says_what_it_cannot_check_of_a_cluster_of_another_shard(int index)
+    public async Task Review_notes_that_a_cluster_of_another_shard_was_not_checked(int index)
     {
         const string Url = "https://git.example/a.git";
         var shard = new Shard(index, 2);

@@ -78,7 +78,7 @@ public sealed class ProposalTests : IDisposable
     [InlineData(Alertmanager, Receiver, "name: on-call, key: url", "name: nobody, key: url", "AlertmanagerConfig orders/orders")]
     [InlineData(WithBase, Receiver, "name: on-call, key: url", "name: nobody, key: url", "AlertmanagerConfig orders/orders")]
     [InlineData(Prometheus, Rule, "== 0", "== 1", "PrometheusRule orders/orders")]
-    public async Task A_part_that_changes_or_goes_changes_the_cluster_that_may_select_it(
+    public async Task Editing_or_deleting_a_selected_resource_changes_the_selecting_cluster(
         string cluster,
         string part,
         string was,
@@ -98,7 +98,7 @@ public sealed class ProposalTests : IDisposable
     [Theory]
     [InlineData(Alertmanager, Receiver)]
     [InlineData(Prometheus, Rule)]
-    public async Task A_part_with_a_slip_changes_nothing_and_is_an_error(string cluster, string part)
+    public async Task Invalid_selected_resource_is_an_error_and_changes_no_cluster(string cluster, string part)
     {
         _git.Commit("Clusters", ("main.yaml", cluster), ("part.yaml", part));
 
@@ -109,7 +109,7 @@ public sealed class ProposalTests : IDisposable
     }
 
     [Fact]
-    public async Task The_same_slip_in_a_second_document_is_a_new_one()
+    public async Task Known_error_repeated_in_a_second_manifest_is_reported_as_new()
     {
         var broken = Etcd("a").Replace("size: 3", "sizee: 3", StringComparison.Ordinal);
         _git.Commit("Known already", ("fleet.yaml", $"{broken}---\n{Etcd("b")}"));
@@ -125,7 +125,7 @@ public sealed class ProposalTests : IDisposable
 
     /// <summary>After the merge nothing of it would be followed.</summary>
     [Fact]
-    public async Task Whoever_edits_a_broken_document_is_told_of_its_errors_and_nobody_else_is()
+    public async Task Existing_errors_are_reported_only_if_their_manifest_is_edited()
     {
         var broken = Etcd("a").Replace("size: 3", "sizee: 3", StringComparison.Ordinal);
         _git.Commit("Known already", ("fleet.yaml", $"{broken}---\n{Etcd("b")}"));
@@ -142,7 +142,7 @@ public sealed class ProposalTests : IDisposable
 
     /// <summary>After the merge it would be kept, with just this error.</summary>
     [Fact]
-    public async Task A_file_that_defines_nothing_any_more_lets_no_cluster_go()
+    public async Task Emptying_a_file_is_an_error_but_deleting_it_releases_the_cluster()
     {
         _git.Commit("Clusters", ("a.yaml", Etcd("a")), ("b.yaml", Etcd("b")));
 
@@ -185,7 +185,7 @@ public sealed class ProposalTests : IDisposable
 
     /// <summary>Its cluster is looked after as it was last accepted, until the merge.</summary>
     [Fact]
-    public async Task Deleting_a_broken_document_lets_its_cluster_go()
+    public async Task Deleting_an_invalid_manifest_releases_its_cluster()
     {
         _git.Commit("A slip", ("a.yaml", Etcd("a").Replace("size: 3", "sizee: 3", StringComparison.Ordinal)), ("b.yaml", Etcd("b")));
 
@@ -197,7 +197,7 @@ public sealed class ProposalTests : IDisposable
 
     /// <summary>The cluster is let go as soon as the other file is corrected, and that pull request cannot tell.</summary>
     [Fact]
-    public async Task Deleting_a_document_lets_its_cluster_go_also_while_another_file_cannot_be_read()
+    public async Task Deleting_a_manifest_releases_its_cluster_even_if_another_file_is_unparsable()
     {
         _git.Commit(
             "A slip",
@@ -213,7 +213,7 @@ public sealed class ProposalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_document_that_is_mended_is_no_new_cluster()
+    public async Task Fixing_an_invalid_manifest_counts_as_a_change_not_an_addition()
     {
         _git.Commit("A slip", ("a.yaml", Etcd("a").Replace("size: 3", "sizee: 3", StringComparison.Ordinal)), ("b.yaml", Etcd("b")));
 
@@ -221,7 +221,7 @@ public sealed class ProposalTests : IDisposable
     }
 
     [Fact]
-    public async Task What_any_document_approves_counts_for_all()
+    public async Task Approval_on_any_manifest_applies_to_the_whole_pull_request()
     {
         _git.Commit("Clusters", ("a.yaml", Etcd("a")), ("b.yaml", Etcd("b")));
         var approving = Etcd("b").Replace("name: b", "name: b, annotations: {gitops-operator.dev/approve: d1}", StringComparison.Ordinal);
@@ -233,7 +233,7 @@ public sealed class ProposalTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_change_of_one_monitor_does_not_keep_the_memory_of_all_that_its_Prometheus_selects()
+    public async Task Changing_one_monitor_shares_the_field_paths_of_unchanged_monitors_in_memory()
     {
         const string Selecting = """
             apiVersion: monitoring.coreos.com/v1
@@ -266,7 +266,7 @@ public sealed class ProposalTests : IDisposable
 
     /// <summary>An Alertmanager keeps a reference to every config. Its fields are made on demand, and take no memory.</summary>
     [Fact]
-    public async Task A_changed_Alertmanager_is_charged_for_the_configs_that_it_refers_to()
+    public async Task Changed_Alertmanager_is_charged_one_reference_for_each_selected_config()
     {
         const string Selecting = """
             apiVersion: monitoring.coreos.com/v1

@@ -71,7 +71,7 @@ public sealed class FluxTests : IDisposable
     }
 
     [Fact]
-    public void Nested_Kustomization_gets_its_parents_patches_and_variables_from_a_ConfigMap_of_another_build()
+    public void Nested_Kustomization_gets_parent_patches_and_variables_from_another_build()
     {
         const string AddVariables = """
             patches:

@@ -40,7 +40,7 @@ public sealed class FollowedOverlayTests : IDisposable
     public void Dispose() => _git.Dispose();
 
     [Fact]
-    public async Task Only_a_commit_that_changes_a_build_input_starts_a_process()
+    public async Task Kustomize_runs_only_if_a_commit_changes_a_build_input()
     {
         await using var repository = Follow(new());
         Assert.Equal(["etcd/live/a with size 5", "etcd/live/b with size 3"], await repository.PassAsync());
@@ -159,7 +159,7 @@ public sealed class FollowedOverlayTests : IDisposable
     [Theory]
     [InlineData("targetRevision: v1", "https://kubernetes.default.svc")]
     [InlineData("", "https://renamed.example")]
-    public async Task Nothing_changes_while_a_parent_Application_is_no_longer_followed(string pin, string server)
+    public async Task Clusters_are_unchanged_while_a_parent_Application_is_no_longer_followed(string pin, string server)
     {
         await using var kept = await KeptRecords.StartAsync();
         _git.Commit(
@@ -184,7 +184,7 @@ public sealed class FollowedOverlayTests : IDisposable
     }
 
     [Fact]
-    public async Task Pull_request_is_blocked_if_it_replaces_a_base_with_a_remote_one_but_not_if_it_adds_one()
+    public async Task Pull_request_is_blocked_for_replacing_a_base_with_a_remote_one_not_for_adding()
     {
         const string Remote = "https://git.example/platform.git//base?ref=v1";
         using var mirror = await OpenMirrorAsync("live");

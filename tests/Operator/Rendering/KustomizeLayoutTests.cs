@@ -13,7 +13,7 @@ public sealed class KustomizeLayoutTests : IDisposable
     [Theory]
     [InlineData("overlays/live")]
     [InlineData("")]
-    public void Overlay_applies_its_namespace_prefix_labels_and_patches_to_a_base_outside_its_folder(string path)
+    public void Overlay_applies_namespace_prefix_labels_and_patches_to_an_outside_base(string path)
     {
         _folder.Write(
             ("base/kustomization.yaml", "resources: [etcd.yaml, prometheus.yaml, monitor.yaml]"),

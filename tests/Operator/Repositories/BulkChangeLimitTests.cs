@@ -22,7 +22,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task As_many_as_allowed_follow_and_new_ones_do_not_count()
+    public async Task Changes_up_to_the_limit_are_applied_and_new_clusters_do_not_count()
     {
         await using var world = Open(new());
         Commit(("a", 3, ""), ("b", 3, ""), ("c", 3, ""));
@@ -43,7 +43,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task More_are_held_together_until_just_they_are_approved()
+    public async Task Changes_over_the_limit_are_held_until_that_exact_set_is_approved()
     {
         await using var world = Open(new());
         Commit(("a", 3, ""), ("b", 3, ""), ("c", 3, ""), ("d", 3, ""));
@@ -65,7 +65,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_no_wish_of_another_cluster_counts_for_nothing()
+    public async Task Approval_annotations_do_not_count_as_changes()
     {
         await using var world = Open(new());
         Commit(("a", 3, ""), ("b", 3, ""), ("c", 3, ""));
@@ -76,7 +76,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_restart_is_no_way_around_it_where_the_domain_remembers()
+    public async Task Limit_applies_after_a_restart_to_clusters_with_a_stored_spec()
     {
         Commit(("a", 5, ""), ("b", 5, ""), ("c", 5, ""), ("d", 5, ""));
         await using var world = Open(new() { Remembers = document => document.Key.Name != "d" });
@@ -85,7 +85,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
 
     /// <summary>A document that a rule refuses differs from what was accepted for ever, and so may one of a cluster that sleeps.</summary>
     [Fact]
-    public async Task What_the_clusters_followed_before_the_restart_is_no_change()
+    public async Task Commit_applied_before_a_restart_does_not_count_as_a_change()
     {
         Commit(("a", 5, ""), ("b", 5, ""), ("c", 5, ""));
         var followed = new RecordedClusterStatus("uid", null) { Revision = _repository.Git(_repository.Work, "rev-parse", "HEAD") };
@@ -103,7 +103,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
 
     /// <summary>In an emergency nobody has time for an approval. That they go on needs one.</summary>
     [Fact]
-    public async Task All_may_be_suspended_at_once()
+    public async Task Bulk_suspend_is_exempt_from_the_limit_but_bulk_resume_is_not()
     {
         await using var world = Open(new());
         Commit(("a", 3, ""), ("b", 3, ""), ("c", 3, ""));
@@ -133,7 +133,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
 
     /// <summary>One rule that many Prometheus select is as much of a change as many documents.</summary>
     [Fact]
-    public async Task A_changed_rule_counts_for_each_that_selects_it_also_after_a_restart()
+    public async Task Changed_rule_counts_for_each_selecting_Prometheus_even_after_a_restart()
     {
         await using var records = await KeptRecords.StartAsync();
         _repository.Commit("Clusters", [("rule.yaml", Rule("up == 0")), .. Names.Select(name => ($"{name}.yaml", Prometheus(name)))]);
@@ -152,7 +152,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     }
 
     [Fact]
-    public async Task Clusters_that_no_document_defines_any_more_are_held_also_after_a_restart()
+    public async Task Bulk_removal_is_held_even_after_a_restart()
     {
         await using var records = await KeptRecords.StartAsync();
         Commit(("a", 3, ""), ("b", 3, ""), ("c", 3, ""), ("d", 3, ""));
@@ -168,7 +168,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     }
 
     [Fact]
-    public async Task Changes_of_several_commits_add_up_while_the_operator_is_stopped()
+    public async Task Changes_accumulate_across_commits_while_the_operator_is_suspended()
     {
         await using var records = await KeptRecords.StartAsync();
         var isStopped = false;
@@ -193,7 +193,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_was_committed_while_the_operator_was_stopped_is_no_change_of_the_next_commit(bool isRestarted)
+    public async Task Changes_committed_during_a_suspension_do_not_count_after_it_ends(bool isRestarted)
     {
         await using var records = await KeptRecords.StartAsync();
         var isStopped = false;

@@ -27,7 +27,7 @@ public sealed class DamagedMirrorTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_error_is_told_while_it_lasts_and_the_repository_is_followed_afterwards()
+    public async Task Damaged_mirror_is_reported_and_recovers_once_the_remote_is_reachable()
     {
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl }, _network);
         var follower = FollowedRepository.Of("platform", mirror, _clusters, _known);

@@ -22,7 +22,7 @@ public sealed class KeptClustersTests
     private static readonly DocumentPolicy OtherNamespaces = new() { Namespaces = ["team-a-*"] };
 
     [Fact]
-    public void A_cluster_that_runs_is_not_sent_to_another_namespace()
+    public void Remediation_for_a_running_cluster_is_to_allow_its_namespace_again()
     {
         var why = Refuse(OtherNamespaces, wasAccepted: true);
 
@@ -31,11 +31,11 @@ public sealed class KeptClustersTests
     }
 
     [Fact]
-    public void Nothing_is_said_to_stay_in_force_for_a_new_cluster() =>
+    public void Remediation_for_a_new_cluster_does_not_mention_a_previous_manifest() =>
         Assert.Equal("Correct the manifest in Git", Refuse(OtherImages, wasAccepted: false).Remediation);
 
     [Fact]
-    public void Repairs_that_allow_forbids_are_named_before_one_is_needed()
+    public void Remediation_warns_about_repairs_that_the_allow_policy_forbids()
     {
         var recalled = Assert.Single(new DocumentReader(Modules.AllKinds).Read([Orders]).Documents);
         var held = Refuse(OtherImages, wasAccepted: true);

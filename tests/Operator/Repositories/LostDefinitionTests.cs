@@ -29,7 +29,7 @@ public sealed class LostDefinitionTests : IDisposable
     [InlineData("apiVersion: example.com/v1\nkind: EtcdCluster\nmetadata: {name: orders}\nspec: {size: 3, version: 3.5.16}\n")]
     [InlineData("apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdClusters\nmetadata: {name: orders}\nspec: {size: 3}\n")]
     [InlineData("apiVersion: v1\nkind: List\nitems: [{apiVersion: example.com/v1, kind: EtcdCluster, metadata: {name: orders}}]\n")]
-    public async Task A_file_that_says_something_else_now_keeps_its_cluster(string content)
+    public async Task Cluster_is_kept_if_its_file_is_replaced_with_unrelated_content(string content)
     {
         Define("orders.yaml", "stock.yaml");
         await using var life = Life();
@@ -50,7 +50,7 @@ public sealed class LostDefinitionTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_folder_that_is_followed_no_longer_keeps_its_clusters_until_the_files_go()
+    public async Task Cluster_outside_the_configured_path_is_kept_until_its_file_is_deleted()
     {
         Define("prod/orders.yaml", "staging/stock.yaml");
         var domain = new RecordingDomain();
@@ -73,7 +73,7 @@ public sealed class LostDefinitionTests : IDisposable
     [InlineData("spec: {size: 3}\n", "document-unusable", "spec.version")]
     [InlineData("spec: {size: 3, version: 3.5.16, storage: {size: 1Gi}, sise: 5}\n", "document-unusable", "sise")]
     [InlineData("", "document-unusable", "orders.yaml")]
-    public async Task A_cluster_that_is_kept_is_told_why(string spec, string rule, string text)
+    public async Task Kept_cluster_reports_the_rule_and_reason(string spec, string rule, string text)
     {
         var head = "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: orders}\n";
         _repository.Commit("A slip", ("orders.yaml", spec.Length == 0 ? "" : head + spec), ("stock.yaml", Document("stock")));
@@ -93,7 +93,7 @@ public sealed class LostDefinitionTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task After_a_start_a_cluster_is_kept_whose_file_has_other_documents_and_a_broken_one(bool wasManaged)
+    public async Task Restart_keeps_a_managed_cluster_whose_file_has_an_unparsable_manifest(bool wasManaged)
     {
         _repository.Commit("A slip", ("all.yaml", $"{Document("stock")}---\nkind: [EtcdCluster\n"));
         var domain = new RecordingDomain();
@@ -112,7 +112,7 @@ public sealed class LostDefinitionTests : IDisposable
     [Theory]
     [InlineData(ClusterPhase.Converged, true)]
     [InlineData(ClusterPhase.Orphaned, false)]
-    public async Task After_a_start_a_cluster_is_kept_whose_file_was_renamed_and_broken_at_once(ClusterPhase written, bool wasManaged)
+    public async Task Restart_keeps_a_managed_cluster_whose_file_was_renamed_and_broken_in_one_commit(ClusterPhase written, bool wasManaged)
     {
         Define("orders.yaml", "stock.yaml");
         _repository.Commit(
@@ -141,7 +141,7 @@ public sealed class LostDefinitionTests : IDisposable
 
     /// <summary>Whatever was let go before may be among them, so none is managed.</summary>
     [Fact]
-    public async Task While_the_repository_cannot_be_read_after_a_start_its_clusters_say_so()
+    public async Task Clusters_are_blocked_if_the_repository_is_unreadable_at_startup()
     {
         var domain = new RecordingDomain();
         domain.There[Orders] = new(_repository.FileUrl, "orders.yaml");
@@ -157,7 +157,7 @@ public sealed class LostDefinitionTests : IDisposable
     }
 
     [Fact]
-    public async Task Many_at_once_are_kept_until_a_person_says_that_it_is_meant()
+    public async Task Bulk_removal_is_held_until_it_is_approved()
     {
         Define("a.yaml", "b.yaml", "c.yaml", "d.yaml");
         await using var life = Life();
@@ -176,7 +176,7 @@ public sealed class LostDefinitionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_link_keeps_only_what_was_defined_below_it()
+    public async Task Symlink_keeps_only_the_clusters_previously_defined_below_its_path()
     {
         File.CreateSymbolicLink(Path.Combine(_repository.Work, "README.md"), "docs/README.md");
         Define("orders.yaml", "stock.yaml", "team/bills.yaml");
@@ -194,7 +194,7 @@ public sealed class LostDefinitionTests : IDisposable
     }
 
     [Fact]
-    public void A_rule_whose_file_is_deleted_is_not_kept_by_a_link()
+    public void Unrelated_symlink_does_not_keep_a_rule_whose_file_was_deleted()
     {
         var unread = new UnreadFiles(["README.md", "team"], ["other.yaml"], ["README.md", "team"]);
         HashSet<string> before = ["rules.yaml", "team/rules.yaml"];
@@ -203,7 +203,7 @@ public sealed class LostDefinitionTests : IDisposable
     }
 
     [Fact]
-    public async Task After_a_start_the_clusters_of_a_refused_folder_are_kept()
+    public async Task Restart_keeps_the_clusters_of_a_rejected_folder()
     {
         Define("stock.yaml", "prod/orders.yaml");
         _repository.Commit("A clash", ("Prod/notes.txt", "hello"));

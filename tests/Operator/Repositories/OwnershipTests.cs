@@ -25,7 +25,7 @@ public sealed class OwnershipTests : IDisposable
     [Tier(Tier.Test)]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task It_belongs_to_the_one_that_made_it_whichever_is_read_first(bool aFirst)
+    public async Task Existing_cluster_belongs_to_its_original_repository_in_any_read_order(bool aFirst)
     {
         Define(_a, size: 1);
         Define(_b, size: 3);
@@ -48,7 +48,7 @@ public sealed class OwnershipTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_new_one_belongs_to_the_first_of_the_configuration(bool aFirst)
+    public async Task New_cluster_belongs_to_the_first_configured_repository_in_any_read_order(bool aFirst)
     {
         Define(_a, size: 1);
         Define(_b, size: 3);
@@ -66,7 +66,7 @@ public sealed class OwnershipTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task One_that_cannot_be_read_keeps_what_it_has()
+    public async Task Unreadable_repository_keeps_ownership_of_its_clusters()
     {
         Define(_b, size: 3);
         await using var life = Life(madeFrom: _a);
@@ -82,7 +82,7 @@ public sealed class OwnershipTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_document_that_moves_takes_its_cluster_with_it()
+    public async Task Ownership_moves_with_the_manifest_to_another_repository()
     {
         Define(_a, size: 1);
         Define(_b, size: 3);
@@ -105,7 +105,7 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
-    public async Task One_of_a_repository_that_nobody_follows_is_taken_over_only_where_the_configuration_says_so()
+    public async Task Cluster_of_an_unconfigured_repository_is_adopted_only_through_formerUrls()
     {
         Define(_b, size: 3);
         await using (var life = new OperatorLife(Made(_a), Scope("b", _b)))
@@ -123,7 +123,7 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
-    public async Task Two_folders_of_one_repository_do_not_let_go_of_each_others_clusters()
+    public async Task Two_folders_of_one_repository_do_not_release_the_clusters_of_each_other()
     {
         _a.Commit("Two teams", ("one/orders.yaml", Document("orders", 1)), ("two/stock.yaml", Document("stock", 1)));
         await using var life = new OperatorLife(new(), Scope("one", _a) with { Path = "one" }, Scope("two", _a) with { Path = "two" });
@@ -140,7 +140,7 @@ public sealed class OwnershipTests : IDisposable
 
     /// <summary>Otherwise a slip in the former folder would keep the cluster from its loop after the next start.</summary>
     [Fact]
-    public async Task A_cluster_that_has_moved_to_another_folder_of_its_repository_is_said_to_be_of_that()
+    public async Task Source_path_is_updated_when_a_manifest_moves_to_another_folder()
     {
         _a.Commit("Handed over", ("two/orders.yaml", Document("orders", 1)), ("one/stock.yaml", Document("stock", 1)));
         var domain = new RecordingDomain();
@@ -159,7 +159,7 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cluster_that_was_kept_before_its_document_could_be_read_is_said_to_be_of_the_new_URL()
+    public async Task Source_URL_of_a_kept_cluster_is_updated_once_its_manifest_is_valid()
     {
         const string Former = "https://git.example.com/former.git";
         var domain = new RecordingDomain();
@@ -188,7 +188,7 @@ public sealed class OwnershipTests : IDisposable
     [InlineData("https://acme@dev.azure.com/acme/My%20Team/_git/state", "git@ssh.dev.azure.com:v3/acme/My%20Team/state", true)]
     [InlineData("https://dev.azure.com/acme/team/_git/state", "git@ssh.dev.azure.com:v3/acme/other/state", false)]
     [InlineData("file:///srv/state.git", "/srv/state.git", true)]
-    public void The_way_to_a_repository_is_no_part_of_which_it_is(string was, string now, bool same) =>
+    public void Equivalent_URLs_identify_the_same_repository(string was, string now, bool same) =>
         Assert.Equal(same, new RepositoryScopes(new RepositoryScope("a", now, "", [])).Find(new(was, "orders.yaml")) is not null);
 
     /// <summary>Its objects are told, or the next start would take it for the other's again.</summary>

@@ -24,7 +24,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     [Tier(Tier.Long)]
     [InlineData(512, 50, 1_500)]
     [InlineData(2048, 10, 10_000)]
-    public void One_repository_may_have_all_clusters_that_the_memory_is_documented_for(int mebibytes, int repositories, int clusters)
+    public void Single_repository_can_hold_the_documented_number_of_clusters(int mebibytes, int repositories, int clusters)
     {
         var memory = Open(mebibytes, repositories, TimeSpan.FromHours(1));
 
@@ -32,7 +32,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
-    public void More_clusters_than_the_container_holds_are_refused()
+    public void Revision_with_more_clusters_than_fit_in_memory_is_rejected()
     {
         var error = Assert.Throws<OverBudgetException>(() => Read(Open(512, 2, TimeSpan.FromHours(1)), Clusters(3_000)));
 
@@ -41,7 +41,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Findings_count_and_end_the_reading()
+    public void Findings_count_toward_the_memory_budget_and_abort_the_read()
     {
         var unknown = string.Join(", ", Enumerable.Range(0, 40).Select(number => $"x{number}: 1"));
 
@@ -51,7 +51,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_reading_ends_when_its_time_is_over()
+    public void Read_is_aborted_at_the_time_limit()
     {
         var error = Assert.Throws<OverBudgetException>(() => Read(Open(512, 2, TimeSpan.FromTicks(1)), Clusters(1_000)));
 
@@ -59,7 +59,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_repository_without_any_room_still_follows_a_commit_that_makes_it_smaller()
+    public void Repository_with_an_exhausted_budget_still_accepts_a_smaller_revision()
     {
         var budgets = new RepositoryBudgets(["a", "b"], 64 * Mebibyte);
         var memory = new RepositoryMemory("a", budgets.Memory["a"], TimeSpan.FromHours(1), _clusters);
@@ -71,7 +71,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task After_a_restart_a_repository_has_the_room_of_its_documents_whoever_is_read_first()
+    public async Task Restart_reserves_the_previous_memory_of_a_repository_before_it_is_read()
     {
         var token = TestContext.Current.CancellationToken;
         await using var records = await KeptRecords.StartAsync();
@@ -96,7 +96,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_repository_without_any_room_still_reads_the_status_files_of_its_clusters()
+    public async Task Repository_with_an_exhausted_budget_can_still_read_its_status_files()
     {
         var budgets = new RepositoryBudgets(["a", "b"], 64 * Mebibyte);
         var memory = new RepositoryMemory("a", budgets.Memory["a"], TimeSpan.FromHours(1), _clusters);
@@ -113,7 +113,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     [InlineData("/var/lib/gitops-operator", 2048 * Mebibyte)]
     [InlineData("/tmp/state", 1024 * Mebibyte)]
     [InlineData("/var/lib/gitops-operator-2", null)]
-    public void The_disk_is_what_the_pod_of_deploy_is_evicted_at(string stateDirectory, long? expected)
+    public void Disk_budget_is_the_size_limit_of_the_state_volume(string stateDirectory, long? expected)
     {
         var deployment = KubernetesYaml.Deserialize<V1Deployment>(File.ReadAllText(Checkout.File("deploy", "deployment.yaml")));
 

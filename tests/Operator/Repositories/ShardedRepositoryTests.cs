@@ -15,7 +15,7 @@ public sealed class ShardedRepositoryTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
-    public async Task Each_cluster_is_told_to_one_of_them_and_let_go_by_that_one()
+    public async Task Each_cluster_is_managed_and_released_by_exactly_one_shard()
     {
         _repository.Commit("A fleet", [.. Names.Select(name => ($"{name}.yaml", (string?)Document(name)))]);
         await using var first = Life(0);
@@ -43,7 +43,7 @@ public sealed class ShardedRepositoryTests : IDisposable
 
     /// <summary>One approval lets all shards follow, and it is the one that the pull request named.</summary>
     [Fact]
-    public async Task All_of_them_hold_a_bulk_change_back_and_ask_for_the_same_approval()
+    public async Task All_shards_hold_a_bulk_change_and_request_the_same_approval()
     {
         _repository.Commit("A fleet", [.. Names.Select(name => ($"{name}.yaml", (string?)Document(name)))]);
         await using var first = Life(0);

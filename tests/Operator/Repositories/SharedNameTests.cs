@@ -15,7 +15,7 @@ public sealed class SharedNameTests
     [InlineData("alertmanager-main", "", "Alertmanager", "main-1", "")]
     [InlineData("prometheus-main", Tls, "Prometheus", "main-ca", "")]
     [InlineData("prometheus", Tls, "Prometheus", "tls-3", "")]
-    public void Neither_is_taken_where_both_would_have_an_object(string etcd, string spec, string kind, string name, string other)
+    public void Clusters_with_colliding_object_names_are_both_rejected(string etcd, string spec, string kind, string name, string other)
     {
         var state = Read(etcd, spec, kind, name, other);
 
@@ -31,7 +31,7 @@ public sealed class SharedNameTests
     [InlineData("prometheus-main", "", "Prometheus", "main-ca", "")]
     [InlineData("main", Tls, "Prometheus", "main", "")]
     [InlineData("alertmanager", Tls, "Alertmanager", "main", "")]
-    public void Others_stand_side_by_side(string etcd, string spec, string kind, string name, string other) =>
+    public void Clusters_without_colliding_object_names_are_both_accepted(string etcd, string spec, string kind, string name, string other) =>
         Assert.Equal(2, Read(etcd, spec, kind, name, other).Documents.Length);
 
     private static DesiredState Read(string etcd, string spec, string kind, string name, string other) =>

@@ -7,7 +7,7 @@ public sealed class SignedRepositoryTests
 {
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Nothing_is_made_of_a_commit_that_is_not_signed_and_the_error_names_it()
+    public async Task Unsigned_commit_is_not_applied_and_is_named_in_the_error()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync(

@@ -15,7 +15,7 @@ public sealed class SlowRepositoriesTests
     [Theory]
     [InlineData(1)]
     [InlineData(25)]
-    public async Task Servers_that_never_answer_delay_no_poll_of_the_others(int silent)
+    public async Task Unresponsive_Git_servers_do_not_delay_polls_of_other_repositories(int silent)
     {
         // The kernel accepts for it, and nobody reads.
         using var server = new TcpListener(IPAddress.Loopback, 0);

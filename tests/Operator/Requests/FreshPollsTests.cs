@@ -13,7 +13,7 @@ public sealed class FreshPollsTests
 
     /// <summary>Otherwise a git server that is slower than one question may take would never be waited for to the end.</summary>
     [Fact]
-    public async Task Who_asks_again_needs_no_later_poll_than_the_first_question_did()
+    public async Task Retried_request_accepts_a_poll_that_started_after_the_original_request()
     {
         var time = new FakeTimeProvider();
         var repositories = new RepositorySnapshots([new("platform", "/srv/git/platform.git")]);

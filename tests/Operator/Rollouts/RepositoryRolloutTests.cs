@@ -61,7 +61,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_rule_that_both_select_reaches_the_canary_first()
+    public async Task Shared_rule_change_reaches_the_canary_first()
     {
         _git.Commit("Another threshold", ("rules.yaml", Rule("common", "up == 1")));
 
@@ -75,7 +75,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Waves_that_were_taken_out_leave_no_revision_to_go_back_to()
+    public async Task Removing_all_waves_clears_the_stored_rollout()
     {
         Assert.NotEmpty((await _records.Open().ReadAsync("platform.rollout", TestContext.Current.CancellationToken))!);
         var life = new OperatorLife(new() { Domain = "prometheus" }, new RepositoryScope("platform", _git.FileUrl, "", []));
@@ -88,7 +88,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_slip_in_the_label_of_the_canary_keeps_the_others_waiting()
+    public async Task Typo_in_the_canary_label_does_not_let_later_waves_start_early()
     {
         _git.Commit(
             "Another version",
@@ -105,7 +105,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_cluster_whose_document_breaks_while_it_waits_for_its_wave_says_so()
+    public async Task Waiting_cluster_reports_a_manifest_that_becomes_invalid()
     {
         _git.Commit("Another threshold", ("rules.yaml", Rule("common", "up == 1")));
         await FollowAsync();
@@ -119,7 +119,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     /// <summary>It is a new cluster then, and the others wait for that one.</summary>
     [Fact]
-    public async Task A_slip_in_the_name_of_the_canary_keeps_the_others_waiting()
+    public async Task Typo_in_the_canary_name_does_not_let_later_waves_start_early()
     {
         _git.Commit(
             "Another version",
@@ -141,7 +141,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     [Theory]
     [InlineData("v3.4.0")]
     [InlineData("v3.4.1")]
-    public async Task A_renamed_cluster_begins_at_once_and_waits_for_its_wave_from_then_on(string version)
+    public async Task Renamed_cluster_is_created_immediately_but_later_changes_wait_for_its_wave(string version)
     {
         var renamed = Production with { Name = "renamed" };
         _git.Commit(
@@ -164,7 +164,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_slip_in_a_rule_of_the_canary_keeps_the_others_waiting_until_it_is_corrected()
+    public async Task Invalid_canary_rule_blocks_later_waves_until_it_is_fixed()
     {
         _git.Commit(
             "Another threshold",
@@ -190,7 +190,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     /// <summary>It has converged, and what the commit is about is not at work there.</summary>
     [Fact]
-    public async Task A_canary_that_leaves_the_changed_rule_out_proves_nothing()
+    public async Task Canary_that_skips_the_changed_rule_blocks_later_waves()
     {
         _git.Commit("Another threshold", ("rules.yaml", Rule("common", "up == bool(")));
         await FollowAsync();
@@ -211,7 +211,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     /// <summary>It takes all that is not in git away from a Prometheus.</summary>
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Where_rules_are_taken_from_waits_for_its_wave_and_an_approval_does_not()
+    public async Task Objects_from_annotation_waits_for_its_wave_but_an_approval_does_not()
     {
         const string Annotations = "annotations: {gitops-operator.dev/objects-from: Git, gitops-operator.dev/approve: d1}, labels";
         _git.Commit(

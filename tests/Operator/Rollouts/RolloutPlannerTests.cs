@@ -27,7 +27,7 @@ public sealed class RolloutPlannerTests
     private readonly HashSet<int> _lacking = [];
 
     [Fact]
-    public void A_wave_begins_when_the_one_before_has_been_healthy_for_its_soak_time()
+    public void Wave_starts_after_the_previous_wave_is_healthy_for_its_soak_time()
     {
         Assert.Equal(6, Follow(New).Begins.Length);
         Heal();
@@ -54,7 +54,7 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
-    public void One_that_is_unwell_for_a_moment_soaks_anew()
+    public void Soak_time_restarts_if_a_cluster_is_briefly_unhealthy()
     {
         Follow(New);
         Heal();
@@ -71,7 +71,7 @@ public sealed class RolloutPlannerTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void A_failure_stops_what_has_not_begun_and_says_which(int stopAfter)
+    public void Reaching_the_failure_threshold_stops_the_rollout_and_names_the_failed_clusters(int stopAfter)
     {
         _stopAfter = stopAfter;
         Follow(New);
@@ -95,7 +95,7 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
-    public void The_way_back_waits_for_nobody()
+    public void Rollback_skips_the_waves()
     {
         Follow(New);
         Heal();
@@ -111,7 +111,7 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
-    public void After_its_end_the_way_back_is_still_known()
+    public void Rollback_skips_the_waves_after_the_rollout_has_completed()
     {
         foreach (var _ in Enumerable.Range(0, 4))
         {
@@ -125,7 +125,7 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
-    public void A_newer_commit_mends_what_has_failed_at_once_and_all_others_by_their_waves()
+    public void Newer_commit_reaches_failed_clusters_immediately_and_others_by_wave()
     {
         Follow(New);
         Heal();
@@ -143,7 +143,7 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
-    public void Of_a_wave_only_so_many_are_changed_at_the_same_time()
+    public void Wave_limits_the_number_of_concurrent_changes()
     {
         _atOnce = 4;
         Assert.Equal(4, Follow(New).Begins.Length);
@@ -155,7 +155,7 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
-    public void One_that_is_switched_off_keeps_nobody_waiting()
+    public void Suspended_cluster_does_not_block_the_next_wave()
     {
         Follow(New);
         Heal();
@@ -166,7 +166,7 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
-    public void A_commit_that_changes_one_cluster_waits_for_no_other()
+    public void Change_to_a_single_cluster_does_not_wait_for_earlier_waves()
     {
         var plan = Follow(New, only: 59);
         Assert.Equal([Cluster(59)], plan.Begins);
@@ -175,7 +175,7 @@ public sealed class RolloutPlannerTests
 
     /// <summary>What the canary is to become is not known, so it proves nothing to the others.</summary>
     [Fact]
-    public void A_slip_in_one_document_keeps_later_waves_from_beginning()
+    public void Invalid_manifest_blocks_later_waves_until_it_is_fixed()
     {
         _unusable.Add(0);
         var plan = Follow(New);
@@ -195,7 +195,7 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
-    public void A_slip_in_what_is_to_mend_a_failure_lets_nobody_begin()
+    public void Invalid_fix_for_a_failed_cluster_keeps_the_rollout_stopped()
     {
         Follow(New);
         Heal();
@@ -211,7 +211,7 @@ public sealed class RolloutPlannerTests
 
     /// <summary>Else it would go back to what it was before, and forward again.</summary>
     [Fact]
-    public void What_a_cluster_has_begun_to_follow_is_known_after_a_slip()
+    public void Cluster_keeps_its_rollout_revision_after_its_manifest_becomes_invalid()
     {
         Follow(New);
         Heal();
@@ -222,7 +222,7 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
-    public void A_cluster_that_lacks_a_part_of_the_change_proves_nothing_until_it_has_it()
+    public void Cluster_with_a_skipped_resource_blocks_later_waves_until_it_is_fixed()
     {
         _lacking.Add(0);
         Assert.Equal(6, Follow(New).Begins.Length);
@@ -239,7 +239,7 @@ public sealed class RolloutPlannerTests
 
     /// <summary>An operator that was started since has not seen it fail, and takes its time to find that out again.</summary>
     [Fact]
-    public void A_failure_is_one_until_the_cluster_is_healthy()
+    public void Failure_persists_until_the_cluster_is_healthy_or_gets_a_newer_commit()
     {
         _atOnce = 4;
         Follow(New);
@@ -258,7 +258,7 @@ public sealed class RolloutPlannerTests
 
     /// <summary>A rollout does not end for as long as anything is broken, and each commit is followed all the same.</summary>
     [Fact]
-    public void The_way_back_waits_for_nobody_while_another_document_is_broken()
+    public void Rollback_skips_the_waves_while_another_manifest_is_invalid()
     {
         _unusable.Add(59);
         foreach (var revision in (string[])[New, New, New, Newer, Newer])
@@ -273,7 +273,7 @@ public sealed class RolloutPlannerTests
     }
 
     [Fact]
-    public void A_broken_document_alone_is_no_rollout()
+    public void Invalid_manifest_alone_does_not_start_a_rollout()
     {
         _unusable.Add(0);
         Assert.Null(Follow(Old).Report);
@@ -281,7 +281,7 @@ public sealed class RolloutPlannerTests
 
     /// <summary>The others go on when they need not wait for it any more, and not with the next commit.</summary>
     [Fact]
-    public void When_a_failed_cluster_is_given_up_is_known_before()
+    public void Planner_schedules_the_next_wave_after_a_tolerated_failure()
     {
         _stopAfter = 2;
         Follow(New);

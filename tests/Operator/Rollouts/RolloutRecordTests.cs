@@ -25,7 +25,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Two_rollouts_of_ten_thousand_clusters_outlive_the_operator()
+    public async Task Two_rollouts_of_ten_thousand_clusters_survive_a_restart()
     {
         var rollouts = ((string[])["platform", "teams"]).ToDictionary(name => $"{name}.rollout", name => Begun(name, clusters: 10_000));
         Assert.All(rollouts.Values, rollout => Assert.True(rollout.Write().Length > 1 << 20, "as text, one alone is too long"));
@@ -46,7 +46,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
 
     /// <summary>No cluster begins that a restarted operator would not know of.</summary>
     [Fact]
-    public async Task One_that_does_not_fit_is_an_error_and_leaves_the_last_one_as_it_was()
+    public async Task Oversized_record_fails_to_write_and_leaves_the_previous_record_intact()
     {
         var records = _records.Open();
         var last = Begun("platform", clusters: 3).Write();
@@ -59,7 +59,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
 
     /// <summary>People and earlier releases read it.</summary>
     [Fact]
-    public async Task A_short_one_is_plain_text()
+    public async Task Small_record_is_stored_as_plain_text()
     {
         var text = Begun("platform", clusters: 100).Write();
 
@@ -73,7 +73,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(400)]
-    public async Task A_long_one_that_somebody_has_cut_short_counts_as_none(int charactersLeft)
+    public async Task Truncated_compressed_record_is_treated_as_missing(int charactersLeft)
     {
         var stored = CompactText.Write(Begun("platform", clusters: 1_000).Write());
         var map = new V1ConfigMap
@@ -87,7 +87,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_somebody_has_deleted_is_written_again_though_it_has_not_changed()
+    public async Task Deleted_record_is_rewritten_even_if_it_is_unchanged()
     {
         var time = new FakeTimeProvider();
         var records = _records.Open(time: time);

@@ -8,7 +8,7 @@ public sealed class HandOverTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_replica_that_is_stopped_hands_over_before_its_lease_expires_and_changes_nothing_after_that()
+    public async Task Stopped_leader_releases_its_Lease_and_the_standby_takes_over()
     {
         await using var world = await OperatorWorld.StartAsync();
         var first = await world.StartOperatorAsync("first");

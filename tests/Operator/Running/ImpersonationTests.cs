@@ -15,7 +15,7 @@ public sealed class ImpersonationTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_cluster_begins_where_the_account_may_make_it_and_nowhere_else()
+    public async Task Cluster_is_created_only_where_the_impersonated_account_has_permission()
     {
         await using var world = await OperatorWorld.StartAsync();
         await ApplyAsync("-k", Checkout.File("deploy"));

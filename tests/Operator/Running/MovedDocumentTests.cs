@@ -22,7 +22,7 @@ public sealed class MovedDocumentTests : IDisposable
     public void Dispose() => _other.Dispose();
 
     [Fact]
-    public async Task Its_cluster_goes_with_it_and_stays_there_when_the_first_repository_cannot_be_read()
+    public async Task Moved_cluster_stays_with_its_new_repository_if_the_old_one_becomes_unreadable()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());

@@ -18,7 +18,7 @@ public sealed class OthersObjectsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_hundred_megabytes_of_others_ConfigMaps_cost_the_operator_next_to_nothing()
+    public async Task Large_unrelated_ConfigMaps_do_not_inflate_operator_memory()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());

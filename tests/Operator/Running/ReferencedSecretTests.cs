@@ -13,7 +13,7 @@ public sealed class ReferencedSecretTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_one_account_has_just_read_is_still_refused_to_another()
+    public async Task Cached_Secret_is_not_served_to_an_account_without_permission()
     {
         await using var api = await ApiServer.StartAsync(new(), Token);
         using var client = new Kubernetes(api.ClientConfiguration(), new Impersonation());

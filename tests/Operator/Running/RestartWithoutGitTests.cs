@@ -49,7 +49,7 @@ public sealed class RestartWithoutGitTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Prometheus_and_Alertmanager_are_looked_after_and_keep_their_rules_and_receivers()
+    public async Task Prometheus_and_Alertmanager_are_repaired_and_keep_their_rules_and_receivers()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -93,7 +93,7 @@ public sealed class RestartWithoutGitTests
     }
 
     [Fact]
-    public async Task A_paused_server_stays_paused_when_its_document_cannot_be_read_after_a_restart()
+    public async Task Paused_server_stays_paused_if_its_manifest_is_unreadable_after_a_restart()
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("orders.yaml", _ => "");
@@ -121,7 +121,7 @@ public sealed class RestartWithoutGitTests
     }
 
     [Fact]
-    public async Task The_status_branch_says_that_the_ref_is_missing_and_keeps_the_files_of_clusters()
+    public async Task Status_branch_reports_a_missing_ref_and_keeps_the_cluster_files()
     {
         const string Orders = "status/default/orders.yaml";
         await using var world = await OperatorWorld.StartAsync();

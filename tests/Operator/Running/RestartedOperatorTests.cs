@@ -35,7 +35,7 @@ public sealed class RestartedOperatorTests
     [Theory]
     [Tier(Tier.Long)]
     [MemberData(nameof(Restarts))]
-    public async Task A_restart_changes_nothing(string cluster, string document, string told)
+    public async Task Restart_with_an_unreadable_invalid_or_held_manifest_modifies_no_objects(string cluster, string document, string told)
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -64,7 +64,7 @@ public sealed class RestartedOperatorTests
 
     /// <summary>The git server may be down because of the very node that the operator has to get over.</summary>
     [Fact]
-    public async Task While_git_cannot_be_read_a_cluster_is_looked_after_as_it_was_accepted()
+    public async Task Cluster_is_repaired_from_its_accepted_manifest_while_Git_is_unreachable()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());

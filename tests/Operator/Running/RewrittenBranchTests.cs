@@ -16,7 +16,7 @@ public sealed class RewrittenBranchTests : IDisposable
 
     /// <summary>Replicas take turns, and each keeps its folder as long as its pod lives.</summary>
     [Fact]
-    public async Task A_replica_that_leads_again_does_not_go_back_to_what_it_had_accepted()
+    public async Task Reelected_leader_does_not_fall_back_to_its_stale_local_revision()
     {
         await using var world = await OperatorWorld.StartAsync();
         var old = _git.Commit("Three", ("orders.yaml", Document(3)));
@@ -42,7 +42,7 @@ public sealed class RewrittenBranchTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task It_is_held_by_every_start_and_command_until_a_commit_says_that_it_is_meant()
+    public async Task Rewritten_branch_is_rejected_across_restarts_until_a_commit_confirms_it()
     {
         await using var world = await OperatorWorld.StartAsync();
         _git.Commit("One cluster", ("orders.yaml", Document(1)));

@@ -13,7 +13,7 @@ public sealed class ScheduleTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Repositories_are_all_polled_at_the_start_and_one_after_the_other_from_then_on()
+    public async Task Repositories_are_polled_at_startup_and_then_staggered_over_the_interval()
     {
         await using var world = await OperatorWorld.StartAsync();
         string[] names = ["a", "b", "c", "d"];

@@ -18,7 +18,7 @@ public sealed class ClusterReportStoreTests
     }
 
     [Fact]
-    public void Only_what_is_new_is_told()
+    public void Store_notifies_only_if_a_report_changes()
     {
         _known.Report("main", Report("1/1 healthy"));
         _known.Report("main", Report("1/1 healthy"));
@@ -29,7 +29,7 @@ public sealed class ClusterReportStoreTests
     }
 
     [Fact]
-    public void That_a_changed_document_was_looked_at_is_told_though_nothing_else_is_new()
+    public void Store_notifies_when_a_pending_report_completes_even_if_it_is_unchanged()
     {
         _known.Report("main", Report("1/1 healthy"));
         _known.MarkReportPending(Cluster);
@@ -41,7 +41,7 @@ public sealed class ClusterReportStoreTests
     }
 
     [Fact]
-    public void A_cluster_is_known_from_when_its_document_was_read()
+    public void Managed_cluster_is_listed_as_unobserved_until_its_first_report()
     {
         Assert.Equal([Cluster], _known.ListUnobserved("main"));
         Assert.Empty(_known.ListUnobserved("other"));

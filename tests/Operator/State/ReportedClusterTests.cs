@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Tests.State;
 public sealed class ReportedClusterTests
 {
     [Fact]
-    public void A_new_cluster_with_an_error_is_refused_and_a_rule_with_one_is_no_cluster()
+    public void Invalid_new_cluster_is_listed_as_refused_but_an_invalid_rule_is_not_listed()
     {
         var state = new OperatorState(
             LeadershipState.Unconditional(TimeProvider.System),
@@ -24,7 +24,7 @@ public sealed class ReportedClusterTests
     }
 
     [Fact]
-    public void A_refused_document_gives_no_second_row_to_the_cluster_of_another_repository()
+    public void Rejected_manifest_adds_no_duplicate_row_for_a_cluster_of_another_repository()
     {
         var main = new ClusterKey("alertmanager", "monitoring", "main");
         var state = new OperatorState(

@@ -15,7 +15,7 @@ public sealed class CheckTurnTests : IDisposable
 
     /// <summary>All runs of the first team but one go on until the second team has had its turn.</summary>
     [Fact]
-    public async Task A_team_waits_for_one_check_of_another_and_not_for_all_of_them()
+    public async Task Queued_checks_of_one_tenant_do_not_starve_another_tenant()
     {
         var queued = Path.Combine(_folder.FullName, "queued");
         var checkedB = Path.Combine(_folder.FullName, "checked");

@@ -26,7 +26,7 @@ public sealed class RecalledPolicyTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task No_member_is_started_with_an_image_that_is_refused_now_and_the_rest_is_repaired()
+    public async Task Newly_disallowed_image_blocks_new_members_but_not_other_repairs()
     {
         await using var world = await StartAsync(allow => _allow(allow));
         await world.BeginsAsync(TeamA, "orders");
@@ -54,7 +54,7 @@ public sealed class RecalledPolicyTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_Service_that_is_refused_now_is_not_opened_again_and_members_are_still_repaired()
+    public async Task Newly_disallowed_Service_is_not_recreated_but_members_are_still_repaired()
     {
         await using var world = await StartAsync(allow => _allow(allow));
         world.Commit(TeamA, ("open.yaml", Cluster("open", TeamA, "clientService: {type: NodePort}")));
@@ -75,7 +75,7 @@ public sealed class RecalledPolicyTests
     }
 
     [Fact]
-    public async Task Nothing_is_made_for_a_cluster_of_a_kind_that_is_refused_now()
+    public async Task Cluster_of_a_newly_disallowed_kind_is_not_repaired()
     {
         await using var world = await StartAsync(allow => _allow(allow));
         await world.BeginsAsync(TeamA, "orders");
@@ -89,7 +89,7 @@ public sealed class RecalledPolicyTests
     }
 
     [Fact]
-    public async Task A_Prometheus_with_an_image_that_is_refused_now_gets_new_monitors_and_no_new_pods()
+    public async Task Prometheus_with_a_newly_disallowed_image_gets_new_monitors_but_no_new_pods()
     {
         await using var world = await StartAsync(allow => _allow(allow), withPrometheus: true);
         world.Commit(TeamA, ("main.yaml", Prometheus("37s")));
@@ -114,7 +114,7 @@ public sealed class RecalledPolicyTests
     [InlineData("image: other.example.com/alertmanager", "spec.image")]
     [InlineData("securityContext: {sysctls: [{name: kernel.msgmax, value: '1'}]}", "spec.securityContext")]
     [InlineData("serviceAccountName: admin", "spec.serviceAccountName")]
-    public async Task An_Alertmanager_whose_pods_are_refused_now_gets_its_Service_and_no_new_pods(string setting, string field)
+    public async Task Alertmanager_with_newly_disallowed_pods_gets_its_Service_but_no_new_pods(string setting, string field)
     {
         _allow = allow => allow.Privileges = ["sysctls"];
         await using var world = await StartAsync(allow => _allow(allow), withAlertmanager: true);
@@ -146,7 +146,7 @@ public sealed class RecalledPolicyTests
     }
 
     [Fact]
-    public void A_recalled_Prometheus_is_judged_by_its_images_whatever_kind_is_stored()
+    public void Image_policy_applies_to_a_stored_Prometheus_regardless_of_its_stored_kind()
     {
         var edited = new FollowedDocument("Edited", "main.yaml", 1, "b10b", [], [], """{"image":"other.example.com/p:v3.0.0"}""", "c0ffee");
 

@@ -17,7 +17,7 @@ public sealed class TenantBudgetTests
     private static LimitsConfiguration Small => new() { DiskBytes = 1 << 20, MemoryBytes = 64 << 20 };
 
     [Fact]
-    public async Task A_team_that_is_over_its_share_is_refused_and_the_other_is_served()
+    public async Task Tenant_over_its_budget_is_rejected_without_affecting_the_other_tenant()
     {
         await using var world = await StartAsync(limits: Small);
         await world.BeginsAsync(TeamA, "orders");
@@ -36,7 +36,7 @@ public sealed class TenantBudgetTests
     }
 
     [Fact]
-    public async Task A_stranger_is_refused_and_both_teams_are_served()
+    public async Task Oversized_fork_pull_requests_are_rejected_without_affecting_either_tenant()
     {
         await using var world = await StartAsync(limits: Small);
         await world.BeginsAsync(TeamA, "orders");
@@ -64,7 +64,7 @@ public sealed class TenantBudgetTests
     }
 
     [Fact]
-    public async Task A_status_branch_that_somebody_has_filled_stops_only_its_own_team()
+    public async Task Oversized_status_branch_blocks_only_its_own_tenant()
     {
         await using var world = await StartAsync(limits: Small, prepare: FillStatusBranch);
 

@@ -26,7 +26,7 @@ public sealed class TenantPodTests
 
     /// <summary>The first pod sends 50 MiB a second, and the others send much and then next to nothing.</summary>
     [Fact]
-    public async Task Pods_that_answer_without_end_are_left_and_the_other_teams_large_answer_is_read()
+    public async Task Endless_pod_responses_are_aborted_while_a_large_one_of_another_tenant_is_read()
     {
         const string Version = "0.99.1";
         var floods = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -69,7 +69,7 @@ public sealed class TenantPodTests
     /// to that address, each of these calls would end the second team's.
     /// </summary>
     [Fact]
-    public async Task An_import_that_names_a_member_of_another_team_changes_nothing_of_how_that_is_reached()
+    public async Task Import_that_targets_a_member_of_another_tenant_does_not_disrupt_its_connection()
     {
         var version = Binaries.Etcd(Binaries.Newest);
         var names = new EtcdNames(new("etcd", TeamB, "single"));

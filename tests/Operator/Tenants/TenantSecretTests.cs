@@ -16,7 +16,7 @@ public sealed class TenantSecretTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_Prometheus_that_selects_everything_gets_nothing_of_another_team()
+    public async Task Prometheus_that_selects_everything_gets_no_data_of_another_tenant()
     {
         await using var world = await StartAsync(withPrometheus: true);
         await world.ApplyAsync(
@@ -42,7 +42,7 @@ public sealed class TenantSecretTests
 
     /// <summary>The repository may name the other namespace, so only the account's rights keep the team from its Secrets.</summary>
     [Fact]
-    public async Task An_open_pull_request_gets_a_team_no_Secret_that_its_account_may_not_read()
+    public async Task Pull_request_cannot_expose_a_Secret_that_the_tenant_account_cannot_read()
     {
         await using var world = await StartAsync(allow => allow.Namespaces = [TeamA, TeamB], withPrometheus: true);
         await world.ApplyAsync($"{Secret(TeamB, PasswordOfB)}\n---\n{Secret(TeamA, PasswordOfA)}");
@@ -63,7 +63,7 @@ public sealed class TenantSecretTests
 
     /// <summary>The other team's monitor names no Secret, so that the account's rights do not keep it out.</summary>
     [Fact]
-    public async Task A_Prometheus_that_is_kept_after_a_restart_gets_nothing_of_another_team_either()
+    public async Task Prometheus_kept_after_a_restart_selects_no_monitor_of_another_tenant()
     {
         await using var world = await StartAsync(withPrometheus: true);
         await world.ApplyAsync(PlainMonitor("payments", TeamB));
@@ -82,7 +82,7 @@ public sealed class TenantSecretTests
     }
 
     [Fact]
-    public async Task A_name_with_dots_and_slashes_reads_no_Secret_of_another_namespace()
+    public async Task Path_traversal_in_a_Secret_name_cannot_read_another_namespace()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());

@@ -15,7 +15,7 @@ public sealed class TenantServerTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_team_whose_account_may_not_read_Secrets_is_told_the_right_and_the_account()
+    public async Task Denied_Alertmanager_Secret_is_reported_with_the_account_and_missing_permission()
     {
         await using var world = await StartAsync(withAlertmanager: true);
 
@@ -26,7 +26,7 @@ public sealed class TenantServerTests
     }
 
     [Fact]
-    public async Task So_is_a_team_whose_Prometheus_names_a_Secret()
+    public async Task Denied_Prometheus_Secret_is_reported_with_the_account_and_missing_permission()
     {
         await using var world = await StartAsync(withPrometheus: true);
         await world.Client.RbacAuthorizationV1.DeleteNamespacedRoleBindingAsync("deployer-prometheus", TeamA, cancellationToken: Token);
@@ -38,7 +38,7 @@ public sealed class TenantServerTests
     }
 
     [Fact]
-    public async Task A_Secret_of_an_etcd_cluster_that_is_denied_is_reported_with_the_teams_account()
+    public async Task Denied_etcd_Secret_is_reported_with_the_tenant_account()
     {
         await using var world = await StartAsync();
 
@@ -52,7 +52,7 @@ public sealed class TenantServerTests
     }
 
     [Fact]
-    public async Task A_Secret_that_is_nested_without_end_stops_only_its_own_Alertmanager()
+    public async Task Deeply_nested_Secret_blocks_only_its_own_Alertmanager()
     {
         await using var world = await StartAsync(withAlertmanager: true);
         await world.GrantAsync(TeamA, "alertmanager");
@@ -66,7 +66,7 @@ public sealed class TenantServerTests
 
     /// <summary>amtool would refuse the configuration, and quote the file, if it opened it.</summary>
     [Fact]
-    public async Task A_file_of_the_operators_machine_that_a_Secret_names_as_a_template_is_not_opened()
+    public async Task Template_path_in_a_Secret_cannot_read_files_on_the_operator_host()
     {
         await using var world = await StartAsync(withAlertmanager: true);
         var file = world.Write("of-another-team.tmpl", "{{ notForTheFirstTeam }}");

@@ -13,7 +13,7 @@ public sealed class TenantTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_team_defines_clusters_in_its_own_namespace_alone()
+    public async Task Tenant_can_define_clusters_only_in_its_own_namespace()
     {
         await using var world = await StartAsync();
         await world.BeginsAsync(TeamB, "orders");
@@ -41,7 +41,7 @@ public sealed class TenantTests
     [Theory]
     [InlineData("nodes", "kind-not-allowed")]
     [InlineData("nodez", "unknown-field")]
-    public async Task Naming_a_cluster_of_a_kind_that_a_team_may_not_have_does_not_make_it_that_teams(string field, string rule)
+    public async Task Manifest_of_a_disallowed_kind_does_not_claim_the_cluster_of_another_tenant(string field, string rule)
     {
         await using var world = await StartAsync(allow =>
         {
@@ -59,7 +59,7 @@ public sealed class TenantTests
 
     /// <summary>No network enforces policies here, so the test reads whom the policy lets in.</summary>
     [Fact]
-    public async Task No_label_lets_a_pod_of_another_team_reach_a_cluster_that_names_its_clients()
+    public async Task Network_policy_admits_outside_clients_only_from_the_operator_namespace()
     {
         await using var world = await StartAsync();
 
@@ -79,7 +79,7 @@ public sealed class TenantTests
     /// Whoever may push a branch, or has a fork, learns nothing of the network by it. A merge has the server called, as the document asks.
     /// </summary>
     [Fact]
-    public async Task Nobody_is_called_for_a_pull_request_and_the_merge_is_carried_out()
+    public async Task Import_endpoint_is_contacted_only_after_the_pull_request_is_merged()
     {
         await using var world = await StartAsync();
         var document = Cluster("taken", TeamA, $"importFrom: {{endpoint: \"{world.Server.Url}\"}}");
@@ -99,7 +99,7 @@ public sealed class TenantTests
     }
 
     [Fact]
-    public async Task A_server_that_the_configuration_does_not_name_is_never_called()
+    public async Task Import_endpoint_outside_the_allow_list_is_never_contacted()
     {
         await using var world = await StartAsync(allow => allow.ImportFrom = ["*.team-a.svc"]);
 
@@ -116,7 +116,7 @@ public sealed class TenantTests
 
     /// <summary>Whoever may edit ConfigMaps beside a cluster can stop what is done to it, and no more.</summary>
     [Fact]
-    public async Task A_record_that_names_somebody_elses_etcd_has_nobody_called()
+    public async Task Import_endpoint_in_a_forged_record_is_never_contacted()
     {
         await using var world = await StartAsync();
         await world.BeginsAsync(TeamA, "orders");
@@ -141,7 +141,7 @@ public sealed class TenantTests
 
     /// <summary>Each of them once kept the reader busy for hours, or ended the process.</summary>
     [Fact]
-    public async Task A_proposal_that_is_made_to_be_slow_keeps_nobody_waiting()
+    public async Task Pathological_pull_request_does_not_delay_other_tenants()
     {
         await using var world = await StartAsync();
         await world.BeginsAsync(TeamB, "orders");

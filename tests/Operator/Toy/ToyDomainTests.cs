@@ -24,7 +24,7 @@ public sealed partial class ToyDomainTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_domain_in_one_file_gets_loop_status_drift_approval_plan_comment_page_metrics_and_commands()
+    public async Task Single_file_domain_gets_reconciliation_status_drift_plans_metrics_and_commands()
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("box.yaml", _ => Document(2));
@@ -85,7 +85,7 @@ public sealed partial class ToyDomainTests
     }
 
     [Fact]
-    public async Task A_commit_has_no_cluster_looked_at_that_it_does_not_change()
+    public async Task Commit_does_not_trigger_observation_of_unchanged_clusters()
     {
         var other = Box with { Name = "other" };
         await using var world = await OperatorWorld.StartAsync();

@@ -18,7 +18,7 @@ public sealed class GitLabSignatureTests
 
     [Theory]
     [InlineData(0, true), InlineData(300, true), InlineData(-300, true), InlineData(301, false), InlineData(-301, false)]
-    public async Task A_signed_call_counts_for_five_minutes(int later, bool fits) =>
+    public async Task Signature_is_valid_for_five_minutes(int later, bool fits) =>
         Assert.Equal(fits, await FitsAsync(Signed(), [SigningToken], later));
 
     [Theory]
@@ -30,7 +30,7 @@ public sealed class GitLabSignatureTests
     [InlineData("webhook-timestamp", "1614265331", false)]
     [InlineData("webhook-timestamp", "-1", false)]
     [InlineData("webhook-timestamp", "99999999999999999999", false)]
-    public async Task Every_part_of_it_is_signed(string header, string value, bool fits)
+    public async Task Signature_covers_the_webhook_headers(string header, string value, bool fits)
     {
         var request = Signed();
         request.Headers[header] = value;
@@ -39,7 +39,7 @@ public sealed class GitLabSignatureTests
     }
 
     [Fact]
-    public async Task A_body_that_was_changed_does_not_fit() => Assert.False(await FitsAsync(Signed(Body + " "), [SigningToken]));
+    public async Task Modified_body_fails_verification() => Assert.False(await FitsAsync(Signed(Body + " "), [SigningToken]));
 
     /// <summary>GitLab sends both where it has both; whoever only knows the token that is sent as it is cannot sign.</summary>
     [Theory]
@@ -49,7 +49,7 @@ public sealed class GitLabSignatureTests
     [InlineData("old", Signature, "old", true)]
     [InlineData("old", null, SigningToken, false)]
     [InlineData(SigningToken, null, SigningToken, false)]
-    public async Task Where_both_sides_can_sign_the_signature_alone_counts(string token, string? signature, string secrets, bool fits)
+    public async Task Plain_token_is_ignored_if_both_sides_support_signatures(string token, string? signature, string secrets, bool fits)
     {
         var request = Signed();
         request.Headers["X-Gitlab-Token"] = token;
@@ -61,7 +61,7 @@ public sealed class GitLabSignatureTests
     /// <summary>Anybody can sign with an empty key.</summary>
     [Theory]
     [InlineData("whsec_"), InlineData("whsec_%"), InlineData("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")]
-    public void What_has_no_key_is_no_signing_token(string secret) => Assert.Null(StandardWebhook.KeyOf(secret));
+    public void Signing_token_without_a_key_is_rejected(string secret) => Assert.Null(StandardWebhook.KeyOf(secret));
 
     private static Task<bool> FitsAsync(HttpRequest request, string[] secrets, int later = 0) =>
         GitLab.FitsAsync(request, [.. secrets], DateTimeOffset.FromUnixTimeSeconds(SentAt + later), TestContext.Current.CancellationToken);

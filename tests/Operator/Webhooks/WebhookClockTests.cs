@@ -9,7 +9,7 @@ public sealed class WebhookClockTests
 {
     /// <summary>As on a machine whose clock is wrong until it has asked for the time.</summary>
     [Fact]
-    public async Task Signatures_are_taken_once_the_clock_is_right()
+    public async Task Standby_signature_is_accepted_once_the_clock_is_corrected()
     {
         var clock = new TurnedClock { Ahead = TimeSpan.FromMinutes(-10) };
         await using var world = await OperatorWorld.StartAsync();

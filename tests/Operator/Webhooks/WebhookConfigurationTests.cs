@@ -11,7 +11,7 @@ public sealed class WebhookConfigurationTests
     [InlineData("gerrit", "/dev/null", "*:8080", "^webhook.forge: .*'gerrit'.*: github, gitlab, gitea, bitbucket$")]
     [InlineData("gitlab", "", "*:8080", "^webhook.secretFile: missing")]
     [InlineData("github", "/dev/null", "", @"^webhook: .*http.listen is empty.* \*:8080")]
-    public void What_would_never_let_a_forge_in_is_said_at_the_start(string forge, string secretFile, string listen, string? expected)
+    public void Invalid_webhook_configuration_is_rejected_at_startup(string forge, string secretFile, string listen, string? expected)
     {
         var errors = new WebhookConfiguration { Forge = forge, SecretFile = secretFile }.Errors("webhook", new() { Listen = listen });
 
@@ -27,7 +27,7 @@ public sealed class WebhookConfigurationTests
 
     [Theory]
     [InlineData("", null, "github"), InlineData("", "gitlab", "gitlab"), InlineData("gitea", "gitlab", "gitea")]
-    public void The_forge_of_the_pull_requests_is_the_one_that_calls_unless_another_is_named(
+    public void Webhook_provider_defaults_to_the_pull_request_provider(
         string forge,
         string? pulls,
         string expected
@@ -40,6 +40,6 @@ public sealed class WebhookConfigurationTests
         );
 
     [Fact]
-    public void Every_forge_whose_pull_requests_are_read_can_call() =>
+    public void Every_pull_request_provider_has_a_webhook_signature_scheme() =>
         Assert.All(ForgeFactory.Kinds, kind => Assert.Contains(WebhookSignature.All, signature => signature.Forge == kind.Name));
 }

@@ -23,7 +23,7 @@ public sealed class WebhookPollTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_commit_leads_to_its_first_step_at_once_where_the_forge_says_that_there_is_one()
+    public async Task Webhook_triggers_immediate_reconciliation_of_a_new_commit()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");
@@ -48,7 +48,7 @@ public sealed class WebhookPollTests
     }
 
     [Fact]
-    public async Task Pull_requests_are_looked_at_then_too()
+    public async Task Webhook_also_triggers_a_pull_request_poll()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(
@@ -77,7 +77,7 @@ public sealed class WebhookPollTests
     /// <summary>As a pass over many pull requests, or of a server that answers slowly.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_call_during_a_long_pass_leads_to_another_one_right_after_it()
+    public async Task Webhook_during_a_long_pass_triggers_another_pass_afterward()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");
@@ -105,7 +105,7 @@ public sealed class WebhookPollTests
     }
 
     [Fact]
-    public async Task Five_hundred_calls_in_a_second_are_two_polls()
+    public async Task Webhook_burst_is_rate_limited_and_coalesced_into_few_polls()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");
@@ -130,7 +130,7 @@ public sealed class WebhookPollTests
 
     /// <summary>A stranger who reaches the port can send as many calls as they like, and the forge is heard all the same.</summary>
     [Fact]
-    public async Task Calls_without_the_secret_do_not_keep_the_forge_out()
+    public async Task Unauthenticated_requests_do_not_consume_the_webhook_rate_limit()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");
@@ -148,7 +148,7 @@ public sealed class WebhookPollTests
     }
 
     [Fact]
-    public async Task A_replica_that_stands_by_tells_the_active_one_and_polls_nothing()
+    public async Task Standby_forwards_the_webhook_to_the_leader_and_does_not_poll()
     {
         await using var world = await OperatorWorld.StartAsync();
         var active = await Hook.StartOperatorAsync(world, "github");
@@ -177,7 +177,7 @@ public sealed class WebhookPollTests
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public async Task An_active_replica_that_is_not_known_or_does_not_answer_was_not_told(bool isKnown)
+    public async Task Forwarding_fails_if_the_leader_is_unknown_or_unreachable(bool isKnown)
     {
         var leadership = new LeadershipState("standby", TimeSpan.FromSeconds(10), TimeProvider.System);
         leadership.SeeOtherPage(isKnown ? new(LoopbackPorts.RefusingUrl) : null);
@@ -187,7 +187,7 @@ public sealed class WebhookPollTests
     }
 
     [Fact]
-    public async Task A_body_of_five_gigabytes_is_cut_off_and_kept_nowhere()
+    public async Task Oversized_body_is_rejected_with_413_and_is_not_buffered()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");
@@ -216,7 +216,7 @@ public sealed class WebhookPollTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_body_that_comes_slowly_is_not_waited_for()
+    public async Task Slow_body_times_out_with_408()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");

@@ -14,7 +14,7 @@ public sealed class WebhookSignatureTests
 
     /// <summary>GitHub's own example of a secret, a body and their signature.</summary>
     [Fact]
-    public void The_tests_sign_as_GitHub_documents_it() =>
+    public void Test_signer_reproduces_the_example_from_the_GitHub_documentation() =>
         Assert.Equal(
             ("X-Hub-Signature-256", "sha256=757107ea0eb2509fc211221cce984b8a37570b6d7586c22c46f4379c8b043e17"),
             Hook.Signed("Hello, World!")
@@ -22,7 +22,7 @@ public sealed class WebhookSignatureTests
 
     [Theory]
     [InlineData("github"), InlineData("gitlab"), InlineData("gitea"), InlineData("bitbucket")]
-    public async Task Only_the_header_of_the_configured_forge_counts_and_only_with_the_secret(string forge)
+    public async Task Webhook_requires_a_valid_signature_in_the_header_of_the_configured_provider(string forge)
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, forge);
@@ -68,7 +68,7 @@ public sealed class WebhookSignatureTests
     }
 
     [Fact]
-    public async Task A_body_that_was_changed_is_refused_and_the_answer_says_why_without_the_secret()
+    public async Task Modified_body_is_rejected_with_a_reason_that_does_not_reveal_the_secret()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");
@@ -86,7 +86,7 @@ public sealed class WebhookSignatureTests
     [InlineData("github", "\n \n", false)]
     [InlineData("gitlab", "", false)]
     [InlineData("github", "old\nnew\n", true)]
-    public async Task Without_a_secret_there_is_no_endpoint_and_with_two_each_fits(string forge, string secrets, bool isThere)
+    public async Task Endpoint_returns_404_without_a_secret_and_accepts_either_of_two_secrets(string forge, string secrets, bool isThere)
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, forge, secrets);

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Reconcile.Tests.Checking;
 public sealed class ConfigurationToolTests
 {
     [Fact]
-    public async Task A_text_for_which_there_is_no_room_is_refused_by_its_size_and_no_program_starts()
+    public async Task Oversized_configuration_is_rejected_without_starting_the_tool()
     {
         var text = new string('a', ConfigurationTool.MaxTextBytes / 2);
 

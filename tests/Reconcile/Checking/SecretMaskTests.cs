@@ -19,7 +19,7 @@ public sealed class SecretMaskTests
     [InlineData("se\"cr\\et", """{"error":"se\u0022cr\\et is refused"}""")]
     [InlineData("my-password", "yaml: unmarshal errors:\n  line 3: cannot unmarshal !!str `my-pass...` into int")]
     [InlineData("a/b c", "Get https://example/a%2Fb%20c: no such host")]
-    public void Nothing_of_a_secret_is_left(string secret, string words)
+    public void Secret_is_masked_completely(string secret, string words)
     {
         var hidden = SecretMask.Hide(words, [secret, "x"]);
 
@@ -35,7 +35,7 @@ public sealed class SecretMaskTests
     [InlineData(Url, """level=error err="unsupported scheme for https://hooks.example/services/T0/B1/XyZ in receiver" """)]
     [InlineData("correct horse battery", "cannot use correct horse battery as a token of this receiver")]
     [InlineData(Url + "%zz", """parse "ooks.example/services/T0/B1/XyZ%zz": invalid URL escape in this receiver""")]
-    public void Nothing_of_a_secret_is_left_where_a_text_was_cut_off(string secret, string words)
+    public void Secret_is_masked_wherever_the_message_is_truncated(string secret, string words)
     {
         for (var length = 1; length < words.Length; length++)
         {
@@ -51,13 +51,13 @@ public sealed class SecretMaskTests
 
     /// <summary>Such as a password that somebody has written beside <c>basic_auth</c> instead of below it.</summary>
     [Fact]
-    public void A_value_of_the_wrong_type_may_be_a_secret() =>
+    public void Value_quoted_in_an_unmarshal_error_is_masked() =>
         Assert.Equal(
             "line 3: cannot unmarshal !!str `(secret)` into config.BasicAuth, nor !!seq",
             SecretMask.Hide("line 3: cannot unmarshal !!str `hunter2` into config.BasicAuth, nor !!seq", [])
         );
 
     [Fact]
-    public void Words_that_are_no_secret_stay() =>
+    public void Message_without_secrets_is_unchanged() =>
         Assert.Equal("no such file \"/etc/ca.crt\"", SecretMask.Hide("no such file \"/etc/ca.crt\"", ["password", "ca"]));
 }

@@ -25,7 +25,7 @@ public sealed class PodConnectionsTests
     [InlineData(404, "pod default/a-0 does not exist. Try again")]
     [InlineData(400, "the API server rejected port forwarding to pod default/a-0 (HTTP 400). Check that all proxies")]
     [InlineData(502, Node)]
-    public async Task Why_a_member_is_not_reached_is_said_with_what_to_do(int code, string words)
+    public async Task Unreachable_member_error_explains_the_cause_and_the_fix(int code, string words)
     {
         await using var api = await StartAsync(_ => code);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
@@ -39,7 +39,7 @@ public sealed class PodConnectionsTests
 
     /// <summary>Where others are reached it is its node that is gone, and the member is silent.</summary>
     [Fact]
-    public async Task A_member_whose_kubelet_alone_is_not_reached_is_silent()
+    public async Task Member_with_an_unreachable_kubelet_is_reported_as_unresponsive()
     {
         await using var api = await StartAsync(pod => pod == "a-0" ? 502 : 101);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });
@@ -54,7 +54,7 @@ public sealed class PodConnectionsTests
     }
 
     [Fact]
-    public async Task An_answer_that_cannot_be_read_is_asked_for_again()
+    public async Task Malformed_API_response_does_not_break_the_next_connection()
     {
         var reads = 0;
         await using var api = await StartAsync(_ => 101, _ => ++reads == 1 ? "{" : null);
@@ -68,7 +68,7 @@ public sealed class PodConnectionsTests
 
     /// <summary>As where a network policy drops what the command's own pod sends: a full queue of a listener does the same.</summary>
     [Fact]
-    public async Task Inside_the_cluster_members_are_asked_directly_and_through_the_API_server_where_nobody_answers_that()
+    public async Task In_cluster_connection_falls_back_from_direct_to_the_API_server()
     {
         await using var api = await StartAsync(_ => 101);
         using var client = new Kubernetes(new KubernetesClientConfiguration { Host = api.Urls.Single() });

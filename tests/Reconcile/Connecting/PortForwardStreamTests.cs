@@ -12,7 +12,7 @@ public sealed class PortForwardStreamTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_write_does_not_wait_for_a_pending_read_and_a_message_may_come_in_parts()
+    public async Task Stream_writes_during_a_pending_read_and_reads_fragmented_messages()
     {
         var (kubelet, stream) = await ConnectAsync();
         await using var connection = stream;
@@ -38,7 +38,7 @@ public sealed class PortForwardStreamTests
     }
 
     [Fact]
-    public async Task Where_nobody_listens_in_the_pod_the_kubelet_s_words_are_the_error()
+    public async Task Kubelet_error_message_is_thrown_as_an_IOException()
     {
         var (kubelet, stream) = await ConnectAsync();
         await using var connection = stream;

@@ -19,7 +19,7 @@ public sealed class AnswerMemoryTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_team_has_its_share_and_the_turn_and_the_rest_of_its_pods_wait()
+    public async Task Team_over_its_memory_share_waits_without_blocking_other_teams()
     {
         var ofA = Enumerable.Range(0, 100).Select(_ => Grow("a", Usual)).ToList();
 
@@ -32,7 +32,7 @@ public sealed class AnswerMemoryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_team_waits_for_one_large_answer_of_another_and_not_for_all_of_them()
+    public async Task Teams_take_turns_reading_large_responses()
     {
         var first = Grow("a", Large);
         var second = Grow("a", Large);
@@ -48,7 +48,7 @@ public sealed class AnswerMemoryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_slow_answer_is_ended_once_it_has_kept_another_team_waiting()
+    public async Task Stalled_response_is_canceled_when_it_blocks_another_team()
     {
         var slow = Grow("a", Large).Claim.Session;
         Grow("b", Large);
@@ -60,7 +60,7 @@ public sealed class AnswerMemoryTests : IDisposable
     }
 
     [Fact]
-    public async Task An_answer_that_keeps_coming_has_the_whole_turn_and_no_more()
+    public async Task Steady_response_is_canceled_only_when_its_turn_expires()
     {
         var steady = Grow("a", Large).Claim;
         _time.Advance(ResponseMemoryLimiter.LongestTurn - TimeSpan.FromSeconds(1));
@@ -74,7 +74,7 @@ public sealed class AnswerMemoryTests : IDisposable
     }
 
     [Fact]
-    public void The_shares_of_many_teams_have_a_limit_together()
+    public void Total_of_all_team_shares_is_capped()
     {
         var granted = Enumerable.Range(0, 100).Count(team => Grow($"{team}", Usual).Granted.IsCompleted);
 
@@ -83,7 +83,7 @@ public sealed class AnswerMemoryTests : IDisposable
     }
 
     [Fact]
-    public void A_slow_answer_is_not_ended_for_its_own_team()
+    public void Slow_response_is_not_canceled_for_a_request_from_the_same_team()
     {
         var slow = Grow("a", Large).Claim.Session;
         _time.Advance(ResponseMemoryLimiter.LongestTurn);

@@ -16,7 +16,7 @@ public sealed class ServerCertificatesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task None_is_trusted_as_long_as_its_Secret_cannot_be_read_and_the_reason_is_said()
+    public async Task Certificate_is_untrusted_with_a_reason_until_its_Secret_is_readable()
     {
         using var own = Certificate();
         using var other = Certificate();
@@ -42,7 +42,7 @@ public sealed class ServerCertificatesTests
     }
 
     [Fact]
-    public async Task A_certificate_that_only_the_container_can_read_is_taken_as_it_is_shown()
+    public async Task Any_certificate_is_accepted_when_only_the_container_can_read_the_file()
     {
         using var any = Certificate();
         var certificates = new ServerCertificates((_, _, _) => Task.FromResult<string?>(null));

@@ -10,7 +10,7 @@ public sealed class ServerClientTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_answer_that_is_larger_than_any_configuration_is_not_taken()
+    public async Task Oversized_response_is_rejected()
     {
         ServerAnswers? server = null;
         await using var disposed = server = new ServerAnswers(response => server!.RepeatAsync(response, new byte[1 << 20], 1000));
@@ -22,7 +22,7 @@ public sealed class ServerClientTests
 
     /// <summary>Each answer has 6 MB, and takes 36 MB once it is parsed.</summary>
     [Fact]
-    public async Task Answers_that_are_kept_together_are_counted_together_as_they_are_when_parsed()
+    public async Task Responses_in_one_session_share_a_limit_on_their_parsed_size()
     {
         var zeros = Encoding.UTF8.GetBytes($"[{string.Concat(Enumerable.Repeat("0,", 3_000_000))}0]");
         ServerAnswers? server = null;
@@ -46,7 +46,7 @@ public sealed class ServerClientTests
 
     /// <summary>Tens of thousands of rules are some.</summary>
     [Fact]
-    public async Task A_large_answer_is_read()
+    public async Task Large_response_within_the_limit_is_read()
     {
         ServerAnswers? server = null;
         await using var disposed = server = new ServerAnswers(async response =>
@@ -67,7 +67,7 @@ public sealed class ServerClientTests
     }
 
     [Fact]
-    public async Task Of_metrics_only_the_wanted_lines_are_kept()
+    public async Task Scrape_keeps_only_the_requested_metrics()
     {
         var others = Encoding.UTF8.GetBytes(
             string.Concat(Enumerable.Range(0, 10_000).Select(i => $"other_{i}{{job=\"a\"}} {i}\n")) + new string('x', 50_000) + "\n"
@@ -94,7 +94,7 @@ public sealed class ServerClientTests
     [InlineData("a\nb\n", null, null)]
     [InlineData("a 1 1700000000\nb x", null, null)]
     [InlineData("", null, null)]
-    public async Task Lines_are_read_however_they_arrive(string text, double? a, double? b)
+    public async Task Metrics_are_parsed_regardless_of_chunk_size(string text, double? a, double? b)
     {
         foreach (var size in (int[])[1, 2, 3, 100])
         {

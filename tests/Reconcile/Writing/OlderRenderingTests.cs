@@ -18,7 +18,7 @@ public sealed class OlderRenderingTests
 
     /// <summary>Whatever the template had and has no more, or has now: pods would be restarted for it.</summary>
     [Fact]
-    public async Task Reverting_a_changed_field_leaves_the_pods_template_as_it_was_applied()
+    public async Task Reverting_drift_leaves_the_applied_pod_template_unchanged()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         var maxAge = TimeSpan.FromSeconds(30);

@@ -21,7 +21,7 @@ public sealed class OwnedObjectsTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task What_another_has_written_in_between_is_read_again_and_stays(bool apply)
+    public async Task Conflicting_write_is_retried_and_keeps_the_concurrent_change(bool apply)
     {
         var (error, live) = await WriteAsync(apply, othersWrites: 2);
 
@@ -31,7 +31,7 @@ public sealed class OwnedObjectsTests
     }
 
     [Fact]
-    public async Task Who_writes_without_end_is_given_way_to()
+    public async Task Write_fails_with_a_conflict_after_repeated_concurrent_changes()
     {
         var (error, _) = await WriteAsync(apply: false, othersWrites: int.MaxValue);
 
@@ -40,7 +40,7 @@ public sealed class OwnedObjectsTests
 
     /// <summary>An apply alone would leave the key: it has another owner.</summary>
     [Fact]
-    public async Task A_key_that_somebody_has_added_to_the_content_is_removed_when_the_content_is_reverted()
+    public async Task Revert_removes_a_data_key_added_by_another_manager()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         var maxAge = TimeSpan.FromSeconds(30);

@@ -7,14 +7,14 @@ namespace GitOpsOperator.Sandbox.Tests.Alerts;
 public sealed class AlertDeliveryTests
 {
     [Fact]
-    public void One_notification_of_each_alert_is_as_it_should_be()
+    public void Alerts_notified_once_are_neither_lost_nor_repeated()
     {
         var delivery = Deliver(Notification("firing", "1", "2"), Notification("resolved", "1"));
         Assert.Equal("alerts fired: 2, notifications: 2, lost: 0, repeated: 0", $"{delivery}");
     }
 
     [Fact]
-    public void An_alert_without_a_notification_that_it_fires_is_lost()
+    public void Alert_without_a_firing_notification_is_lost()
     {
         var delivery = Deliver(Notification("firing", "2", "3"), Notification("resolved", "1"));
         Assert.Equal([Name("1")], delivery.Lost);
@@ -22,7 +22,7 @@ public sealed class AlertDeliveryTests
     }
 
     [Fact]
-    public void An_alert_with_two_notifications_is_repeated()
+    public void Alert_with_two_firing_notifications_is_repeated()
     {
         var delivery = Deliver(Notification("firing", "1", "2"), Notification("firing", "2"));
         Assert.Equal([Name("2")], delivery.Repeated);
@@ -30,7 +30,7 @@ public sealed class AlertDeliveryTests
     }
 
     [Fact]
-    public void An_alert_that_comes_as_two_by_another_label_is_repeated() =>
+    public void Alert_duplicated_with_a_different_label_is_repeated() =>
         Assert.Equal([Name("1")], Deliver(Notification("firing", "1", "2"), NotificationFrom("b", "firing", "1")).Repeated);
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class AlertDeliveryTests
     [InlineData("""{"receiver": "web"}""")]
     [InlineData("""{"receiver": "web", "alerts": [{"status": "firing", "labels": {}}]}""")]
     [InlineData("""{"receiver": "web", "alerts": [{"status": 1, "fingerprint": "1", "labels": {}}]}""")]
-    public void What_is_no_notification_is_told(string text)
+    public void Malformed_notification_throws(string text)
     {
         using var document = JsonDocument.Parse(text);
         var failure = Record.Exception(() => AlertCount.Of(document.RootElement));

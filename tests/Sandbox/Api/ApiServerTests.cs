@@ -18,7 +18,7 @@ public sealed class ApiServerTests
     [Theory]
     [InlineData(null)]
     [InlineData("Bearer wrong")]
-    public async Task Without_the_token_nothing_is_answered_but_health(string? authorization)
+    public async Task Requests_without_a_valid_token_get_401_except_health_checks(string? authorization)
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         using var http = Http(authorization);
@@ -29,7 +29,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task A_client_that_trusts_another_authority_does_not_connect()
+    public async Task Client_with_a_different_CA_cannot_connect()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         await using var other = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
@@ -47,7 +47,7 @@ public sealed class ApiServerTests
     [InlineData("POST", "/api/v1/namespaces/default/pods/p/attach", "pods/attach")]
     [InlineData("PATCH", "/api/v1/namespaces/default/pods/p/ephemeralcontainers", "pods/ephemeralcontainers")]
     [InlineData("GET", "/openapi/v2", "OpenAPI v2")]
-    public async Task What_it_does_not_do_it_says_by_name(string method, string path, string name)
+    public async Task Unsupported_API_returns_501_with_its_name(string method, string path, string name)
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         using var http = Http(Bearer(server));
@@ -62,7 +62,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task A_claim_grows_once_it_is_bound_and_never_shrinks()
+    public async Task PVC_can_grow_only_when_bound_and_never_shrinks()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         using var client = new Kubernetes(server.ClientConfiguration());
@@ -92,7 +92,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task A_watch_from_before_the_history_is_told_410()
+    public async Task Watch_from_an_expired_version_returns_410()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { HistoryLimit = 5 }, Ct);
         using var client = new Kubernetes(server.ClientConfiguration());
@@ -122,7 +122,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task Pages_of_a_state_that_is_forgotten_are_told_410_and_how_to_get_the_rest()
+    public async Task Expired_continue_token_returns_410_with_a_token_for_the_rest()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { HistoryLimit = 5 }, Ct);
         using var client = new Kubernetes(server.ClientConfiguration());
@@ -151,7 +151,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task Bookmarks_carry_the_version_forward_past_other_objects()
+    public async Task Bookmarks_advance_the_version_past_changes_to_other_kinds()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { BookmarkInterval = TimeSpan.FromMilliseconds(100) }, Ct);
         using var client = new Kubernetes(server.ClientConfiguration());
@@ -173,7 +173,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task Streamed_lists_end_with_a_marked_bookmark()
+    public async Task Streaming_list_ends_with_an_initial_events_end_bookmark()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         using var client = new Kubernetes(server.ClientConfiguration());
@@ -201,7 +201,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public void A_follower_that_lags_too_far_behind_is_ended_and_the_others_are_not()
+    public void Slow_watcher_is_closed_without_affecting_other_watchers()
     {
         var store = new Store(historyLimit: 100, watchBuffer: 3);
         using var slow = store.Subscribe(Kinds.Pod, null, store.Revision);
@@ -237,7 +237,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task A_body_beyond_the_limit_is_refused()
+    public async Task Oversized_body_returns_413()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { MaxBodyBytes = 2_000 }, Ct);
         using var client = new Kubernetes(server.ClientConfiguration());
@@ -255,7 +255,7 @@ public sealed class ApiServerTests
     [InlineData("""{"metadata":{"name":"a"},"metadata":{"name":"b"}}""", 400)]
     [InlineData("""{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a"}}""", 400)]
     [InlineData("""{"metadata":{}}""", 422)]
-    public async Task A_body_that_is_no_object_of_the_kind_is_refused(string body, int code)
+    public async Task Body_that_does_not_match_the_kind_is_rejected(string body, int code)
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         using var http = Http(Bearer(server));
@@ -266,7 +266,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task It_listens_on_several_addresses_and_a_unix_socket()
+    public async Task Server_listens_on_multiple_addresses_and_a_Unix_socket()
     {
         var folder = Directory.CreateTempSubdirectory("api-");
         try
@@ -309,7 +309,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task The_kubeconfig_is_readable_by_its_owner_only()
+    public async Task Kubeconfig_is_readable_only_by_its_owner()
     {
         var folder = Directory.CreateTempSubdirectory("api-");
         try
@@ -327,7 +327,7 @@ public sealed class ApiServerTests
     }
 
     [Fact]
-    public async Task Stopping_ends_open_watches()
+    public async Task Shutdown_closes_open_watches()
     {
         var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         using var client = new Kubernetes(server.ClientConfiguration());

@@ -15,7 +15,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Apply_creates_and_then_changes()
+    public async Task Apply_creates_and_then_updates_an_object()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await ApplyAsync(session, ConfigMap("a", ("k", "1")), "one");
@@ -27,7 +27,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task An_emoji_is_taken_as_it_is_and_refused_as_JSON_escapes_it()
+    public async Task Apply_accepts_a_literal_emoji_and_rejects_an_escaped_surrogate_pair()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var map = ConfigMap("a", ("k", "\U0001F525"));
@@ -48,7 +48,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Applying_the_same_again_leaves_the_version_alone()
+    public async Task Identical_apply_keeps_the_resourceVersion()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var first = await ApplyAsync(session, ConfigMap("a", ("k", "1")), "one");
@@ -57,7 +57,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_field_that_is_applied_no_longer_goes_away()
+    public async Task Field_omitted_from_an_apply_is_removed()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await ApplyAsync(session, ConfigMap("a", ("k", "1"), ("l", "2")), "one");
@@ -65,7 +65,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Another_managers_field_is_a_conflict_that_names_the_manager_and_the_field()
+    public async Task Apply_conflict_names_the_other_manager_and_the_field()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await ApplyAsync(session, ConfigMap("a", ("k", "1")), "one");
@@ -78,7 +78,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Force_takes_the_field_over()
+    public async Task Forced_apply_takes_ownership_of_the_field()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await ApplyAsync(session, ConfigMap("a", ("k", "1"), ("mine", "1")), "one");
@@ -90,7 +90,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_field_that_two_apply_alike_stays_until_both_let_go()
+    public async Task Shared_field_stays_until_both_managers_omit_it()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await ApplyAsync(session, ConfigMap("a", ("k", "1"), ("x", "1")), "one");
@@ -102,7 +102,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task An_update_takes_ownership_of_what_it_changes()
+    public async Task Update_takes_ownership_of_the_fields_it_changes()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await ApplyAsync(session, ConfigMap("a", ("k", "1"), ("l", "1")), "one");
@@ -122,7 +122,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Create_records_its_manager()
+    public async Task Create_records_its_field_manager()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
@@ -137,7 +137,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Lists_with_keys_merge_item_by_item()
+    public async Task Keyed_lists_are_merged_item_by_item()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await ApplyAsync(session, StatefulSet("web"), "one");
@@ -173,7 +173,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task What_the_server_filled_in_stays_when_it_is_not_applied()
+    public async Task Server_defaults_survive_an_apply_that_omits_them()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await ApplyAsync(session, StatefulSet("web"), "one");
@@ -185,7 +185,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Replicas_scaled_by_somebody_else_are_a_conflict_only_for_those_who_apply_them()
+    public async Task Externally_scaled_replicas_conflict_only_if_the_apply_sets_them()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await ApplyAsync(session, StatefulSet("web", replicas: 1), "one");
@@ -204,7 +204,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_dry_run_shows_the_result_and_stores_nothing()
+    public async Task Dry_run_returns_the_result_without_storing_it()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await ApplyAsync(session, ConfigMap("a", ("k", "1")), "one");
@@ -225,7 +225,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Apply_without_a_manager_is_refused()
+    public async Task Apply_without_a_field_manager_is_rejected()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var patch = new V1Patch(ConfigMap("a"), V1Patch.PatchType.ApplyPatch);
@@ -236,7 +236,7 @@ public abstract class ApplyContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_resourceVersion_in_the_applied_object_is_a_precondition()
+    public async Task Apply_with_a_stale_resourceVersion_is_a_conflict()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var first = await ApplyAsync(session, ConfigMap("a", ("k", "1")), "one");

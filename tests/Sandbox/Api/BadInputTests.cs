@@ -68,7 +68,7 @@ public sealed class BadInputTests
     [Theory]
     [Tier(Tier.Test)]
     [MemberData(nameof(KindNames))]
-    public void A_field_that_holds_anything_at_all_is_refused_or_kept(string name)
+    public void Arbitrary_value_in_any_field_is_rejected_or_stored(string name)
     {
         var defined = DefinedKind.Read(JsonNode.Parse(Definition)!.AsObject());
         var kind = Kinds.BuiltIn.FirstOrDefault(kind => kind.Kind == name) ?? defined;
@@ -159,7 +159,7 @@ public sealed class BadInputTests
     [InlineData("PUT", "/apis/apps/v1/namespaces/default/statefulsets/none/scale", "[]")]
     [InlineData("BREW", Maps, "")]
     [InlineData("OPTIONS", "/api/v1", "")]
-    public async Task A_request_that_makes_no_sense_is_refused(string method, string path, string body)
+    public async Task Malformed_request_returns_a_client_error(string method, string path, string body)
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         var code = await AskAsync(server, method, path, "application/json", body);
@@ -178,7 +178,7 @@ public sealed class BadInputTests
     [InlineData("application/strategic-merge-patch+json", "{\"metadata\":{\"finalizers\":{\"a\":1}}}")]
     [InlineData("application/apply-patch+yaml", "{\"metadata\":[]}")]
     [InlineData("text/plain", "{}")]
-    public async Task A_patch_that_makes_no_sense_is_refused(string type, string body)
+    public async Task Malformed_patch_returns_a_client_error(string type, string body)
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         await AskAsync(server, "POST", Maps, "application/json", "{\"metadata\":{\"name\":\"a\"}}");
@@ -186,7 +186,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public async Task A_small_patch_does_not_make_a_large_or_endlessly_deep_object()
+    public async Task JSON_patch_is_limited_in_result_size_depth_and_operation_count()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), Ct);
         await AskAsync(

@@ -18,7 +18,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_object_of_a_defined_kind_is_made_listed_and_found()
+    public async Task Custom_resource_can_be_created_read_and_listed()
     {
         using var world = await WorldAsync();
         await world.CreateAsync("""{"metadata": {"name": "a"}, "spec": {"size": 3}}""");
@@ -41,7 +41,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
     [InlineData("""{"colour": "red"}""", "spec.size", "FieldValueRequired")]
     [InlineData("""{"size": 1, "colour": "blue"}""", "spec.colour", "FieldValueNotSupported")]
     [InlineData("""{"size": 1, "name": "UPPER"}""", "spec.name", "FieldValueInvalid")]
-    public async Task What_the_schema_forbids_is_refused_by_field(string spec, string field, string reason)
+    public async Task Schema_violation_is_rejected_with_the_field_path(string spec, string field, string reason)
     {
         using var world = await WorldAsync();
         var refusal = await RefusalAsync(() => world.CreateAsync($$"""{"metadata": {"name": "a"}, "spec": {{spec}} }"""));
@@ -53,7 +53,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_field_that_the_schema_does_not_have_is_dropped_unless_it_says_otherwise()
+    public async Task Unknown_field_is_pruned_unless_the_schema_preserves_it()
     {
         using var world = await WorldAsync();
         await world.CreateAsync(
@@ -65,7 +65,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Status_is_written_apart_and_moves_no_generation()
+    public async Task Status_is_written_separately_and_does_not_increment_the_generation()
     {
         using var world = await WorldAsync();
         await world.ApplyAsync("a", """{"spec": {"size": 1}, "status": {"phase": "ignored"}}""", "one");
@@ -97,7 +97,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task With_its_definition_go_the_objects_and_the_kind()
+    public async Task Deleting_a_CRD_removes_its_kind_and_objects()
     {
         using var world = await WorldAsync();
         await world.CreateAsync("""{"metadata": {"name": "a"}, "spec": {"size": 1}}""");

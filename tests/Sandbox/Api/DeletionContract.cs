@@ -15,7 +15,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_deleted_object_is_gone()
+    public async Task Deleted_object_is_no_longer_found()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a"), session.Namespace, cancellationToken: Ct);
@@ -27,7 +27,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task With_a_namespace_goes_all_that_lies_in_it_and_nothing_new_comes_in()
+    public async Task Deleting_a_namespace_removes_its_objects_and_rejects_new_ones()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var held = ConfigMap("held");
@@ -63,7 +63,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_deletion_with_another_uid_is_a_conflict()
+    public async Task Delete_with_a_different_UID_is_a_conflict()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a"), session.Namespace, cancellationToken: Ct);
@@ -81,7 +81,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_deletion_with_an_old_resourceVersion_is_a_conflict()
+    public async Task Delete_with_a_stale_resourceVersion_is_a_conflict()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a"), session.Namespace, cancellationToken: Ct);
@@ -99,7 +99,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Finalizers_hold_a_deleted_object_until_the_last_one_is_removed()
+    public async Task Finalizers_keep_a_deleted_object_until_they_are_removed()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var body = ConfigMap("a");
@@ -127,7 +127,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_running_pod_stays_until_its_node_lets_it_go()
+    public async Task Scheduled_pod_stays_terminating_until_it_is_deleted_with_zero_grace()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("p", node: "n"), session.Namespace, cancellationToken: Ct);
@@ -145,7 +145,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_pod_that_no_node_runs_goes_at_once()
+    public async Task Unscheduled_pod_is_deleted_immediately()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("p"), session.Namespace, cancellationToken: Ct);
@@ -154,7 +154,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task What_an_object_owns_goes_after_it()
+    public async Task Background_deletion_garbage_collects_dependents()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var (owner, _) = await OwnerAndOwnedAsync(session);
@@ -172,7 +172,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Orphans_stay_and_forget_their_owner()
+    public async Task Orphan_deletion_keeps_dependents_and_removes_their_owner_references()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var (owner, _) = await OwnerAndOwnedAsync(session);
@@ -195,7 +195,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task In_the_foreground_the_owner_goes_last()
+    public async Task Foreground_deletion_removes_the_owner_after_its_dependents()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var (owner, _) = await OwnerAndOwnedAsync(session, finalizer: "example.com/hold");
@@ -230,7 +230,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task An_object_with_two_owners_outlives_the_first()
+    public async Task Object_with_two_owners_survives_the_deletion_of_one()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var one = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("one"), session.Namespace, cancellationToken: Ct);
@@ -252,7 +252,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_disruption_budget_stops_an_eviction()
+    public async Task Disruption_budget_blocks_an_eviction()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         try
@@ -322,7 +322,7 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_pod_is_bound_to_a_node_once()
+    public async Task Pod_can_be_bound_to_a_node_only_once()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("p"), session.Namespace, cancellationToken: Ct);

@@ -31,7 +31,7 @@ public sealed class HoldTests : IAsyncLifetime
     [Theory]
     [InlineData(HoldPoint.Before, "old")]
     [InlineData(HoldPoint.After, "new")]
-    public async Task A_held_write_has_no_answer_and_the_effect_that_was_asked_for_until_it_is_released(HoldPoint point, string seen)
+    public async Task Held_write_takes_effect_per_its_hold_point_and_responds_after_release(HoldPoint point, string seen)
     {
         using var hold = _server.Holds.Next(point, Held);
         var writing = WriteAsync("new", Ct);
@@ -45,7 +45,7 @@ public sealed class HoldTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Only_the_first_write_is_held_and_only_of_what_was_named()
+    public async Task Hold_applies_only_to_the_first_write_to_the_named_object()
     {
         using var hold = _server.Holds.Next(HoldPoint.After, Held);
         await _client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("aa"), "default", cancellationToken: Ct);
@@ -63,7 +63,7 @@ public sealed class HoldTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_write_whose_sender_goes_away_before_it_takes_effect_never_does()
+    public async Task Held_write_is_discarded_if_the_client_cancels_before_it_is_applied()
     {
         using var hold = _server.Holds.Next(HoldPoint.Before, Held);
         using var leaving = CancellationTokenSource.CreateLinkedTokenSource(Ct);

@@ -49,7 +49,7 @@ public abstract class KubectlContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Get_w_follows_changes()
+    public async Task Get_with_watch_streams_changes()
     {
         await using var kubectl = await KubectlAsync();
         using var watch = kubectl.Start("get", "configmaps", "-w", "--output-watch-events", "--field-selector", "metadata.name=settings");
@@ -74,7 +74,7 @@ public abstract class KubectlContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Apply_server_side_creates_changes_and_reports_conflicts()
+    public async Task Server_side_apply_creates_updates_and_reports_conflicts()
     {
         await using var kubectl = await KubectlAsync();
         Assert.Contains(
@@ -99,7 +99,7 @@ public abstract class KubectlContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Apply_refuses_a_field_that_the_kind_does_not_have()
+    public async Task Apply_rejects_an_unknown_field()
     {
         await using var kubectl = await KubectlAsync();
         var (exit, told) = await kubectl.TryAsync(
@@ -114,7 +114,7 @@ public abstract class KubectlContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Label_scale_and_delete_work()
+    public async Task Label_scale_and_delete_commands_succeed()
     {
         await using var kubectl = await KubectlAsync();
         await kubectl.RunAsync(Manifest, "apply", "--server-side", "-f", "-");
@@ -132,7 +132,7 @@ public abstract class KubectlContract(ApiUnderTest api)
     /// <summary>One after the other, since each leaves something for those that follow; all that end otherwise are told together.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task What_newcomers_type_ends_as_on_a_real_server()
+    public async Task Common_commands_behave_as_on_a_real_API_server()
     {
         await using var kubectl = await KubectlAsync();
         await kubectl.RunAsync(KubectlCommands.Workloads, "apply", "-f", "-");

@@ -21,7 +21,7 @@ public abstract class ListContract(ApiUnderTest api)
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Pages_show_one_state_whatever_is_written_meanwhile()
+    public async Task Pages_show_a_consistent_snapshot_despite_concurrent_writes()
     {
         using var session = await OpenAsync("a", "b", "c", "d", "e");
         var first = await PageAsync(session, 2);
@@ -46,7 +46,7 @@ public abstract class ListContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Pages_of_what_is_selected_are_full_and_nobody_counts_the_rest()
+    public async Task Pages_with_a_selector_are_full_and_omit_the_remaining_item_count()
     {
         using var session = await OpenAsync("a", "b", "c", "d", "e");
         foreach (var name in new[] { "b", "d", "e" })
@@ -73,7 +73,7 @@ public abstract class ListContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Pages_go_across_namespaces()
+    public async Task Pagination_spans_namespaces()
     {
         using var one = await OpenAsync("a", "b");
         using var two = await OpenAsync("a", "b");
@@ -98,7 +98,7 @@ public abstract class ListContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_version_of_0_is_answered_whole()
+    public async Task List_at_resourceVersion_0_ignores_the_limit()
     {
         using var session = await OpenAsync("a", "b", "c");
         await session.UntilPodsAreCachedAsync(3, Ct);
@@ -112,7 +112,7 @@ public abstract class ListContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_list_can_be_had_as_it_was()
+    public async Task List_at_an_exact_resourceVersion_returns_the_earlier_state()
     {
         using var session = await OpenAsync("a");
         var before = await PageAsync(session, null);
@@ -132,7 +132,7 @@ public abstract class ListContract(ApiUnderTest api)
     [InlineData("continue=nonsense", 400)]
     [InlineData("continue=eyJ2IjoibWV0YS5rOHMuaW8vdjEiLCJydiI6MX0", 400)]
     [InlineData("limit=many", 400)]
-    public async Task A_page_that_cannot_be_told_is_refused(string query, int code)
+    public async Task Invalid_continue_token_or_limit_is_rejected(string query, int code)
     {
         using var session = await OpenAsync("a");
         var (status, answer) = await GetAsync(session, $"pods?{query}", "application/json");
@@ -140,7 +140,7 @@ public abstract class ListContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Metadata_alone_can_be_listed_in_pages()
+    public async Task Metadata_only_list_is_paginated()
     {
         using var session = await OpenAsync("a", "b", "c");
         var (_, first) = await GetAsync(session, "pods?limit=2", Lists);
@@ -161,7 +161,7 @@ public abstract class ListContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_table_comes_in_pages_too()
+    public async Task Table_response_is_paginated()
     {
         using var session = await OpenAsync("a", "b", "c");
         var (_, first) = await GetAsync(session, "pods?limit=2", Table);
@@ -174,7 +174,7 @@ public abstract class ListContract(ApiUnderTest api)
     [Theory]
     [InlineData("pods", Objects)]
     [InlineData("pods/a", Lists)]
-    public async Task Metadata_in_the_form_of_the_other_is_refused(string path, string accept)
+    public async Task Mismatched_metadata_Accept_header_returns_406(string path, string accept)
     {
         using var session = await OpenAsync("a");
         var (status, _) = await GetAsync(session, path, accept);
@@ -182,7 +182,7 @@ public abstract class ListContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task One_objects_metadata_can_be_read_alone_and_watched()
+    public async Task Object_metadata_can_be_read_and_watched_without_the_spec()
     {
         using var session = await OpenAsync("a");
         var (_, one) = await GetAsync(session, "pods/a", Objects);

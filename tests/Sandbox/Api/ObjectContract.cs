@@ -15,7 +15,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_created_object_has_identity_and_can_be_read()
+    public async Task Created_object_gets_a_UID_and_can_be_read()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
@@ -34,7 +34,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_second_object_of_the_same_name_is_refused()
+    public async Task Duplicate_name_is_rejected()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a"), session.Namespace, cancellationToken: Ct);
@@ -45,7 +45,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task GenerateName_gives_each_object_a_name_of_its_own()
+    public async Task GenerateName_produces_unique_names()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var body = new V1ConfigMap { Metadata = new V1ObjectMeta { GenerateName = "cm-" } };
@@ -56,7 +56,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task An_object_in_a_namespace_that_is_not_there_is_refused()
+    public async Task Create_in_a_missing_namespace_is_rejected()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var refusal = await RefusalAsync(() =>
@@ -66,7 +66,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task An_object_that_is_not_there_is_told_by_name()
+    public async Task Missing_object_returns_404_with_its_name()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var refusal = await RefusalAsync(() =>
@@ -79,7 +79,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     [InlineData("Upper")]
     [InlineData("-a")]
     [InlineData("a_b")]
-    public async Task A_name_that_is_no_DNS_name_is_refused(string name)
+    public async Task Invalid_DNS_name_is_rejected(string name)
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var refusal = await RefusalAsync(() =>
@@ -90,7 +90,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task An_update_with_an_old_resourceVersion_is_a_conflict()
+    public async Task Update_with_a_stale_resourceVersion_is_a_conflict()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var first = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
@@ -113,7 +113,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task An_update_without_resourceVersion_overwrites()
+    public async Task Update_without_a_resourceVersion_overwrites_the_object()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a", ("k", "1")), session.Namespace, cancellationToken: Ct);
@@ -127,7 +127,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task An_update_that_changes_nothing_leaves_the_version_alone()
+    public async Task Update_without_changes_keeps_the_resourceVersion()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
@@ -140,7 +140,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Another_object_of_the_same_name_is_not_overwritten_by_an_update_of_the_old_one()
+    public async Task Update_with_the_UID_of_a_deleted_object_does_not_overwrite_its_successor()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var old = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(ConfigMap("a"), session.Namespace, cancellationToken: Ct);
@@ -160,7 +160,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     [InlineData("tier notin (back)", "one,three")]
     [InlineData("!tier", "three")]
     [InlineData("tier", "one,two")]
-    public async Task Lists_are_narrowed_by_labels(string selector, string names)
+    public async Task Label_selector_filters_a_list(string selector, string names)
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         foreach (
@@ -194,7 +194,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Lists_are_narrowed_by_fields()
+    public async Task Field_selector_filters_a_list()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("here", node: "n1"), session.Namespace, cancellationToken: Ct);
@@ -219,7 +219,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_field_that_cannot_be_selected_by_is_refused()
+    public async Task Unsupported_field_selector_is_rejected()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var refusal = await RefusalAsync(() =>
@@ -229,7 +229,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_dry_run_answers_and_stores_nothing()
+    public async Task Dry_run_create_and_delete_change_nothing()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
@@ -250,7 +250,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_write_to_the_object_leaves_the_status_alone_and_the_other_way_round()
+    public async Task Spec_and_status_are_updated_independently()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(
@@ -280,7 +280,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Generation_counts_changes_of_the_spec_only()
+    public async Task Generation_increments_only_on_spec_changes()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(
@@ -303,7 +303,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task What_may_not_change_in_a_StatefulSet_is_refused()
+    public async Task Change_to_an_immutable_StatefulSet_field_is_rejected()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(
@@ -333,7 +333,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_StatefulSet_whose_selector_misses_its_template_is_refused()
+    public async Task StatefulSet_selector_must_match_its_template_labels()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var body = StatefulSet("web");
@@ -345,7 +345,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task What_may_not_change_in_a_claim_is_refused()
+    public async Task Change_to_an_immutable_PVC_field_is_rejected()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var made = await session.Client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(
@@ -362,7 +362,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task The_image_of_a_pod_may_change_and_its_command_may_not()
+    public async Task Pod_image_is_mutable_but_its_command_is_not()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var pod = await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("p"), session.Namespace, cancellationToken: Ct);
@@ -377,7 +377,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Defaults_that_clients_see_are_filled_in()
+    public async Task Defaults_are_applied_to_pods_Secrets_and_Services()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var pod = await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("p"), session.Namespace, cancellationToken: Ct);
@@ -413,7 +413,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task The_address_of_a_service_may_not_change()
+    public async Task Service_cluster_IP_is_immutable()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var body = new V1Service
@@ -434,7 +434,7 @@ public abstract class ObjectContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Quantities_come_back_in_their_canonical_form()
+    public async Task Quantities_are_returned_in_canonical_form()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var claim = Claim("data");

@@ -14,7 +14,7 @@ public abstract class PatchContract(ApiUnderTest api)
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_merge_patch_sets_and_removes_and_replaces_lists()
+    public async Task Merge_patch_sets_and_removes_fields_and_replaces_lists()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(StatefulSet("web"), session.Namespace, cancellationToken: Ct);
@@ -34,7 +34,7 @@ public abstract class PatchContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_strategic_merge_patch_merges_lists_by_their_key()
+    public async Task Strategic_merge_patch_merges_lists_by_key()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(StatefulSet("web"), session.Namespace, cancellationToken: Ct);
@@ -66,7 +66,7 @@ public abstract class PatchContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_JSON_patch_tests_and_changes()
+    public async Task JSON_patch_applies_its_operations_only_if_its_test_passes()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
@@ -94,7 +94,7 @@ public abstract class PatchContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_patch_with_an_old_resourceVersion_is_a_conflict()
+    public async Task Patch_with_a_stale_resourceVersion_is_a_conflict()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var first = await session.Client.CoreV1.CreateNamespacedConfigMapAsync(
@@ -116,7 +116,7 @@ public abstract class PatchContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_status_patch_changes_the_status_only()
+    public async Task Status_patch_changes_only_the_status()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("p"), session.Namespace, cancellationToken: Ct);
@@ -144,7 +144,7 @@ public abstract class PatchContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task Scale_reads_and_writes_the_replicas()
+    public async Task Scale_subresource_reads_and_writes_replicas()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.AppsV1.CreateNamespacedStatefulSetAsync(

@@ -116,7 +116,7 @@ public abstract class ValidationContract(ApiUnderTest api)
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task What_Kubernetes_refuses_is_refused(string what)
+    public async Task Invalid_object_is_rejected_with_the_field_path(string what)
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var (make, field) = Refused[what];
@@ -128,7 +128,7 @@ public abstract class ValidationContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_Secret_and_a_ConfigMap_may_have_a_whole_mebibyte()
+    public async Task Secret_and_ConfigMap_accept_exactly_one_mebibyte()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await CreateAsync(session, Secret(new() { ["a"] = new byte[Mebibyte] }));

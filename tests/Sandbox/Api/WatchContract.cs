@@ -15,7 +15,7 @@ public abstract class WatchContract(ApiUnderTest api)
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_watch_from_a_lists_version_tells_every_later_change_in_order()
+    public async Task Watch_from_a_list_version_delivers_later_changes_in_order()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var list = await session.Client.CoreV1.ListNamespacedPodAsync(session.Namespace, cancellationToken: Ct);
@@ -37,7 +37,7 @@ public abstract class WatchContract(ApiUnderTest api)
     [Theory]
     [InlineData(null)]
     [InlineData("0")]
-    public async Task A_watch_without_a_version_begins_with_what_is_there(string? version)
+    public async Task Watch_without_a_version_starts_with_existing_objects(string? version)
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("a"), session.Namespace, cancellationToken: Ct);
@@ -51,7 +51,7 @@ public abstract class WatchContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task With_a_selector_an_object_comes_when_it_begins_to_match_and_goes_when_it_ceases()
+    public async Task Selector_watch_emits_added_and_deleted_when_the_match_changes()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var pod = await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("p"), session.Namespace, cancellationToken: Ct);
@@ -67,7 +67,7 @@ public abstract class WatchContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_watch_of_one_name_tells_of_that_object_only()
+    public async Task Watch_by_name_delivers_only_that_object()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         var list = await session.Client.CoreV1.ListNamespacedPodAsync(session.Namespace, cancellationToken: Ct);
@@ -78,7 +78,7 @@ public abstract class WatchContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_watch_ends_in_order_when_its_time_is_up()
+    public async Task Watch_closes_cleanly_at_its_timeout()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
         // One object: the client library takes a stream without a single event for a broken one.

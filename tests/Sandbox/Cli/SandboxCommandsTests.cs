@@ -17,7 +17,7 @@ public sealed class SandboxCommandsTests
     [InlineData("up --image gitops-operator=out --image other=folder=with=signs")]
     [InlineData("run --reach 8080 --reach 8081")]
     [InlineData("verify --endpoint http://orders-client.default.svc:2379 --history history.jsonl")]
-    public void What_is_right_has_no_error(string line) => Assert.Empty(Errors(line));
+    public void Valid_command_line_parses_without_errors(string line) => Assert.Empty(Errors(line));
 
     [Theory]
     [InlineData(
@@ -36,20 +36,20 @@ public sealed class SandboxCommandsTests
         "write --endpoint orders --history h",
         "--endpoint: 'orders' is no URL; give for example http://orders-client.default.svc:2379"
     )]
-    public void What_is_wrong_is_told(string line, string error) => Assert.Equal([error], Errors(line));
+    public void Invalid_command_line_reports_its_error(string line, string error) => Assert.Equal([error], Errors(line));
 
     [Theory]
     [InlineData("fault cut orders-0-0 --from 10.128.0.1")]
     [InlineData("fault lose sandbox-1")]
     [InlineData("fault return sandbox-1")]
     [InlineData("account --endpoint http://orders-client.default.svc:2379 --history history.jsonl")]
-    public void What_was_called_otherwise_is_still_known_by_its_old_name(string line) => Assert.Empty(Errors(line));
+    public void Legacy_command_names_are_still_accepted(string line) => Assert.Empty(Errors(line));
 
     [Theory, InlineData("cut", "partition"), InlineData("lose", "node-down"), InlineData("return", "node-up"), InlineData("heal", "heal")]
-    public void An_old_name_is_of_the_same_fault(string given, string name) => Assert.Equal(name, Faults.Find(given)?.Name);
+    public void Legacy_fault_name_resolves_to_the_current_fault(string given, string name) => Assert.Equal(name, Faults.Find(given)?.Name);
 
     [Fact]
-    public void Old_names_are_not_taught()
+    public void Legacy_names_are_hidden_from_help()
     {
         var shown = SandboxCommands.Create().Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
         Assert.Equal(["up", "exec", "fault", "write", "verify", "storm", "objects", "alerts"], shown);

@@ -15,7 +15,7 @@ public sealed class DaemonSetPlanTests
     [InlineData("a-old-ready b-old-ready", "RollingUpdate", "", "a-old-ready")]
     [InlineData("a-old-ready b-new-unready", "RollingUpdate", "", "")]
     [InlineData("a-old-ready b-old-ready", "OnDelete", "", "")]
-    public void Each_node_that_takes_it_has_one_pod_and_one_is_replaced_at_a_time(
+    public void Each_matching_node_gets_one_pod_and_pods_are_replaced_one_at_a_time(
         string pods,
         string strategy,
         string create,
@@ -42,7 +42,7 @@ public sealed class DaemonSetPlanTests
     }
 
     [Fact]
-    public void A_pod_stays_on_a_node_that_is_silent_and_gets_none_that_is_new()
+    public void Unreachable_node_keeps_its_pod_but_gets_no_new_one()
     {
         var set = new V1DaemonSet
         {

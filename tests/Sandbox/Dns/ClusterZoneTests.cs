@@ -20,7 +20,7 @@ public sealed class ClusterZoneTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_Service_has_the_addresses_of_its_ready_pods()
+    public async Task Service_name_resolves_to_its_ready_pods()
     {
         var answer = await AskAsync(Message.Query(Client, Message.A));
         Assert.Equal(NoError, answer.Code);
@@ -33,7 +33,7 @@ public sealed class ClusterZoneTests
     }
 
     [Fact]
-    public async Task The_question_is_given_back_to_the_letter_and_asked_in_any_case()
+    public async Task Lookup_ignores_case_and_echoes_the_question_unchanged()
     {
         var query = Message.Query("Orders-CLIENT.default.svc.cluster.LOCAL", Message.A);
         var answer = await AskAsync(query);
@@ -45,7 +45,7 @@ public sealed class ClusterZoneTests
     }
 
     [Fact]
-    public async Task A_pod_has_a_name_of_its_own_under_its_headless_Service()
+    public async Task Pod_name_resolves_under_its_headless_Service()
     {
         var answer = await AskAsync(Message.Query("orders-1-0.orders-peers.default.svc.cluster.local", Message.A));
         Assert.Equal("10.128.0.11", Assert.Single(answer.Answers).Address.ToString());
@@ -53,7 +53,7 @@ public sealed class ClusterZoneTests
 
     /// <summary>etcd asks so who connects to it, where a certificate is for all names below one.</summary>
     [Fact]
-    public async Task The_address_of_a_pod_leads_back_to_that_name()
+    public async Task Reverse_lookup_returns_the_pod_name()
     {
         var answer = await AskAsync(Message.Query("11.0.128.10.in-addr.arpa", Message.Ptr));
         Assert.Equal("orders-1-0.orders-peers.default.svc.cluster.local", Assert.Single(answer.Answers).Host);
@@ -61,7 +61,7 @@ public sealed class ClusterZoneTests
     }
 
     [Fact]
-    public async Task A_named_port_has_a_target_for_each_pod_and_each_target_an_address()
+    public async Task SRV_query_returns_a_resolvable_target_for_each_pod()
     {
         var peers = await AskAsync(Message.Query("_peer._tcp.orders-peers.default.svc.cluster.local", Message.Srv));
         Assert.Equal(
@@ -83,7 +83,7 @@ public sealed class ClusterZoneTests
     }
 
     [Theory, InlineData(Message.Aaaa), InlineData(Message.Srv), InlineData(Message.Ptr), InlineData((ushort)65), InlineData((ushort)0)]
-    public async Task A_name_that_is_there_without_such_a_record_is_no_error(ushort type)
+    public async Task Existing_name_without_the_record_type_returns_NODATA(ushort type)
     {
         var answer = await AskAsync(Message.Query(Client, type));
         Assert.Equal((NoError, 0), (answer.Code, answer.Answers.Count));
@@ -97,7 +97,7 @@ public sealed class ClusterZoneTests
     [InlineData("example.com")]
     [InlineData("10.0.129.10.in-addr.arpa")]
     [InlineData("")]
-    public async Task A_name_that_nobody_has_is_an_error(string name)
+    public async Task Unknown_name_returns_NXDOMAIN(string name)
     {
         var answer = await AskAsync(Message.Query(name, Message.A));
         Assert.Equal((NameError, 0), (answer.Code, answer.Answers.Count));
@@ -105,7 +105,7 @@ public sealed class ClusterZoneTests
     }
 
     [Fact]
-    public async Task Who_asks_by_EDNS_is_answered_so()
+    public async Task EDNS_query_gets_an_EDNS_response()
     {
         var answer = await AskAsync(Message.Query(Client, Message.A, datagram: 4096));
         var own = Assert.Single(answer.Additional);
@@ -114,7 +114,7 @@ public sealed class ClusterZoneTests
     }
 
     [Fact]
-    public async Task Of_a_version_of_EDNS_that_is_not_known_nothing_is_answered_but_that()
+    public async Task Unknown_EDNS_version_returns_BADVERS()
     {
         var answer = await AskAsync(Message.Query(Client, Message.A, datagram: 4096, version: 1));
 
@@ -123,7 +123,7 @@ public sealed class ClusterZoneTests
     }
 
     [Fact]
-    public async Task What_has_no_room_in_a_datagram_is_to_be_asked_for_again()
+    public async Task Response_too_large_for_a_datagram_is_truncated()
     {
         var zone = await ZoneAsync(pods: 100);
         Message Ask(ushort? datagram) => Message.Read(zone.Answer(Message.Query(Client, Message.A, datagram: datagram))!.ToDatagram());
@@ -144,7 +144,7 @@ public sealed class ClusterZoneTests
     }
 
     [Fact]
-    public async Task What_is_asked_for_beside_questions_is_refused()
+    public async Task Unsupported_opcode_or_class_is_rejected()
     {
         Assert.Equal(NotImplemented, (await AskAsync(Message.Query(Client, Message.A, flags: 0x2800))).Code);
         Assert.Equal(Refused, (await AskAsync(Message.Query(Client, Message.A, @class: 3))).Code);
@@ -175,7 +175,7 @@ public sealed class ClusterZoneTests
         };
 
     [Theory, MemberData(nameof(Malformed))]
-    public async Task What_is_malformed_is_told_so(string what, byte[] query)
+    public async Task Malformed_query_returns_FORMERR(string what, byte[] query)
     {
         var answer = await AskAsync(query);
         Assert.True(answer.Code == FormatError, $"{what}: {answer.Code}");
@@ -183,7 +183,7 @@ public sealed class ClusterZoneTests
     }
 
     [Fact]
-    public async Task What_is_no_query_is_not_answered()
+    public async Task Short_packets_and_responses_are_ignored()
     {
         var zone = await ZoneAsync();
         Assert.Null(zone.Answer(ReadOnlyMemory<byte>.Empty));
@@ -195,7 +195,7 @@ public sealed class ClusterZoneTests
     }
 
     [Fact]
-    public async Task Whatever_comes_is_answered_by_a_message_or_not_at_all()
+    public async Task Fuzzed_query_gets_a_valid_response_or_none()
     {
         var zone = await ZoneAsync();
         var seed = Environment.GetEnvironmentVariable("TEST_SEED") is { Length: > 0 } given ? int.Parse(given, null) : 1;

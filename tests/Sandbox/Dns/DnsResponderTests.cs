@@ -35,7 +35,7 @@ public sealed class DnsResponderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_datagram_says_that_there_is_more_and_a_stream_has_all_of_it()
+    public async Task Large_response_is_truncated_over_UDP_and_complete_over_TCP()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         using var datagrams = new UdpClient();
@@ -51,7 +51,7 @@ public sealed class DnsResponderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Rubbish_keeps_nobody_else_from_an_answer()
+    public async Task Malformed_traffic_does_not_block_other_clients()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         using var datagrams = new UdpClient();

@@ -10,7 +10,7 @@ public sealed class LeaseHistoryTests
     private static readonly string Key = LeaseEvent.KeyOf(1);
 
     [Fact]
-    public void A_key_is_there_while_its_lease_is_renewed_and_gone_after_it_was_revoked()
+    public void Key_present_while_renewed_and_absent_after_revocation_is_valid()
     {
         var result = Verify(At(0, Grant), At(1, Attach), At(4, Renew), At(13, Read), At(14, Revoke), At(15, Read, Gone));
 
@@ -19,50 +19,50 @@ public sealed class LeaseHistoryTests
     }
 
     [Fact]
-    public void A_key_that_is_gone_while_its_lease_was_renewed_in_time_ended_early() =>
+    public void Key_missing_despite_timely_renewal_is_flagged_as_expired_early() =>
         Assert.Equal([Key], Verify(At(0, Grant), At(1, Attach), At(4, Renew), At(13, Read, Gone)).EndedEarly);
 
     [Fact]
-    public void What_a_release_is_known_to_do_by_itself_is_not_held_against_it() =>
+    public void Early_expiry_is_tolerated_on_etcd_releases_known_for_it() =>
         Assert.True(LeaseHistory.Of([At(0, Grant), At(1, Attach), At(4, Renew), At(13, Read, Gone)]).Verify(["3.4.23", "3.5.30"]).Holds);
 
     [Theory]
     [InlineData(13.95)] // Answered after the time was over.
     [InlineData(20)]
-    public void A_lease_that_is_not_renewed_may_run_out(double read) =>
+    public void Lease_may_expire_without_further_renewal(double read) =>
         Assert.True(Verify(At(0, Grant), At(1, Attach), At(4, Renew), At(read, Read, Gone)).Holds);
 
     [Fact]
-    public void A_renewal_that_came_too_late_promises_nothing() =>
+    public void Late_renewal_does_not_guarantee_the_key() =>
         Assert.True(Verify(At(0, Grant), At(1, Attach), At(10, Renew), At(11, Read, Gone)).Holds);
 
     [Fact]
-    public void While_it_is_not_known_whether_it_was_revoked_a_key_may_be_there_or_not()
+    public void Key_may_be_present_or_absent_after_a_revocation_with_unknown_outcome()
     {
         Assert.True(Verify(At(0, Grant), At(1, Attach), At(2, Revoke, Unknown), At(3, Read, Gone)).Holds);
         Assert.True(Verify(At(0, Grant), At(1, Attach), At(2, Revoke, Unknown), At(3, Read)).Holds);
     }
 
     [Fact]
-    public void A_key_that_is_there_after_its_lease_was_revoked_has_stayed() =>
+    public void Key_present_after_revocation_is_flagged() =>
         Assert.Equal([Key], Verify(At(0, Grant), At(1, Attach), At(2, Revoke), At(3, Read)).Stayed);
 
     [Fact]
-    public void A_key_whose_lease_ran_out_long_ago_under_one_leader_has_stayed()
+    public void Key_present_long_after_expiry_under_one_leader_is_flagged()
     {
         Assert.True(Verify(At(0, Grant), At(1, Attach), At(35, Read)).Holds);
         Assert.Equal([Key], Verify(At(0, Grant), At(1, Attach), At(45, Read)).Stayed);
     }
 
     [Fact]
-    public void A_new_leader_begins_to_count_anew()
+    public void Leader_change_restarts_the_expiry_deadline()
     {
         Assert.True(Verify(At(0, Grant), At(1, Attach), At(30, Read, term: 3), At(45, Read, term: 3)).Holds);
         Assert.Equal([Key], Verify(At(0, Grant), At(1, Attach), At(30, Read, term: 3), At(75, Read, term: 3)).Stayed);
     }
 
     [Fact]
-    public void A_renewal_without_an_answer_may_be_carried_out_at_any_time() =>
+    public void Renewal_with_unknown_outcome_may_take_effect_at_any_time() =>
         Assert.True(Verify(At(0, Grant), At(1, Attach), At(4, Renew, Unknown), At(60, Read)).Holds);
 
     [Fact]

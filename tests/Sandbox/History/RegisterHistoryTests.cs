@@ -8,11 +8,11 @@ namespace GitOpsOperator.Sandbox.Tests.History;
 public sealed class RegisterHistoryTests
 {
     [Fact]
-    public void A_read_sees_what_was_written_before_it() =>
+    public void Read_of_the_latest_write_is_linearizable() =>
         Assert.True(Explicable(new(1, "k", Put, Sent, "a"), new(1, "k", Put, Ok, "a"), new(2, "k", Get, Sent), new(2, "k", Get, Ok, "a")));
 
     [Fact]
-    public void A_read_that_begins_after_a_write_has_ended_cannot_see_what_was_before_it() =>
+    public void Stale_read_after_a_completed_write_is_not_linearizable() =>
         Assert.False(
             Explicable(
                 new(1, "k", Put, Sent, "a"),
@@ -25,7 +25,7 @@ public sealed class RegisterHistoryTests
         );
 
     [Fact]
-    public void While_a_write_is_under_way_a_read_may_see_either_and_then_not_the_older_again()
+    public void Reads_during_a_write_may_see_either_value_but_never_go_back()
     {
         RegisterEvent[] start =
         [
@@ -44,7 +44,7 @@ public sealed class RegisterHistoryTests
     }
 
     [Fact]
-    public void A_write_without_an_answer_may_be_done_later_or_never_but_not_twice()
+    public void Write_with_unknown_outcome_takes_effect_at_most_once()
     {
         RegisterEvent[] start =
         [
@@ -71,13 +71,13 @@ public sealed class RegisterHistoryTests
     }
 
     [Fact]
-    public void A_refused_write_is_not_seen() =>
+    public void Read_of_a_rejected_write_is_not_linearizable() =>
         Assert.False(
             Explicable(new(1, "k", Put, Sent, "a"), new(1, "k", Put, Error, "a"), new(2, "k", Get, Sent), new(2, "k", Get, Ok, "a"))
         );
 
     [Fact]
-    public void Of_two_swaps_that_expect_the_same_one_succeeds()
+    public void Exactly_one_of_two_competing_swaps_must_succeed()
     {
         RegisterEvent[] both = [new(1, "k", Swap, Sent, "a"), new(2, "k", Swap, Sent, "b")];
 
@@ -87,7 +87,7 @@ public sealed class RegisterHistoryTests
     }
 
     [Fact]
-    public void Keys_are_judged_by_themselves_and_named()
+    public void Keys_are_verified_independently_and_violations_name_the_key()
     {
         var history = RegisterHistory.Of([
             new(1, "good", Put, Sent, "a"),
@@ -103,7 +103,7 @@ public sealed class RegisterHistoryTests
     }
 
     [Fact]
-    public void What_a_real_register_does_for_many_clients_at_once_is_explained_and_one_stale_read_is_found()
+    public void Large_concurrent_history_passes_and_one_stale_read_is_detected()
     {
         var random = new Random(4711);
         string? value = null;
@@ -135,7 +135,7 @@ public sealed class RegisterHistoryTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public void A_history_that_takes_too_long_to_search_is_said_to_be_undecided()
+    public void History_that_exceeds_the_search_limit_is_undecided()
     {
         var events = Enumerable
             .Range(1, 40)

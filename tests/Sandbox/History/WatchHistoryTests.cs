@@ -14,7 +14,7 @@ public sealed class WatchHistoryTests
     private static readonly PutHistory Five = Acknowledged(5);
 
     [Fact]
-    public void What_is_told_once_and_in_order_holds_also_over_several_streams()
+    public void Events_delivered_once_and_in_order_across_streams_are_valid()
     {
         var result = Verify(Five, new(Begun, 11), Told(1), Told(2), new(Resumed, 13), Told(3), new(Resumed, 14), Told(4), Told(5));
 
@@ -23,26 +23,26 @@ public sealed class WatchHistoryTests
     }
 
     [Fact]
-    public void A_put_that_is_passed_over_after_a_new_stream_is_missed() =>
+    public void Put_skipped_after_a_resume_is_flagged_as_missed() =>
         Assert.Equal([3], Verify(Five, new(Begun, 11), Told(1), Told(2), new(Resumed, 13), Told(4), Told(5)).Missed);
 
     [Fact]
-    public void Another_put_at_the_same_revision_does_not_stand_for_the_one_that_was_acknowledged() =>
+    public void Different_put_at_the_same_revision_counts_as_a_missed_event() =>
         Assert.Equal([2], Verify(Five, new(Begun, 11), Told(1), new(Put, 12, 99), Told(3), Told(4), Told(5)).Missed);
 
     [Fact]
-    public void What_a_compaction_has_taken_is_no_loss_and_what_comes_after_it_is()
+    public void Compaction_excuses_only_events_before_the_compacted_revision()
     {
         Assert.True(Verify(Five, new(Begun, 11), Told(1), new(Compacted, 14), Told(4), Told(5)) is { Holds: true, Compactions: 1 });
         Assert.Equal([4], Verify(Five, new(Begun, 11), Told(1), new(Compacted, 14), Told(5)).Missed);
     }
 
     [Fact]
-    public void What_comes_after_later_ones_is_out_of_order() =>
+    public void Late_event_is_flagged_as_out_of_order() =>
         Assert.Equal([2], Verify(Five, new(Begun, 11), Told(1), Told(3), Told(2), Told(4), Told(5)).Disordered);
 
     [Fact]
-    public void What_is_told_twice_is_wrong_unless_an_old_release_took_part()
+    public void Duplicate_event_is_flagged_unless_an_old_etcd_release_took_part()
     {
         WatchEvent[] events = [new(Begun, 11), Told(1), Told(2), new(Resumed, 13), Told(2), Told(3), Told(4), Told(5)];
 
@@ -53,7 +53,7 @@ public sealed class WatchHistoryTests
     }
 
     [Fact]
-    public void A_watch_that_falls_silent_has_missed_what_was_acknowledged_long_before_the_end()
+    public void Stalled_watch_is_flagged_for_puts_acknowledged_long_before_the_end()
     {
         WatchEvent[] events = [new(Begun, 11), Told(1), new(Resumed, 12)];
 
@@ -62,7 +62,7 @@ public sealed class WatchHistoryTests
     }
 
     [Fact]
-    public void A_client_that_has_ended_is_not_asked_for_what_the_next_one_is_told() =>
+    public void Finished_client_is_not_expected_to_receive_later_events() =>
         Assert.True(
             Verify(
                 Acknowledged(60),
@@ -71,7 +71,7 @@ public sealed class WatchHistoryTests
         );
 
     [Fact]
-    public void Nobody_is_told_before_he_watches() => Assert.Throws<JsonException>(() => WatchHistory.Of([Told(1)]));
+    public void Event_before_the_watch_starts_is_rejected() => Assert.Throws<JsonException>(() => WatchHistory.Of([Told(1)]));
 
     private static WatchEvent Told(int number) => new(Put, 10 + number, number);
 

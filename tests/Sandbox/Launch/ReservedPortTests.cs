@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sandbox.Tests.Launch;
 public sealed class ReservedPortTests
 {
     [Fact]
-    public async Task It_refuses_connections_except_while_a_server_listens_there()
+    public async Task Port_refuses_connections_unless_a_server_listens_on_it()
     {
         using var port = new ReservedPort();
         for (var start = 0; start < 2; start++)
@@ -23,7 +23,7 @@ public sealed class ReservedPortTests
     }
 
     [Fact]
-    public void No_port_is_given_twice()
+    public void Reserved_ports_are_unique()
     {
         var ports = Enumerable.Range(0, 800).Select(_ => new ReservedPort()).ToList();
 

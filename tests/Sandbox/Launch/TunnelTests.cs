@@ -41,7 +41,7 @@ public sealed class TunnelTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Many_connections_at_once_keep_their_bytes_apart()
+    public async Task Concurrent_connections_do_not_mix_their_data()
     {
         await Task.WhenAll(
             Enumerable
@@ -62,7 +62,7 @@ public sealed class TunnelTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_end_of_one_direction_leaves_the_other_open()
+    public async Task Half_close_leaves_the_other_direction_open()
     {
         using var client = await ConnectAsync();
         using var server = await _server.AcceptAsync(Cancelled);
@@ -75,7 +75,7 @@ public sealed class TunnelTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_server_that_cannot_be_reached_ends_the_connection_and_not_the_tunnel()
+    public async Task Unreachable_server_closes_the_connection_but_not_the_tunnel()
     {
         using (var gone = Listen())
         {
@@ -97,7 +97,7 @@ public sealed class TunnelTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_connection_that_breaks_off_at_one_end_breaks_off_at_the_other()
+    public async Task Connection_reset_propagates_to_the_other_end()
     {
         var client = await ConnectAsync();
         using var server = await _server.AcceptAsync(Cancelled);

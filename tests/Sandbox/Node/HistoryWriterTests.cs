@@ -9,7 +9,7 @@ public sealed class HistoryWriterTests(SandboxFixture sandbox)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Who_watches_goes_on_where_a_killed_member_left_off_and_leases_are_kept()
+    public async Task Watches_resume_and_leases_survive_after_a_member_is_killed()
     {
         var ns = await StartEtcdAsync("history-killed");
         var path = Path.Combine(sandbox.Folder, "killed.jsonl");
@@ -30,7 +30,7 @@ public sealed class HistoryWriterTests(SandboxFixture sandbox)
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_writer_whose_keys_vanish_ends_with_an_error()
+    public async Task Writer_fails_when_its_keys_are_deleted()
     {
         var ns = await StartEtcdAsync("history-deleted");
         var path = Path.Combine(sandbox.Folder, "deleted.jsonl");

@@ -15,7 +15,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Logs_are_those_of_the_run_that_is_asked_for()
+    public async Task Logs_return_the_requested_container_run_and_honor_limits()
     {
         await using var kubectl = await KubectlAsync("kubectl-logs");
         const string Script = "if [ -e /data/second ]; then echo second; exec sleep 1000; fi; touch /data/second; seq 1 5; exit 3";
@@ -32,7 +32,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task A_log_is_followed_to_the_end_of_its_run()
+    public async Task Logs_follow_until_the_container_exits()
     {
         await using var kubectl = await KubectlAsync("kubectl-follow");
         var pod = Pod("talks", "echo first; until [ -e /data/go ]; do sleep 0.1; done; echo last; exit 0");
@@ -54,7 +54,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
 
     /// <summary>With the streams of Kubernetes' own library, which expects what a kubelet says.</summary>
     [Fact]
-    public async Task Ports_are_forwarded_over_channels_and_kubectl_is_told_another_way()
+    public async Task Port_forward_works_over_WebSocket_and_kubectl_gets_an_alternative()
     {
         await using var kubectl = await KubectlAsync("kubectl-channels");
         await StartEtcdAsync(kubectl);
@@ -82,7 +82,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task Who_deletes_a_pod_and_waits_does_not_wait_for_its_successor()
+    public async Task Delete_does_not_wait_for_the_replacement_pod()
     {
         await using var kubectl = await KubectlAsync("kubectl-delete");
         await sandbox.Client.AppsV1.CreateNamespacedStatefulSetAsync(Set("web"), kubectl.Namespace, cancellationToken: Cancelled);
@@ -102,7 +102,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task Budgets_and_volumes_tell_true_numbers()
+    public async Task Disruption_budgets_and_volumes_report_accurate_values()
     {
         await using var kubectl = await KubectlAsync("kubectl-numbers");
         await sandbox.Client.AppsV1.CreateNamespacedStatefulSetAsync(
@@ -149,7 +149,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task Events_are_sorted_by_when_they_were_last_seen()
+    public async Task Events_sort_by_last_timestamp()
     {
         await using var kubectl = await KubectlAsync("kubectl-events");
         foreach (var (name, second) in new[] { ("second", 20), ("third", 30), ("first", 10) })

@@ -15,11 +15,11 @@ public sealed class NodePartsTests : IDisposable
     [InlineData("$(A)-$(B)", "1-$(B)")]
     [InlineData("$$(A)", "$(A)")]
     [InlineData("$A", "$A")]
-    public void Variables_are_replaced_as_Kubernetes_does(string text, string expected) =>
+    public void Variables_are_expanded_as_in_Kubernetes(string text, string expected) =>
         Assert.Equal(expected, ContainerEnvironment.Expand(text, new Dictionary<string, string> { ["A"] = "1" }));
 
     [Fact]
-    public void The_first_restart_is_at_once_and_later_ones_wait_ever_longer()
+    public void First_restart_is_immediate_and_later_restarts_back_off()
     {
         var backOff = new RestartBackOff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(3), TimeSpan.FromMinutes(10));
         var pauses = Enumerable.Range(0, 5).Select(_ => backOff.Next(TimeSpan.FromSeconds(1)).TotalSeconds);
@@ -31,7 +31,7 @@ public sealed class NodePartsTests : IDisposable
     [InlineData("FallbackToLogsOnError", 1, "this run's end")]
     [InlineData("FallbackToLogsOnError", 0, null)]
     [InlineData("File", 1, null)]
-    public void The_log_s_end_is_the_last_word_only_of_a_run_that_failed(string policy, int exitCode, string? expected)
+    public void Termination_message_falls_back_to_the_log_only_after_a_failure(string policy, int exitCode, string? expected)
     {
         var log = Path.Combine(_folder.FullName, "log");
         File.WriteAllText(log, "an earlier run\nthis run's end\n");
@@ -49,7 +49,7 @@ public sealed class NodePartsTests : IDisposable
     }
 
     [Fact]
-    public void A_long_log_is_cut_to_a_kubelet_s_limits()
+    public void Termination_message_is_truncated_to_the_kubelet_limits()
     {
         var log = Path.Combine(_folder.FullName, "log");
         File.WriteAllLines(log, Enumerable.Range(0, 1000).Select(line => $"{line} {new string('x', 5)}"));
@@ -68,7 +68,7 @@ public sealed class NodePartsTests : IDisposable
     }
 
     [Fact]
-    public void Projected_files_change_by_the_rename_of_one_link()
+    public void Projected_files_are_updated_by_swapping_one_symlink()
     {
         var folder = Path.Combine(_folder.FullName, "map");
         Assert.True(ProjectedFolder.Write(folder, Files(("a", "1"), ("b", "2"))));
@@ -85,7 +85,7 @@ public sealed class NodePartsTests : IDisposable
     }
 
     [Fact]
-    public void An_image_is_found_by_product_and_tag_whatever_its_registry()
+    public void Image_is_resolved_by_product_and_tag_regardless_of_registry()
     {
         var etcd = Directory.CreateDirectory(Path.Combine(_folder.FullName, "etcd", "3.5.16")).FullName;
         File.WriteAllText(Path.Combine(etcd, "etcd"), "");

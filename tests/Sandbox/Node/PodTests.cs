@@ -13,7 +13,7 @@ public sealed class PodTests(SandboxFixture sandbox)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task The_node_has_an_object_that_is_ready()
+    public async Task Node_is_registered_and_ready()
     {
         var node = await sandbox.Client.CoreV1.ReadNodeAsync("sandbox-1", cancellationToken: Cancelled);
 
@@ -23,7 +23,7 @@ public sealed class PodTests(SandboxFixture sandbox)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_container_without_its_port_is_not_ready_and_one_that_listens_is()
+    public async Task TCP_readiness_probe_passes_only_when_the_container_listens()
     {
         var ns = await sandbox.NamespaceAsync("pod-tcp", Cancelled);
         var pod = Shell(
@@ -48,7 +48,7 @@ public sealed class PodTests(SandboxFixture sandbox)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_container_that_is_not_alive_is_killed_and_started_again()
+    public async Task Failed_liveness_probe_restarts_the_container()
     {
         var ns = await sandbox.NamespaceAsync("pod-liveness", Cancelled);
         var pod = Shell("stuck", "touch /data/alive; exec sleep 1000");
@@ -91,7 +91,7 @@ public sealed class PodTests(SandboxFixture sandbox)
     /// <summary>The operator's own pods have tools there.</summary>
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_volume_may_be_mounted_among_the_system_s_folders()
+    public async Task Volume_can_be_mounted_under_a_system_directory()
     {
         var ns = await sandbox.NamespaceAsync("pod-below-usr", Cancelled);
         var pod = Shell("below", "date >/usr/local/lib/of-tests/here && ls /usr/bin/env /usr/local/lib/of-tests; exec sleep 1000");
@@ -108,7 +108,7 @@ public sealed class PodTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task A_deleted_pod_gets_SIGTERM_and_its_time_to_finish()
+    public async Task Deleted_pod_gets_SIGTERM_and_its_grace_period()
     {
         var ns = await sandbox.NamespaceAsync("pod-graceful", Cancelled);
         await CreateAsync(
@@ -135,7 +135,7 @@ public sealed class PodTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task A_changed_ConfigMap_reaches_the_running_pod()
+    public async Task ConfigMap_change_reaches_the_running_pod()
     {
         var ns = await sandbox.NamespaceAsync("pod-projection", Cancelled);
         V1ConfigMap Map(string text) =>
@@ -181,7 +181,7 @@ public sealed class PodTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task What_is_missing_stands_in_the_status_until_it_comes()
+    public async Task Missing_ConfigMap_is_reported_in_the_pod_status_until_it_is_created()
     {
         var ns = await sandbox.NamespaceAsync("pod-missing", Cancelled);
         var pod = Shell("waiting", "echo \"told: $WORD\"; exec sleep 1000");
@@ -213,7 +213,7 @@ public sealed class PodTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task Exec_returns_the_command_s_exit_code()
+    public async Task Exec_returns_the_exit_code_of_the_command()
     {
         Assert.NotNull(sandbox.Client);
         Assert.Equal(7, await SandboxCommand.ExecAsync(sandbox.Folder, ["sh", "-c", "exit 7"], TextWriter.Null, Cancelled));
@@ -258,7 +258,7 @@ public sealed class PodTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task A_command_ends_with_the_kubectl_that_asked_for_it()
+    public async Task Exec_command_terminates_when_kubectl_is_killed()
     {
         var ns = await sandbox.NamespaceAsync("pod-exec-end", Cancelled);
         var pod = Shell("shell-pod", "exec sleep 1000");
@@ -298,7 +298,7 @@ public sealed class PodTests(SandboxFixture sandbox)
     [Theory]
     [InlineData("nobody", "pods \"nobody\" not found")]
     [InlineData("shell-pod", "container other is not valid for pod shell-pod", "-c", "other")]
-    public async Task A_command_that_cannot_be_run_is_refused_with_the_reason(string pod, string reason, params string[] options)
+    public async Task Invalid_exec_request_is_rejected_with_the_reason(string pod, string reason, params string[] options)
     {
         var ns = await sandbox.NamespaceAsync($"pod-exec-refused-{pod}", Cancelled);
         await CreateAsync(Shell("shell-pod", "exec sleep 1000"), ns);
@@ -312,7 +312,7 @@ public sealed class PodTests(SandboxFixture sandbox)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_second_sandbox_in_the_same_folder_is_refused()
+    public async Task Second_sandbox_in_the_same_folder_is_rejected()
     {
         Assert.NotNull(sandbox.Client);
         using var output = new StringWriter();

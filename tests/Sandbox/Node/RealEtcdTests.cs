@@ -13,7 +13,7 @@ public sealed class RealEtcdTests(SandboxFixture sandbox)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_set_with_one_etcd_becomes_ready_and_answers_under_its_name()
+    public async Task Single_member_StatefulSet_becomes_ready_and_is_reachable_by_DNS_name()
     {
         var ns = await StartEtcdAsync("etcd-ready");
 
@@ -38,7 +38,7 @@ public sealed class RealEtcdTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task A_killed_process_is_started_again_with_its_data()
+    public async Task Killed_process_restarts_with_its_data()
     {
         var ns = await StartEtcdAsync("etcd-killed");
         var endpoint = $"--endpoints=http://{EtcdSet.Pod}.{EtcdSet.Service}.{ns}.svc:2379";
@@ -54,7 +54,7 @@ public sealed class RealEtcdTests(SandboxFixture sandbox)
     [Theory]
     [InlineData("stop", "continue")]
     [InlineData("partition", "heal")]
-    public async Task A_process_that_is_stopped_or_cut_off_answers_nobody_and_is_the_same_one_afterwards(string fault, string end)
+    public async Task Paused_or_partitioned_member_recovers_without_a_restart(string fault, string end)
     {
         var ns = await StartEtcdAsync($"etcd-{fault}");
         await SandboxFixture.UntilAsync(PutAsync, code => code == 0, Cancelled);
@@ -79,7 +79,7 @@ public sealed class RealEtcdTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task A_wiped_and_sealed_member_ends_with_its_last_word_in_the_status()
+    public async Task Wiped_member_crash_loops_with_the_etcd_error_in_its_status()
     {
         var ns = await StartEtcdAsync("etcd-wiped");
         await sandbox.Client.CoreV1.ReplaceNamespacedConfigMapAsync(
@@ -107,7 +107,7 @@ public sealed class RealEtcdTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task An_old_volume_put_back_holds_what_was_there_when_it_was_copied()
+    public async Task Restored_volume_contains_the_data_from_the_time_of_the_copy()
     {
         var ns = await StartEtcdAsync("etcd-old-volume");
         var endpoint = $"--endpoints=http://{EtcdSet.Pod}.{EtcdSet.Service}.{ns}.svc:2379";
@@ -122,7 +122,7 @@ public sealed class RealEtcdTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task A_restarted_container_sees_what_its_ConfigMap_says_by_then()
+    public async Task Restarted_container_reads_the_current_ConfigMap()
     {
         var ns = await StartEtcdAsync("etcd-environment");
         await sandbox.Client.CoreV1.ReplaceNamespacedConfigMapAsync(
@@ -139,7 +139,7 @@ public sealed class RealEtcdTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task A_lost_pod_is_made_again_with_its_claim()
+    public async Task Deleted_pod_is_recreated_with_its_PVC()
     {
         var ns = await StartEtcdAsync("etcd-lost");
         var before = await PodAsync(ns);

@@ -13,7 +13,7 @@ public sealed class SlowDiskTests(SandboxFixture sandbox)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Writes_wait_for_a_slow_disk_also_after_a_restart_and_no_longer_once_it_is_healed()
+    public async Task Slow_disk_delays_writes_across_a_restart_until_it_is_healed()
     {
         var ns = await sandbox.NamespaceAsync("slow-disk", Cancelled);
         await EtcdSet.StartAsync(sandbox.Client, ns, Cancelled);

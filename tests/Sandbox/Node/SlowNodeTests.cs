@@ -17,7 +17,7 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_pod_that_starts_slowly_has_a_node_and_no_address_meanwhile()
+    public async Task Slow_starting_pod_has_a_node_but_no_IP_while_pending()
     {
         var ns = await sandbox.NamespaceAsync("slow-start", Cancelled);
         var pods = PodsAsync(ns, await ReadVersionAsync(ns));
@@ -38,7 +38,7 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
     }
 
     [Fact]
-    public async Task A_claim_of_slow_storage_is_pending_and_its_pod_has_no_node_before_it_is_bound()
+    public async Task Pod_is_scheduled_only_after_its_slow_PVC_is_bound()
     {
         var ns = await sandbox.NamespaceAsync("slow-storage", Cancelled);
         var pods = PodsAsync(ns, await ReadVersionAsync(ns));
@@ -81,7 +81,7 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
     [Theory]
     [InlineData("0", "60", 1)]
     [InlineData("600", "8", 124)]
-    public async Task An_address_of_an_ended_pod_swallows_packets_where_it_is_to(string seconds, string patience, int exitCode)
+    public async Task IP_of_a_deleted_pod_drops_packets_only_when_the_fault_is_enabled(string seconds, string patience, int exitCode)
     {
         var ns = await sandbox.NamespaceAsync($"silent-{seconds}", Cancelled);
         await CreateAsync(Shell("ended"), ns);
@@ -101,7 +101,7 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
 
     [Theory]
     [InlineData("nowhere", "the sandbox has no node nowhere")]
-    public async Task What_cannot_be_slow_is_told(string node, string error)
+    public async Task Slow_start_fault_on_an_unknown_node_is_rejected(string node, string error)
     {
         Assert.NotNull(sandbox.Client);
         using var output = new StringWriter();

@@ -9,10 +9,10 @@ public sealed class PlacementTests
     private const string Host = "kubernetes.io/hostname";
 
     [Fact]
-    public void Pods_go_where_the_fewest_are() => Assert.Equal(["n1", "n2", "n3", "n1"], Place(4, () => Pod()));
+    public void Pod_is_scheduled_on_the_node_with_the_fewest_pods() => Assert.Equal(["n1", "n2", "n3", "n1"], Place(4, () => Pod()));
 
     [Fact]
-    public void Members_that_would_rather_be_apart_are_spread_even_where_other_pods_are_many()
+    public void Preferred_anti_affinity_spreads_members_despite_uneven_node_load()
     {
         var others = Enumerable.Range(0, 5).Select(_ => new PlacedPod(Pod(app: "other"), Node("n2"))).ToList();
 
@@ -20,7 +20,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public void Members_that_must_be_apart_wait_for_a_node_of_their_own()
+    public void Required_anti_affinity_leaves_a_pod_pending_without_a_free_node()
     {
         var placed = new List<PlacedPod>();
         Assert.Equal(["n1", "n2", "n3"], Place(3, () => Apart(required: true), placed));
@@ -31,7 +31,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public void Those_who_seek_company_go_where_it_is_and_the_first_goes_anywhere()
+    public void Pod_affinity_colocates_pods_and_lets_the_first_pod_run_anywhere()
     {
         var pod = Pod();
         pod.Spec.Affinity = new() { PodAffinity = new() { RequiredDuringSchedulingIgnoredDuringExecution = [Term("etcd")] } };
@@ -43,7 +43,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public void A_spread_that_must_hold_is_held()
+    public void Required_topology_spread_constraint_is_enforced()
     {
         var pod = Pod();
         pod.Spec.NodeSelector = new Dictionary<string, string> { [Host] = "n1" };
@@ -94,7 +94,7 @@ public sealed class PlacementTests
         "n2",
         null
     )]
-    public void What_a_pod_asks_of_a_node_is_heeded(string spec, string? node, string? reason)
+    public void Node_requirements_of_a_pod_are_enforced(string spec, string? node, string? reason)
     {
         var pod = Pod();
         pod.Spec = KubernetesJson.Deserialize<V1PodSpec>(spec);
@@ -103,7 +103,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public void Nodes_that_are_cordoned_or_tainted_take_only_those_who_bear_it()
+    public void Cordoned_or_tainted_nodes_accept_only_pods_with_a_toleration()
     {
         var nodes = Nodes();
         nodes[0].Spec = new() { Unschedulable = true };
@@ -144,7 +144,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public void A_pod_follows_its_volume_and_waits_where_that_cannot_be_had()
+    public void Pod_is_scheduled_on_the_node_of_its_volume_or_stays_pending()
     {
         var pod = Pod();
         pod.Spec.Volumes =

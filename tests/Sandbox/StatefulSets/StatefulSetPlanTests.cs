@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sandbox.Tests.StatefulSets;
 public sealed class StatefulSetPlanTests
 {
     [Fact]
-    public void Ordered_makes_the_next_pod_only_when_the_one_before_is_ready()
+    public void OrderedReady_creates_a_pod_only_after_the_previous_one_is_ready()
     {
         var set = Set(3);
         Assert.Equal([0], Next(set).Create);
@@ -16,14 +16,14 @@ public sealed class StatefulSetPlanTests
     }
 
     [Fact]
-    public void Parallel_makes_all_at_once()
+    public void Parallel_creates_all_missing_pods_at_once()
     {
         var set = Set(3, parallel: true);
         Assert.Equal([0, 2], Next(set, Pod(set, 1, ready: false)).Create);
     }
 
     [Fact]
-    public void Surplus_goes_from_the_highest_ordinal_and_one_at_a_time()
+    public void Scale_down_deletes_one_pod_at_a_time_from_the_highest_ordinal()
     {
         var set = Set(1);
         V1Pod[] pods = [Pod(set, 0), Pod(set, 1), Pod(set, 2)];
@@ -34,21 +34,21 @@ public sealed class StatefulSetPlanTests
     }
 
     [Fact]
-    public void Nothing_is_left_of_a_set_of_size_zero()
+    public void Scale_to_zero_deletes_the_last_pod()
     {
         var set = Set(0);
         Assert.Equal(["orders-0"], Next(set, Pod(set, 0)).Delete.Select(pod => pod.Metadata.Name));
     }
 
     [Fact]
-    public void OnDelete_leaves_pods_of_an_old_template_alone()
+    public void OnDelete_keeps_pods_with_an_old_template()
     {
         var set = Set(1);
         Assert.Empty(Next(set, Pod(set, 0, revision: "old")).Delete);
     }
 
     [Fact]
-    public void RollingUpdate_replaces_the_highest_first_and_waits_for_the_unready()
+    public void RollingUpdate_starts_at_the_highest_ordinal_and_waits_for_readiness()
     {
         var set = Set(2);
         set.Spec.UpdateStrategy = new() { Type = "RollingUpdate" };
@@ -60,7 +60,7 @@ public sealed class StatefulSetPlanTests
     }
 
     [Fact]
-    public void A_foreign_pod_of_our_name_is_neither_adopted_nor_deleted()
+    public void Foreign_pod_with_a_matching_name_is_neither_adopted_nor_deleted()
     {
         var set = Set(1);
         var foreign = Pod(set, 0);
@@ -74,7 +74,7 @@ public sealed class StatefulSetPlanTests
     }
 
     [Fact]
-    public void A_pod_carries_the_names_labels_and_claim_of_its_ordinal()
+    public void Pod_gets_the_name_labels_and_PVC_of_its_ordinal()
     {
         var set = Set(1);
         set.Spec.VolumeClaimTemplates =

@@ -13,7 +13,7 @@ public sealed class ApiWayTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_is_asked_while_it_stands_still_is_answered_afterwards()
+    public async Task Request_sent_during_a_freeze_is_answered_after_the_thaw()
     {
         await using var ways = new Ways();
         using var client = await ways.ConnectAsync();
@@ -29,7 +29,7 @@ public sealed class ApiWayTests
     }
 
     [Fact]
-    public async Task Answers_may_be_late()
+    public async Task Configured_latency_delays_responses()
     {
         await using var ways = new Ways();
         using var client = await ways.ConnectAsync();
@@ -43,7 +43,7 @@ public sealed class ApiWayTests
     }
 
     [Fact]
-    public async Task A_client_that_is_gone_leaves_no_connection_behind()
+    public async Task Client_disconnect_closes_the_upstream_connection()
     {
         await using var ways = new Ways();
         using (var client = await ways.ConnectAsync())

@@ -15,7 +15,7 @@ public sealed class OperatorClockTests
     [InlineData(0)]
     [InlineData(90)]
     [InlineData(-150)]
-    public async Task A_program_sees_another_time_and_waits_as_long_as_ever(int minutes)
+    public async Task Clock_jump_shifts_wall_time_without_shortening_sleeps(int minutes)
     {
         Assert.SkipUnless(File.Exists(OperatorClock.LibraryIn(SandboxFixture.Binaries)), "no libfaketime: run scripts/binaries.sh");
         var folder = Directory.CreateTempSubdirectory("clock-test-").FullName;

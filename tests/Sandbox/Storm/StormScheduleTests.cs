@@ -5,13 +5,13 @@ namespace GitOpsOperator.Sandbox.Tests.Storm;
 public sealed class StormScheduleTests
 {
     [Fact]
-    public void A_seed_draws_the_same_again() => Assert.Equal(StormSchedule.Of(7).Take(200), StormSchedule.Of(7).Take(200));
+    public void Same_seed_produces_the_same_schedule() => Assert.Equal(StormSchedule.Of(7).Take(200), StormSchedule.Of(7).Take(200));
 
     [Fact]
-    public void Another_seed_draws_something_else() => Assert.NotEqual(StormSchedule.Of(7).Take(20), StormSchedule.Of(8).Take(20));
+    public void Different_seed_produces_a_different_schedule() => Assert.NotEqual(StormSchedule.Of(7).Take(20), StormSchedule.Of(8).Take(20));
 
     [Fact]
-    public void Everything_is_drawn_sooner_or_later() =>
+    public void Schedule_eventually_includes_every_action() =>
         Assert.Equal(StormAction.All.Count, StormSchedule.Of(1).Take(1000).Select(drawn => drawn.Action).Distinct().Count());
 
     [Theory]
@@ -21,7 +21,7 @@ public sealed class StormScheduleTests
     [InlineData(false, 0, 2, 3, false)]
     [InlineData(false, 3, 4, 5, true)]
     [InlineData(false, 0, 0, 0, false)]
-    public void A_volume_is_one_of_a_listed_member_where_a_quorum_of_the_others_lists_it(
+    public void Deleted_volume_belongs_to_a_member_if_a_quorum_of_the_others_lists_it(
         bool byPerson,
         int listedBy,
         int answered,
@@ -45,7 +45,7 @@ public sealed class StormScheduleTests
     [InlineData("20", 20, 20)]
     [InlineData("1-120", 1, 120)]
     [InlineData("0.5-2", 0.5, 2)]
-    public void A_delay_is_drawn_from_its_range(string text, double from, double to) =>
+    public void Random_delay_is_within_its_range(string text, double from, double to) =>
         Assert.InRange(DelayRange.Parse(text)!.Draw().TotalSeconds, from, to);
 
     [Theory]
@@ -54,5 +54,5 @@ public sealed class StormScheduleTests
     [InlineData("9-3")]
     [InlineData("1-2-3")]
     [InlineData("-1")]
-    public void What_is_no_range_is_none(string text) => Assert.Null(DelayRange.Parse(text));
+    public void Invalid_delay_range_parses_to_null(string text) => Assert.Null(DelayRange.Parse(text));
 }

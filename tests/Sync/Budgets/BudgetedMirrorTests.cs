@@ -33,7 +33,7 @@ public sealed class BudgetedMirrorTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task One_borrows_the_pool_and_the_other_has_its_share_and_no_more()
+    public async Task Repository_keeps_only_its_disk_share_when_another_uses_the_pool()
     {
         using var first = Open("first", _first);
         using var second = Open("second", _second);
@@ -53,7 +53,7 @@ public sealed class BudgetedMirrorTests : IDisposable
     }
 
     [Fact]
-    public async Task Proposals_have_half_and_give_way_to_the_followed_branch()
+    public async Task Pull_requests_use_at_most_half_the_budget_and_yield_to_the_tracked_branch()
     {
         using var first = Open("first", _first);
         _first.Commit("Begins", ("a.yaml", "1"));
@@ -70,7 +70,7 @@ public sealed class BudgetedMirrorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_commit_that_has_no_room_leaves_the_accepted_revision_in_the_copy()
+    public async Task Commit_over_the_disk_budget_leaves_the_accepted_revision_in_the_mirror()
     {
         using var first = Open("first", _first);
         var accepted = CommitNoise(_first, 4);
@@ -84,7 +84,7 @@ public sealed class BudgetedMirrorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_copy_is_kept_while_only_a_call_of_another_repository_is_in_the_way()
+    public async Task Mirror_is_kept_when_another_repository_temporarily_reserves_the_budget()
     {
         using var first = Open("first", _first);
         var followed = CommitNoise(_first, 5);
@@ -102,7 +102,7 @@ public sealed class BudgetedMirrorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_commit_that_unpacks_to_many_megabytes_is_refused_and_the_copy_stays_usable()
+    public async Task Oversized_commit_object_is_rejected_and_the_mirror_stays_usable()
     {
         using var first = Open("first", _first);
         var main = _first.Commit("Begins", ("a.yaml", "1"));
@@ -127,7 +127,7 @@ public sealed class BudgetedMirrorTests : IDisposable
 
     /// <summary>The first one's git holds its memory until it is ended, so that no measurement can miss it.</summary>
     [Fact]
-    public async Task Of_two_calls_the_one_that_is_over_its_share_of_memory_is_ended()
+    public async Task Only_the_Git_process_over_its_memory_share_is_terminated()
     {
         _children = new(bytes: 1, 16 * Mebibyte, "limits.memoryBytes");
         const string Growing = "[ \"$1\" = fetch ] || exec git \"$@\"; { head -c 40000000 /dev/zero; sleep 600; } | tail -c 40000000";

@@ -12,7 +12,7 @@ public sealed class SharedBudgetTests
     private readonly SharedBudget _budget = new("disk", "limits.diskBytes", 800 * Mebibyte, 0.5, Repositories);
 
     [Fact]
-    public void Whoever_comes_last_still_has_its_share()
+    public void Last_repository_to_claim_still_gets_its_guaranteed_share()
     {
         Assert.Equal(500 * Mebibyte, _budget["orders"].Claim().GrowUpTo(long.MaxValue));
         Assert.Equal(100 * Mebibyte, _budget["ledger"].Claim().GrowUpTo(long.MaxValue));
@@ -22,7 +22,7 @@ public sealed class SharedBudgetTests
     }
 
     [Fact]
-    public void In_any_order_the_sum_holds_and_nobody_within_its_share_is_refused()
+    public void Random_claims_respect_the_total_and_every_guaranteed_share()
     {
         var random = new Random(1);
         var claims = Repositories.SelectMany(name => Enumerable.Range(0, 3).Select(_ => (name, Claim: _budget[name].Claim()))).ToArray();
@@ -45,7 +45,7 @@ public sealed class SharedBudgetTests
     }
 
     [Fact]
-    public void A_part_of_the_budget_leaves_the_rest_of_share_and_pool()
+    public void Fractional_claim_leaves_the_rest_of_the_share_and_pool_available()
     {
         Assert.Equal(250 * Mebibyte, _budget["orders"].Claim().GrowUpTo(long.MaxValue, part: 0.5));
 
@@ -54,7 +54,7 @@ public sealed class SharedBudgetTests
     }
 
     [Fact]
-    public void A_refusal_names_the_limit_and_no_other_repository()
+    public void Budget_error_names_the_limit_but_no_other_repository()
     {
         _budget["ledger"].Claim().Set(450 * Mebibyte);
         _budget["orders"].Claim().Set(120 * Mebibyte);

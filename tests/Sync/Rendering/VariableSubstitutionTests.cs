@@ -90,7 +90,7 @@ public sealed class VariableSubstitutionTests
     [InlineData(":-")]
     [InlineData(":+")]
     [InlineData(":?")]
-    public void Default_replaces_an_empty_or_undefined_variable_and_is_reported_only_if_undefined(string symbol)
+    public void Default_applies_if_empty_or_undefined_and_is_reported_only_if_undefined(string symbol)
     {
         AssertExpands("${ENV" + symbol + "dev}", "prod");
         AssertExpands("${EMPTY" + symbol + "dev}", "dev");

@@ -14,7 +14,7 @@ public sealed class ConfigSelectionTests
     [InlineData("{matchLabels: {kubernetes.io/metadata.name: shop}}", false, false)]
     [InlineData("{matchLabels: {team: pay}}", false, true)]
     [InlineData("{matchExpressions: [{key: team, operator: DoesNotExist}]}", false, true)]
-    public async Task Namespaces_are_selected_by_their_names_also_where_their_labels_are_not_known(
+    public async Task Namespace_selector_matches_by_name_when_namespace_labels_are_unavailable(
         string selector,
         bool isIn,
         bool isReported
@@ -36,7 +36,7 @@ public sealed class ConfigSelectionTests
     [Theory]
     [InlineData("*", true)]
     [InlineData("monitoring", false)]
-    public async Task Configs_of_the_cluster_are_selected_where_the_repository_may_use_their_namespace(string allowed, bool isIn)
+    public async Task Cluster_config_is_selected_only_from_namespaces_that_the_repository_may_use(string allowed, bool isIn)
     {
         var inCluster = Desired("", Config("pay", "team", "route: {receiver: web}\nreceivers: [{name: web}]")).Document.Configs;
         var desired = Desired("alertmanagerConfigSelector: {}\nalertmanagerConfigNamespaceSelector: {}");

@@ -45,7 +45,7 @@ public sealed class UnreadConfigTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task It_stays_in_this_life_of_the_operator_and_in_the_next(string damage, string strategy)
+    public async Task Config_in_a_damaged_file_stays_active_before_and_after_an_operator_restart(string damage, string strategy)
     {
         var main = Main.Replace("spec: {", $"spec: {{alertmanagerConfigMatcherStrategy: {{type: {strategy}}}, ", StringComparison.Ordinal);
         var files = new Dictionary<string, string>
@@ -88,7 +88,7 @@ public sealed class UnreadConfigTests
     }
 
     [Fact]
-    public async Task Configs_after_a_cut_inside_a_manifest_are_kept()
+    public async Task Configs_after_the_truncation_point_of_a_file_are_kept()
     {
         var text = $"{Config("team-a", "alerts", Team)}\n---\n{Config("team-b", "alerts", Team)}";
         var before = Read(Main, new() { ["all.yaml"] = text });

@@ -16,7 +16,7 @@ public sealed class AmtoolTests
 
     /// <summary>One of each kind of receiver, with fields whose names do not follow the rule.</summary>
     [Fact]
-    public async Task Every_kind_of_receiver_is_taken_by_Alertmanager()
+    public async Task Every_receiver_type_passes_amtool_validation()
     {
         var receivers = await File.ReadAllTextAsync(
             Checkout.File("tests", "Domains", "Alertmanager", "Configuration", "every-receiver.yaml"),
@@ -34,7 +34,7 @@ public sealed class AmtoolTests
 
     /// <summary>As <c>kubectl create secret --from-file</c> stores what an editor has written.</summary>
     [Fact]
-    public async Task A_URL_in_a_Secret_may_end_in_a_line_break_whatever_the_receiver()
+    public async Task Trailing_newline_in_a_Secret_URL_is_ignored_for_every_receiver_type()
     {
         var receivers = await File.ReadAllTextAsync(
             Checkout.File("tests", "Domains", "Alertmanager", "Configuration", "every-receiver.yaml"),
@@ -52,7 +52,7 @@ public sealed class AmtoolTests
 
     /// <summary>With one setting too new it would refuse the whole configuration, and the receivers of all teams with it.</summary>
     [Fact]
-    public async Task An_old_release_is_given_each_of_them_without_what_it_does_not_know()
+    public async Task Receivers_pass_on_an_old_release_with_unsupported_integrations_omitted()
     {
         var receivers = await File.ReadAllTextAsync(
             Checkout.File("tests", "Domains", "Alertmanager", "Configuration", "every-receiver.yaml"),
@@ -70,7 +70,7 @@ public sealed class AmtoolTests
     }
 
     [Fact]
-    public async Task The_example_has_no_finding_and_is_taken_by_Alertmanager()
+    public async Task Example_manifest_has_no_findings_and_passes_amtool_validation()
     {
         var text = await File.ReadAllTextAsync(
             Checkout.File("examples", "monitoring", "alertmanager.yaml"),
@@ -93,7 +93,7 @@ public sealed class AmtoolTests
     [InlineData("templates: ['{0}']\n")]
     [InlineData("templates:\n- {0}\n# of the pod\n- '*.tmpl'\n")]
     [InlineData("<<: {templates: ['{0}']}\n")]
-    public async Task Templates_are_not_looked_for_on_the_operator_s_machine(string templates)
+    public async Task Template_paths_are_not_resolved_on_the_operator_file_system(string templates)
     {
         var file = Path.Combine(Directory.CreateTempSubdirectory("amtool-test-").FullName, "broken.tmpl");
         await File.WriteAllTextAsync(file, "{{ define", TestContext.Current.CancellationToken);
@@ -110,7 +110,7 @@ public sealed class AmtoolTests
     }
 
     [Fact]
-    public async Task What_an_old_release_does_not_know_is_left_out_with_a_note()
+    public async Task Field_unsupported_by_an_old_release_is_omitted_with_a_note()
     {
         const string spec = """
             route: {receiver: mail}
@@ -132,7 +132,7 @@ public sealed class AmtoolTests
     }
 
     [Fact]
-    public async Task One_that_Alertmanager_refuses_is_left_out_alone_and_its_secrets_are_not_told()
+    public async Task Config_rejected_by_amtool_is_skipped_alone_without_leaking_secrets()
     {
         const string good = "route: {receiver: web}\nreceivers: [{name: web}]";
         const string bad = """
@@ -161,7 +161,7 @@ public sealed class AmtoolTests
     [InlineData("receiver: web", "receiver: web\n  matchers: [{name: a, matchType: \"=~\", value: \"*x\"}]")]
     [InlineData("key: url", "key: text")]
     [InlineData("webhookConfigs: [{urlSecret: {name: s, key: url}}]", "msteamsConfigs: [{webhookUrl: {name: s, key: url}}]")]
-    public async Task One_that_Alertmanager_refuses_stays_as_it_was_last_at_work(string good, string slip)
+    public async Task Config_rejected_by_amtool_keeps_its_last_known_good_version(string good, string slip)
     {
         const string team = """
             route:
@@ -186,7 +186,7 @@ public sealed class AmtoolTests
     }
 
     [Fact]
-    public async Task A_base_that_Alertmanager_refuses_refuses_the_whole()
+    public async Task Invalid_base_configuration_rejects_the_whole_configuration()
     {
         var rendered = await RenderAsync(
             Desired($"{All}{Binaries.Alertmanager(Binaries.Newest)}"),

@@ -12,7 +12,7 @@ public sealed class ClusterTlsTests
     private const string Authority = "{configMap: {name: all, key: ca}}";
 
     [Fact]
-    public void All_of_clusterTLS_stands_in_the_file_as_prometheus_operator_has_it()
+    public void Cluster_TLS_file_matches_the_prometheus_operator_format()
     {
         var desired = Desired(
             $"clusterTLS: {{server: {{{Pair}, clientAuthType: RequireAndVerifyClientCert, client_ca: {Authority}}}, "
@@ -46,7 +46,7 @@ public sealed class ClusterTlsTests
     [InlineData("server: {%}, client: {serverName: a}", "v0.33.1", "spec.clusterTLS.client.cert, spec.clusterTLS.client.keySecret")]
     [InlineData("server: {%, clientAuthType: Sometimes}, client: {%, serverName: a}", "v0.33.1", "spec.clusterTLS.server.clientAuthType")]
     [InlineData("server: {%}, client: {%, serverName: a}", "v0.23.0", "spec.clusterTLS")]
-    public void What_would_keep_replicas_apart_is_refused(string tls, string version, string? fields)
+    public void Cluster_TLS_settings_that_would_break_peering_are_rejected(string tls, string version, string? fields)
     {
         var findings = Read(
             "apiVersion: monitoring.coreos.com/v1\nkind: Alertmanager\nmetadata: {name: main}\nspec:\n"

@@ -36,7 +36,7 @@ public sealed class MergingTests
         """;
 
     [Fact]
-    public async Task Routes_stand_before_the_bases_own_by_name_each_kept_to_its_namespace_and_passing_alerts_on()
+    public async Task Routes_are_sorted_by_name_and_precede_base_routes_with_namespace_and_continue()
     {
         // By the text NAMESPACE/NAME: the hyphen comes before the slash.
         var text = await TextAsync(Desired(Everywhere, Config("pay", "b", Spec), Config("pay-more", "a", Spec)));
@@ -79,7 +79,7 @@ public sealed class MergingTests
     [InlineData("OnNamespace", true, true)]
     [InlineData("OnNamespaceExceptForAlertmanagerNamespace", false, true)]
     [InlineData("None", false, false)]
-    public async Task The_strategy_says_whose_alerts_a_route_gets(string strategy, bool ownIsKept, bool othersAreKept)
+    public async Task Matcher_strategy_controls_which_routes_get_a_namespace_matcher(string strategy, bool ownIsKept, bool othersAreKept)
     {
         var spec = $"{Everywhere}\nalertmanagerConfigMatcherStrategy: {{type: {strategy}}}";
         var text = await TextAsync(Desired(spec, Config("monitoring", "a", Spec), Config("pay", "a", Spec)));
@@ -89,7 +89,7 @@ public sealed class MergingTests
     }
 
     [Fact]
-    public async Task Inhibitions_are_kept_to_a_namespace_on_both_sides_also_of_one_without_a_route()
+    public async Task Inhibit_rules_match_the_namespace_on_source_and_target_even_without_a_route()
     {
         const string inhibit = """
             inhibitRules:
@@ -120,7 +120,7 @@ public sealed class MergingTests
     }
 
     [Fact]
-    public async Task Time_intervals_are_named_and_written_as_Alertmanager_has_them_whatever_the_version_calls_them()
+    public async Task Time_intervals_render_identically_from_v1alpha1_and_v1beta1()
     {
         const string intervals = """
             - name: nights
@@ -157,7 +157,7 @@ public sealed class MergingTests
     }
 
     [Fact]
-    public async Task Without_a_selector_the_Secret_is_passed_on_as_it_is_written()
+    public async Task Base_Secret_is_passed_through_verbatim_without_a_config_selector()
     {
         const string written = "# by hand\nroute: {receiver: x}\nreceivers: [ {name: x} ]\n";
         var rendered = await RenderAsync(Desired("replicas: 1", Config("monitoring", "a", Spec)), written);
@@ -167,7 +167,7 @@ public sealed class MergingTests
     }
 
     [Fact]
-    public async Task A_missing_Secret_is_a_receiver_that_tells_nobody_unless_the_document_names_it()
+    public async Task Missing_base_Secret_falls_back_to_a_null_receiver_unless_configSecret_names_it()
     {
         var rendered = await RenderAsync(Desired("replicas: 1"), text: null);
         Assert.Contains("receiver: \"null\"", rendered.Files!.Text, StringComparison.Ordinal);
@@ -188,7 +188,7 @@ public sealed class MergingTests
     }
 
     [Fact]
-    public async Task One_whose_Secret_is_missing_is_left_out_alone()
+    public async Task Config_with_a_missing_Secret_is_skipped_without_affecting_others()
     {
         const string needs = """
             route: {receiver: web}
@@ -206,7 +206,7 @@ public sealed class MergingTests
 
     /// <summary>Whoever replaces a Secret may delete it first.</summary>
     [Fact]
-    public async Task One_whose_Secret_goes_stays_as_it_was_for_some_minutes()
+    public async Task Config_with_a_deleted_Secret_stays_active_for_a_grace_period()
     {
         var time = new FakeTimeProvider();
         var objects = new Objects();
@@ -245,7 +245,7 @@ public sealed class MergingTests
     [Theory]
     [InlineData(HttpStatusCode.Forbidden)]
     [InlineData(HttpStatusCode.InternalServerError)]
-    public async Task One_whose_Secret_cannot_be_read_stays_as_it_was_for_ever(HttpStatusCode answer)
+    public async Task Config_with_an_unreadable_Secret_stays_active_indefinitely(HttpStatusCode answer)
     {
         var time = new FakeTimeProvider();
         var objects = new Objects();
@@ -291,7 +291,7 @@ public sealed class MergingTests
     }
 
     [Fact]
-    public async Task A_CA_that_many_namespaces_use_is_stored_once()
+    public async Task CA_shared_by_several_namespaces_is_stored_once()
     {
         string[] teams = ["a", "b", "c"];
         var secrets = teams.ToDictionary(team => team, _ => new string('c', 600 << 10));
@@ -304,7 +304,7 @@ public sealed class MergingTests
 
     /// <summary>A Secret holds 1 MiB.</summary>
     [Fact]
-    public async Task One_with_large_certificates_keeps_nobody_else_from_being_told_of_alerts()
+    public async Task Config_whose_certificates_exceed_the_Secret_size_limit_is_skipped_alone()
     {
         var desired = Desired(
             Everywhere,
@@ -331,7 +331,7 @@ public sealed class MergingTests
     }
 
     [Fact]
-    public async Task Nobody_loses_receivers_for_what_another_one_adds()
+    public async Task Active_config_is_not_displaced_when_other_configs_exceed_the_size_limit()
     {
         var before = Desired(Everywhere, Config("a", "hooks", WithCa), Config("big", "hooks", WithCa));
         var secrets = new Dictionary<string, string> { ["a"] = new('a', 100 << 10), ["big"] = new('b', 700 << 10) };
@@ -358,7 +358,7 @@ public sealed class MergingTests
 
     /// <summary>Alerts would end at a receiver whose integrations this release does not have, and reach nobody.</summary>
     [Fact]
-    public async Task A_receiver_without_an_integration_that_the_release_knows_gets_no_alerts()
+    public async Task Receiver_without_a_supported_integration_gets_no_alerts()
     {
         const string receivers = """
             receivers:
@@ -394,7 +394,7 @@ public sealed class MergingTests
     }
 
     [Fact]
-    public async Task An_AlertmanagerConfig_that_is_set_above_the_others_is_the_base_with_its_global_settings()
+    public async Task Global_AlertmanagerConfig_becomes_the_base_and_supplies_global_settings()
     {
         const string above = """
             alertmanagerConfigSelector: {}

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.Live;
 public sealed class ConfirmedConfigurationTests
 {
     [Fact]
-    public void What_is_written_down_is_read_again()
+    public void Confirmed_files_and_rejection_round_trip_through_the_Secret()
     {
         var files = ConfigurationFiles.Create("route: {}\n", [new("a.tmpl", "{{ define \"a\" }}ü{{ end }}")]);
         var rejected = new RejectedFiles("0123456789abcdef", "no such file");
@@ -22,7 +22,7 @@ public sealed class ConfirmedConfigurationTests
     }
 
     [Fact]
-    public void What_the_first_release_has_written_is_read()
+    public void Secret_format_of_the_first_release_is_still_readable()
     {
         var secret = new V1Secret
         {
@@ -44,7 +44,7 @@ public sealed class ConfirmedConfigurationTests
 
     /// <summary>As Alertmanager 0.25 and 0.33 show it for just this text.</summary>
     [Fact]
-    public void The_hash_is_the_one_that_Alertmanager_shows() =>
+    public void Configuration_hash_matches_the_hash_that_Alertmanager_reports() =>
         Assert.Equal(
             106272198119274,
             new ConfigurationFiles(

@@ -14,7 +14,7 @@ public sealed class ProcessOutputTests
     [InlineData("confirmed")]
     [InlineData("desired")]
     [InlineData("for-what-runs")]
-    public async Task No_secret_shows_of_any_configuration_that_a_process_may_speak_of(string source)
+    public async Task Process_errors_mask_secrets_from_every_known_configuration_version(string source)
     {
         var desired = Desired("replicas: 1");
         var live = await ReachedAsync(desired);

@@ -14,7 +14,7 @@ public sealed class AlertmanagerPlannerTests
     private const string Three = "replicas: 3";
 
     [Fact]
-    public async Task A_rolling_change_goes_from_the_highest_number_down_and_waits_for_each()
+    public async Task Rolling_update_restarts_members_from_the_highest_ordinal_down()
     {
         var live = await ReachedAsync(Desired(Three));
         var desired = Desired($"{Three}\nlogLevel: debug");
@@ -25,7 +25,7 @@ public sealed class AlertmanagerPlannerTests
     }
 
     [Fact]
-    public async Task A_StatefulSet_that_was_scaled_by_hand_is_put_back_in_one_step()
+    public async Task Manually_scaled_StatefulSet_is_reverted_in_one_step()
     {
         var live = await ReachedAsync(Desired(Three));
         var scaled = new DriftFact(
@@ -47,7 +47,7 @@ public sealed class AlertmanagerPlannerTests
     [Theory]
     [InlineData("", "1 2 restart-0 1")]
     [InlineData("storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}", "1 restart-0")]
-    public async Task One_that_is_alone_and_has_no_volume_gets_a_second_one_while_it_is_restarted(string storage, string expected)
+    public async Task Single_replica_without_a_volume_gets_a_temporary_peer_during_its_restart(string storage, string expected)
     {
         var live = await ReachedAsync(Desired($"replicas: 1\n{storage}"));
         var desired = Desired($"replicas: 1\nlogLevel: debug\n{storage}");
@@ -87,7 +87,7 @@ public sealed class AlertmanagerPlannerTests
 
     [Theory]
     [MemberData(nameof(NotYet))]
-    public async Task No_member_is_restarted_while_another(string isNotYet, Func<ReplicaLive, ReplicaLive> change)
+    public async Task Restart_waits_until_all_other_members_are_healthy(string isNotYet, Func<ReplicaLive, ReplicaLive> change)
     {
         var live = await ReachedAsync(Desired(Three));
         var desired = Desired($"{Three}\nlogLevel: debug");
@@ -113,7 +113,7 @@ public sealed class AlertmanagerPlannerTests
     [InlineData(1, null)]
     [InlineData(2, null)]
     [InlineData(2, "pod-0-2")]
-    public async Task A_replica_that_does_not_come_up_can_be_taken_back(int replicas, string? address)
+    public async Task Scale_up_can_be_reverted_while_the_new_replica_is_unschedulable(int replicas, string? address)
     {
         var desired = Desired($"replicas: {replicas}");
         var live = (await ReachedAsync(Desired($"replicas: {replicas + 1}")))
@@ -135,7 +135,7 @@ public sealed class AlertmanagerPlannerTests
     }
 
     [Fact]
-    public async Task A_configuration_that_one_refuses_is_taken_back_and_said_to_be_refused()
+    public async Task Configuration_rejected_by_a_member_is_rolled_back_and_reported()
     {
         var live = await ReachedAsync(Desired(Three));
         var before = live.Confirmed!;
@@ -159,7 +159,7 @@ public sealed class AlertmanagerPlannerTests
 
     /// <summary>A disk was full, or the kubelet had not brought a file yet.</summary>
     [Fact]
-    public async Task What_was_refused_is_tried_again_after_a_pause_that_doubles()
+    public async Task Rejected_configuration_is_retried_with_exponential_backoff()
     {
         var desired = Desired(Three);
         var live = await (await ReachedAsync(desired)).SeenByAsync(desired, Base + "# new\n");
@@ -178,7 +178,7 @@ public sealed class AlertmanagerPlannerTests
     }
 
     [Fact]
-    public async Task A_Secret_that_goes_takes_nobodys_notifications_away()
+    public async Task Deleted_base_Secret_keeps_the_last_known_good_configuration()
     {
         var desired = Desired(Three);
         var live = await ReachedAsync(desired);
@@ -195,7 +195,7 @@ public sealed class AlertmanagerPlannerTests
 
     /// <summary>As in kube-prometheus-stack: the first receiver tells nobody, and the real ones are in the routes.</summary>
     [Fact]
-    public async Task A_Secret_whose_first_receiver_tells_nobody_is_missed_all_the_same()
+    public async Task Deleted_base_Secret_is_reported_even_if_its_default_receiver_was_null()
     {
         const string text = """
             route:
@@ -220,7 +220,7 @@ public sealed class AlertmanagerPlannerTests
     [Theory]
     [InlineData("logLevel: debug")]
     [InlineData("storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}")]
-    public async Task A_new_configuration_is_loaded_by_every_member_before_anything_is_done_to_a_pod(string change)
+    public async Task Configuration_is_reloaded_on_all_members_before_any_pod_change(string change)
     {
         var desired = Desired($"{Three}\n{change}");
         var live = await (await ReachedAsync(Desired(Three))).SeenByAsync(desired, Base + "# new\n");
@@ -243,7 +243,7 @@ public sealed class AlertmanagerPlannerTests
     /// never.
     /// </summary>
     [Fact]
-    public async Task A_member_whose_kubelet_is_dead_keeps_no_other_from_a_new_configuration()
+    public async Task Member_on_an_unresponsive_node_does_not_block_reloads_of_other_members()
     {
         var desired = Desired(Three);
         var live = await (await ReachedAsync(desired)).SeenByAsync(desired, Base + "# new\n");
@@ -262,7 +262,7 @@ public sealed class AlertmanagerPlannerTests
 
     /// <summary>Such as one with a second container that fails: it notifies all the same.</summary>
     [Fact]
-    public async Task A_member_that_is_not_ready_loads_a_new_configuration_after_those_that_are()
+    public async Task Unready_member_is_reloaded_after_the_ready_members()
     {
         var desired = Desired(Three);
         var live = await (await ReachedAsync(desired)).SeenByAsync(desired, Base + "# new\n");
@@ -279,7 +279,7 @@ public sealed class AlertmanagerPlannerTests
     }
 
     [Fact]
-    public async Task Members_that_are_ready_and_do_not_answer_are_never_restarted_together()
+    public async Task Rollout_restarts_no_member_while_all_are_ready_but_unreachable()
     {
         var desired = Desired($"{Three}\nlogLevel: debug");
         var live = await (await ReachedAsync(Desired(Three))).SeenByAsync(desired);
@@ -297,7 +297,7 @@ public sealed class AlertmanagerPlannerTests
     [Theory]
     [InlineData(Three)]
     [InlineData("replicas: 1")]
-    public async Task Members_whose_pods_are_not_ready_are_restarted_one_after_the_other(string spec)
+    public async Task Serving_members_in_unready_pods_are_restarted_one_at_a_time(string spec)
     {
         var desired = Desired($"{spec}\nlogLevel: debug");
         var live = await (await ReachedAsync(Desired(spec))).SeenByAsync(desired);
@@ -332,7 +332,7 @@ public sealed class AlertmanagerPlannerTests
 
     /// <summary>What a new template brings may be what fails.</summary>
     [Fact]
-    public async Task No_further_member_is_restarted_while_the_pod_of_the_first_is_not_ready()
+    public async Task Rollout_pauses_while_the_pod_of_the_restarted_member_is_not_ready()
     {
         var desired = Desired($"{Three}\nlogLevel: debug");
         var live = await (await ReachedAsync(Desired(Three))).SeenByAsync(desired);
@@ -358,7 +358,7 @@ public sealed class AlertmanagerPlannerTests
     [InlineData(3, false, true, "apply")]
     [InlineData(3, true, true, "")]
     [InlineData(3, false, false, "")]
-    public async Task Two_replicas_and_more_have_one_disruption_budget(int replicas, bool hasOther, bool isServed, string expected)
+    public async Task Disruption_budget_is_created_for_multiple_replicas_unless_another_exists(int replicas, bool hasOther, bool isServed, string expected)
     {
         var desired = Desired($"replicas: {replicas}");
         var live = new AlertmanagerLive
@@ -375,7 +375,7 @@ public sealed class AlertmanagerPlannerTests
     }
 
     [Fact]
-    public async Task A_disruption_budget_goes_with_the_second_replica_and_where_somebody_else_has_one()
+    public async Task Disruption_budget_is_deleted_for_a_single_replica_or_if_another_exists()
     {
         var live = await ReachedAsync(Desired(Three));
         var steps = new List<ServerStep>();
@@ -392,7 +392,7 @@ public sealed class AlertmanagerPlannerTests
     [Theory]
     [InlineData(DriftMode.Correct, 1)]
     [InlineData(DriftMode.Report, 0)]
-    public async Task A_budget_that_is_missing_after_an_upgrade_restarts_nothing(DriftMode mode, int steps)
+    public async Task Disruption_budget_missing_after_an_operator_upgrade_causes_no_restart(DriftMode mode, int steps)
     {
         var desired = Desired(Three) with { RepositoryMode = mode };
         var live = (await ReachedAsync(desired)).With(shard => shard with { DisruptionBudgetHash = null });
@@ -421,7 +421,7 @@ public sealed class AlertmanagerPlannerTests
 
     /// <summary>It names a file that only pods of the next commit mount.</summary>
     [Fact]
-    public async Task What_was_refused_is_published_again_once_the_pods_are_others()
+    public async Task Rejected_configuration_is_republished_after_the_pod_template_changes()
     {
         var live = await ReachedAsync(Desired(Three));
         var desired = Desired($"{Three}\nsecrets: [ca]");
@@ -441,7 +441,7 @@ public sealed class AlertmanagerPlannerTests
         $"storage: {{volumeClaimTemplate: {{spec: {{resources: {{requests: {{storage: {size}}}}}}}}}}}";
 
     [Fact]
-    public async Task A_smaller_volume_is_refused_and_nothing_is_done()
+    public async Task Shrinking_a_volume_is_rejected()
     {
         var live = await ReachedAsync(Desired($"{Three}\n{Volume("2Gi")}"));
         var desired = Desired($"{Three}\n{Volume("1Gi")}");
@@ -452,7 +452,7 @@ public sealed class AlertmanagerPlannerTests
     }
 
     [Fact]
-    public async Task Volumes_grow_while_their_pods_run()
+    public async Task Volumes_are_expanded_without_restarting_pods()
     {
         var live = await ReachedAsync(Desired($"{Three}\n{Volume("1Gi")}"));
         var desired = Desired($"{Three}\n{Volume("2Gi")}");
@@ -468,7 +468,7 @@ public sealed class AlertmanagerPlannerTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
-    public async Task One_that_is_alone_gets_its_first_volume_once_it_is_approved_that_silences_go(int replicas)
+    public async Task Adding_a_volume_to_a_single_replica_requires_approval_to_lose_silences(int replicas)
     {
         var live = await ReachedAsync(Desired("replicas: 1"));
         var desired = Desired($"replicas: {replicas}\n{Volume("1Gi")}");
@@ -506,7 +506,7 @@ public sealed class AlertmanagerPlannerTests
     }
 
     [Fact]
-    public async Task An_approval_for_one_loss_is_none_for_another()
+    public async Task Approval_for_one_loss_does_not_cover_a_different_loss()
     {
         var live = await ReachedAsync(Desired(Three));
         var desired = Desired($"{Three}\nclusterLabel: other");
@@ -523,7 +523,7 @@ public sealed class AlertmanagerPlannerTests
     [Theory]
     [InlineData(3, 3, "0 1 2")]
     [InlineData(2, 3, "0 1")]
-    public async Task Replicas_get_their_first_volumes_one_after_the_other_and_forget_nothing(int before, int replicas, string expected)
+    public async Task Volumes_are_added_one_replica_at_a_time_while_a_peer_holds_the_silences(int before, int replicas, string expected)
     {
         var live = await ReachedAsync(Desired($"replicas: {before}"));
         var desired = Desired($"replicas: {replicas}\n{Volume("1Gi")}");
@@ -547,7 +547,7 @@ public sealed class AlertmanagerPlannerTests
 
     /// <summary>Replicas of another group learn nothing from those that run.</summary>
     [Fact]
-    public async Task Silences_are_given_up_once_that_is_approved_and_the_approval_counts_once()
+    public async Task Changing_the_cluster_label_requires_a_single_use_approval_to_lose_silences()
     {
         var live = await ReachedAsync(Desired(Three));
         var desired = Desired($"{Three}\nclusterLabel: other");

@@ -20,7 +20,7 @@ public sealed class AlertmanagerServingTests
     [InlineData(Gossip, "")]
     [InlineData("", "clusterLabel: other")]
     [InlineData("version: v0.25.0", "version: v0.33.1")]
-    public async Task Silences_that_no_volume_has_are_not_lost_where_replicas_do_not_understand_each_other_any_more(string was, string now)
+    public async Task Incompatible_gossip_change_is_blocked_if_silences_are_not_on_volumes(string was, string now)
     {
         var live = await StandingAsync($"replicas: 3\n{was}");
         var desired = Desired($"replicas: 3\n{now}");
@@ -32,7 +32,7 @@ public sealed class AlertmanagerServingTests
     }
 
     [Fact]
-    public async Task With_volumes_they_are_restarted_one_by_one_though_the_first_hears_of_none_of_the_others()
+    public async Task Gossip_TLS_rollout_with_volumes_continues_while_the_first_member_has_no_peers()
     {
         var live = await StandingAsync($"replicas: 3\n{Volumes}");
         var desired = Desired($"replicas: 3\n{Volumes}\n{Gossip}");
@@ -49,7 +49,7 @@ public sealed class AlertmanagerServingTests
     }
 
     [Fact]
-    public async Task Nobody_tells_those_to_reload_that_answer_inside_their_pods_alone_and_nobody_says_that_they_did()
+    public async Task ListenLocal_replicas_get_no_reload_request_and_are_reported_as_unverified()
     {
         var desired = Desired("replicas: 2\nlistenLocal: true");
         var live = await ReachedAsync(desired);
@@ -70,7 +70,7 @@ public sealed class AlertmanagerServingTests
     [InlineData(10, -60, 0)]
     [InlineData(200, -60, 7)]
     [InlineData(10, 5, 7)]
-    public void A_configuration_counts_as_loaded_when_the_pod_has_had_the_time(int ago, int madeAfter, long hash)
+    public void Configuration_is_assumed_loaded_once_the_pod_has_had_time_to_reload(int ago, int madeAfter, long hash)
     {
         var now = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
         var written = now.UtcDateTime.AddSeconds(-ago);

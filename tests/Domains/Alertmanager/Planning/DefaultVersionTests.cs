@@ -14,13 +14,13 @@ public sealed class DefaultVersionTests
     private static readonly AlertmanagerDesired NoVersion = Desired("replicas: 2");
 
     [Fact]
-    public void A_new_one_gets_the_default() =>
+    public void New_Alertmanager_gets_the_default_version() =>
         Assert.Equal(AlertmanagerVersion.Default, NoVersion.For(new() { Cluster = NoVersion.Cluster }).Version);
 
     [Theory]
     [InlineData("0.27.0")]
     [InlineData("0.34.0")]
-    public async Task What_runs_stays(string version)
+    public async Task Running_version_is_kept_if_the_manifest_omits_the_version(string version)
     {
         var live = await ReachedAsync(Desired($"replicas: 2\nversion: v{version}"));
         var desired = NoVersion.For(live);
@@ -34,7 +34,7 @@ public sealed class DefaultVersionTests
     }
 
     [Fact]
-    public async Task What_ran_before_the_operator_was_upgraded_is_written_down_and_stays()
+    public async Task Version_running_before_an_operator_upgrade_is_recorded_and_kept()
     {
         var live = await ReachedAsync(NoVersion);
         live = live.With(shard => shard with { Set = shard.Set! with { Version = "0.27.0" } }) with { KeptVersion = null };
@@ -49,7 +49,7 @@ public sealed class DefaultVersionTests
     [Theory]
     [InlineData("replicas: 2")]
     [InlineData("storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}")]
-    public async Task A_commit_that_adds_a_version_is_reverted_while_its_first_pod_is_missing(string spec)
+    public async Task Reverting_an_added_version_mid_rollout_restores_the_previous_version(string spec)
     {
         var before = Desired(spec);
         var changed = Desired($"{spec}\nversion: v0.33.9");

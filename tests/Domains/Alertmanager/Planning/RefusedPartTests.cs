@@ -22,7 +22,7 @@ public sealed class RefusedPartTests
     [InlineData("c", "b c", Base)]
     [InlineData("b", "b", Base)]
     [InlineData("b", "a b", Base + "- name: other\n")]
-    public async Task Only_who_is_refused_stays_as_it_was(string bad, string changed, string text)
+    public async Task Only_the_config_rejected_by_a_replica_keeps_its_last_known_good_version(string bad, string changed, string text)
     {
         var before = Teams("", "");
         var live = await FollowAsync(before, new() { Cluster = before.Cluster }, Base);
@@ -53,7 +53,7 @@ public sealed class RefusedPartTests
     [InlineData("route: [", "", "alertmanager-configuration")]
     [InlineData("route: [", "b", "alertmanager-configuration")]
     [InlineData(null, "", "alertmanager-configuration")]
-    public async Task A_base_that_cannot_be_used_keeps_nobodys_change_back(string? text, string bad, string blocker)
+    public async Task Unusable_base_does_not_block_config_changes_even_after_an_operator_restart(string? text, string bad, string blocker)
     {
         const string own = $"{Base}inhibit_rules:\n- equal: [own]\n";
         var before = Teams("", "");
@@ -71,7 +71,7 @@ public sealed class RefusedPartTests
 
     /// <summary>As when a Helm release is renamed.</summary>
     [Fact]
-    public async Task A_missing_base_drops_no_receiver_whose_labels_change_with_the_selector()
+    public async Task Receiver_survives_a_label_and_selector_change_while_the_base_is_missing()
     {
         var live = await FollowAsync(Release("a"), new() { Cluster = Release("a").Cluster }, Base);
 
@@ -94,7 +94,7 @@ public sealed class RefusedPartTests
     }
 
     [Fact]
-    public async Task What_an_earlier_release_has_confirmed_gets_a_fallback_and_no_restart()
+    public async Task Configuration_confirmed_by_an_earlier_release_gets_a_fallback_without_restart()
     {
         var before = Teams("", "");
         var live = await ReachedAsync(before);
@@ -108,7 +108,7 @@ public sealed class RefusedPartTests
     }
 
     [Fact]
-    public async Task A_spec_that_the_confirmed_Secret_has_no_room_for_is_not_confirmed_for_ever()
+    public async Task Planner_converges_if_the_spec_does_not_fit_in_the_confirmed_Secret()
     {
         var desired = Desired($"externalUrl: https://example.org/{new string('a', 8 << 10)}");
         var live = await ReachedAsync(desired);

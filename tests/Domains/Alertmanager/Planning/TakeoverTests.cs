@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
 public sealed class TakeoverTests
 {
     [Fact]
-    public async Task Its_pods_are_taken_once_it_is_released_and_the_plan_says_so_before()
+    public async Task Takeover_is_planned_in_advance_and_runs_once_the_other_operator_is_paused()
     {
         var desired = Desired("replicas: 3").For(new() { Cluster = Desired("").Cluster, FilesApart = true });
         var held = await MadeByOtherAsync(desired, OtherOperatorState.Managed);
@@ -41,7 +41,7 @@ public sealed class TakeoverTests
 
     /// <summary>prometheus-operator has one that is alone talk to nobody.</summary>
     [Fact]
-    public async Task Silences_that_nobody_else_can_learn_are_not_lost_with_their_pod()
+    public async Task Takeover_of_a_single_replica_requires_approval_to_lose_silences()
     {
         var desired = Desired("replicas: 1");
         var live = await MadeByOtherAsync(desired, OtherOperatorState.Released);

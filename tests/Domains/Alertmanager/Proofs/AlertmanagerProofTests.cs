@@ -37,7 +37,7 @@ public sealed class AlertmanagerProofTests(ITestOutputHelper output)
     [InlineData("av")]
     [InlineData("1w")]
     [InlineData("ag")]
-    public async Task In_every_world_that_can_be_reached_no_silence_is_forgotten_and_each_way_ends(string desired)
+    public async Task Model_check_finds_no_silence_loss_and_every_path_terminates(string desired)
     {
         var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live));
 
@@ -58,7 +58,7 @@ public sealed class AlertmanagerProofTests(ITestOutputHelper output)
     [InlineData(nameof(ServerMutants.TriesWhatWasRefused), "ar", "what-was-refused-is-not-published-again")]
     [InlineData(nameof(ServerMutants.ConfirmsTooEarly), "ab", "only-what-is-at-work-is-confirmed")]
     [InlineData(nameof(ServerMutants.NeedsNoApproval), "ag", "no-work-is-let-go")]
-    public async Task A_wrong_planner_is_caught(string mutant, string desired, string property)
+    public async Task Model_check_catches_each_mutated_planner(string mutant, string desired, string property)
     {
         var explorer = await ExploreAsync(desired, ServerMutants.ByName[mutant], until: property);
 

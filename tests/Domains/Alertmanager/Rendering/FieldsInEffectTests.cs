@@ -43,7 +43,7 @@ public sealed class FieldsInEffectTests
     [InlineData("Alertmanager", "v1", "AlertmanagerSpec")]
     [InlineData("AlertmanagerConfig", "v1alpha1", "AlertmanagerConfigSpec")]
     [InlineData("AlertmanagerConfig", "v1beta1", "AlertmanagerConfigSpecV1beta1")]
-    public async Task Every_field_changes_what_is_rendered_or_is_told_of(string kind, string version, string type)
+    public async Task Every_field_affects_the_rendered_output_or_produces_a_finding(string kind, string version, string type)
     {
         var silent = new List<string>();
         var count = 0;

@@ -29,7 +29,7 @@ public sealed class PodGoldenTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void A_StatefulSet_is_the_expected_one(string name)
+    public void StatefulSet_matches_the_golden_file(string name)
     {
         var state = AlertmanagerScene.Read(File.ReadAllText(Path.Combine(Folder, $"{name}.yaml"), Encoding.UTF8));
         Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 public sealed class AlertmanagerDocumentTests
 {
     [Fact]
-    public void What_is_wrong_is_told_where_it_stands()
+    public void Findings_report_the_line_column_severity_and_field()
     {
         var findings = Read(
             """
@@ -69,7 +69,7 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("groupWait: 0s", null)]
     [InlineData("matchers: [{name: a, matchType: =~, value: 'a(b'}]", "spec.route.matchers[0].value")]
     [InlineData("matchers: [{name: a, matchType: '=', value: 'a(b'}]", null)]
-    public void What_Alertmanager_refuses_of_a_route_is_told(string field, string? expected) =>
+    public void Route_fields_that_Alertmanager_rejects_are_reported(string field, string? expected) =>
         Assert.Equal(expected, Faults($"route: {{receiver: web, {field}}}\nreceivers: [{{name: web}}]"));
 
     [Theory]
@@ -79,7 +79,7 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("pagerdutyConfigs: [{serviceKey: {name: a, key: b}}]", null)]
     [InlineData("emailConfigs: [{to: a@example.com, smarthost: smtp.example.com}]", "spec.receivers[0].emailConfigs[0].smarthost")]
     [InlineData("emailConfigs: [{to: a@example.com, smarthost: 'smtp.example.com:587'}]", null)]
-    public void What_Alertmanager_refuses_of_a_receiver_is_told(string field, string? expected) =>
+    public void Receiver_fields_that_Alertmanager_rejects_are_reported(string field, string? expected) =>
         Assert.Equal(expected, Faults($"route: {{receiver: web}}\nreceivers: [{{name: web, {field}}}]"));
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("additionalPeers: ['2001:db8::1']", "spec.additionalPeers", "host and port")]
     [InlineData("clusterAdvertiseAddress: 192.0.2.1", "spec.clusterAdvertiseAddress", "IP address and port")]
     [InlineData("clusterAdvertiseAddress: alerts.example.org:9094", "spec.clusterAdvertiseAddress", "IP address")]
-    public void What_Alertmanager_does_not_start_with_is_refused(string spec, string field, string why)
+    public void Spec_that_prevents_startup_is_an_error(string spec, string field, string why)
     {
         var finding = Assert.Single(FindingsOf("main", spec));
 
@@ -113,7 +113,7 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("additionalArgs: [{name: cluster.probe-timeout=1s}]", "includes a value")]
     [InlineData("enableFeatures: [no-such-feature]", "unknown feature \"no-such-feature\"")]
     [InlineData("enableFeatures: [clasic-mode]", "did you mean \"classic-mode\"?")]
-    public void What_it_probably_does_not_start_with_is_a_warning(string spec, string why)
+    public void Spec_that_probably_prevents_startup_is_a_warning(string spec, string why)
     {
         var finding = Assert.Single(FindingsOf("main", spec));
 
@@ -129,11 +129,11 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("version: v0.99.0\nenableFeatures: [of-tomorrow]\nadditionalArgs: [{name: of.tomorrow}]")]
     [InlineData("additionalArgs: [{name: cluster.peer, value: 'a:1'}, {name: cluster.peer, value: 'b:1'}]")]
     [InlineData("minReadySeconds: 5\nadditionalArgs: [{name: dispatch.start-delay, value: 1s}]")]
-    public void What_it_starts_with_is_taken(string spec) => Assert.Empty(FindingsOf("main", spec));
+    public void Valid_spec_produces_no_findings(string spec) => Assert.Empty(FindingsOf("main", spec));
 
     /// <summary>Pods have a label with the StatefulSet's name, a hyphen and up to 10 digits, which takes 63 characters.</summary>
     [Fact]
-    public void A_name_for_which_Kubernetes_mostly_makes_no_pods_is_told()
+    public void Name_too_long_for_pod_labels_is_a_warning()
     {
         Assert.Empty(FindingsOf(new string('a', 39), "replicas: 1"));
 
@@ -144,7 +144,7 @@ public sealed class AlertmanagerDocumentTests
 
     /// <summary>A flag that the operator gives and this rule does not know would get past it.</summary>
     [Fact]
-    public void Every_flag_that_the_operator_gives_is_known()
+    public void Validation_knows_every_flag_that_the_operator_sets()
     {
         var given = AlertmanagerArguments
             .Render(
@@ -178,7 +178,7 @@ public sealed class AlertmanagerDocumentTests
     [Theory]
     [InlineData(30, "--web.timeout=30s")]
     [InlineData(0, "--web.timeout=0")]
-    public void The_timeout_of_requests_is_in_seconds(int seconds, string argument) =>
+    public void Web_timeout_is_rendered_in_seconds(int seconds, string argument) =>
         Assert.Contains(argument, AlertmanagerArguments.Render(Desired($"web: {{timeout: {seconds}}}")));
 
     private static ImmutableArray<Finding> FindingsOf(string name, string spec) =>
@@ -190,7 +190,7 @@ public sealed class AlertmanagerDocumentTests
     private static string? Faults(string spec) => Read(Config("pay", "a", spec)).Findings.SingleOrDefault()?.Field;
 
     [Fact]
-    public void Both_versions_of_an_AlertmanagerConfig_are_read_with_their_own_fields()
+    public void AlertmanagerConfig_is_validated_against_the_fields_of_its_API_version()
     {
         const string matcher = "route: {receiver: web, matchers: [{name: a, value: b, regex: true}]}\nreceivers: [{name: web}]";
 

@@ -32,7 +32,7 @@ public sealed class GeneratedDocumentTests
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void Kubernetes_takes_the_StatefulSet_and_makes_its_pods(int count) =>
+    public void Generated_manifest_renders_a_StatefulSet_within_Kubernetes_limits(int count) =>
         Property.Holds(
             _generator,
             count,
@@ -45,7 +45,7 @@ public sealed class GeneratedDocumentTests
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void The_order_of_fields_changes_nothing(int count) =>
+    public void Field_order_does_not_affect_rendering(int count) =>
         Property.Holds(
             _generator,
             count,
@@ -68,7 +68,7 @@ public sealed class GeneratedDocumentTests
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void What_was_followed_is_read_back_as_git_says_it(int count) =>
+    public void Manifest_stored_in_Kubernetes_renders_the_same_as_the_manifest_in_Git(int count) =>
         Property.Holds(
             _generator,
             count,

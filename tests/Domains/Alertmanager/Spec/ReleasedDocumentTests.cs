@@ -17,7 +17,7 @@ public sealed class ReleasedDocumentTests
     [InlineData("main", "podMetadata: {annotations: {Example.COM/team: a}}")]
     [InlineData("main", "listenLocal: true\n  portName: a-name-that-is-long")]
     [InlineData("a-very-long-name-of-an-alertmanager-here", "replicas: 1")]
-    public void Is_taken(string name, string spec) =>
+    public void Manifest_accepted_by_an_earlier_release_is_still_accepted(string name, string spec) =>
         Assert.DoesNotContain(
             Read($"apiVersion: monitoring.coreos.com/v1\nkind: Alertmanager\nmetadata: {{name: {name}}}\nspec:\n  {spec}").Findings,
             finding => finding.Severity == FindingSeverity.Error

@@ -42,7 +42,7 @@ public sealed class StartsForRealTests
 
     [Theory]
     [MemberData(nameof(Generated))]
-    public async Task A_generated_document_starts_with_its_receivers(string release, int number)
+    public async Task Generated_manifest_starts_a_real_Alertmanager_with_its_receivers(string release, int number)
     {
         var version = Binaries.Alertmanager(release);
 
@@ -87,7 +87,7 @@ public sealed class StartsForRealTests
     [Tier(Tier.Long)]
     [InlineData(Binaries.Newest)]
     [InlineData(Binaries.Old)]
-    public async Task A_valid_document_starts_with_its_receivers(string release)
+    public async Task Valid_manifest_starts_a_real_Alertmanager_with_its_receivers(string release)
     {
         var version = Binaries.Alertmanager(release);
         await StartAsync(Desired($"version: v{version}\n{Settings}", Config("monitoring", "team", Team)), version);

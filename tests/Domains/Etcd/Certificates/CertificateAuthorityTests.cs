@@ -10,7 +10,7 @@ public sealed class CertificateAuthorityTests
     private static readonly LeafRequest Member = new("orders-0", ["orders-0-0.orders-peers.default.svc", "127.0.0.1"]);
 
     [Fact]
-    public void What_it_signs_is_trusted_for_its_names_and_uses()
+    public void Issued_certificate_is_trusted_for_its_hostnames_and_key_usages()
     {
         var authority = CertificateAuthority.Create("orders", Now);
 
@@ -28,7 +28,7 @@ public sealed class CertificateAuthorityTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void An_authority_of_somebody_s_own_signs_within_its_own_life(bool isRsa)
+    public void Issued_certificate_validity_is_limited_to_that_of_a_custom_CA(bool isRsa)
     {
         var authority = Own(isRsa ? 2048 : 0, Now.AddMinutes(-1), Now.AddDays(10));
 
@@ -41,7 +41,7 @@ public sealed class CertificateAuthorityTests
     }
 
     [Fact]
-    public void A_short_key_and_what_is_no_authority_are_refused()
+    public void Short_RSA_key_and_leaf_certificate_are_rejected_as_a_CA()
     {
         using var weak = Open(Own(1024, Now, Now.AddDays(1)));
         Assert.Matches("1024.*2048", CertificateAuthority.FindError(weak));
@@ -52,7 +52,7 @@ public sealed class CertificateAuthorityTests
     }
 
     [Fact]
-    public void A_key_is_printed_nowhere()
+    public void Private_key_is_omitted_from_ToString_and_JSON_output()
     {
         var pair = CertificateAuthority.Create("orders", Now);
 

@@ -15,7 +15,7 @@ public sealed class GivenCertificateTests
     private static readonly KeyPair Member = Issue(Authority, "*.orders-peers.default.svc");
 
     [Fact]
-    public void What_an_authority_beside_it_has_signed_is_taken()
+    public void Certificate_signed_by_any_CA_in_the_bundle_is_accepted()
     {
         var (authority, fault) = Check(Member, $"{Other.Certificate}\n{Authority.Certificate}");
 
@@ -24,7 +24,7 @@ public sealed class GivenCertificateTests
 
     /// <summary>cert-manager writes a key in the form of its kind unless it is told otherwise.</summary>
     [Fact]
-    public void A_key_in_the_form_of_its_kind_is_taken()
+    public void EC_private_key_in_SEC1_format_is_accepted()
     {
         using var key = ECDsa.Create();
         key.ImportFromPem(Member.Key);
@@ -33,7 +33,7 @@ public sealed class GivenCertificateTests
     }
 
     [Fact]
-    public void What_cannot_work_is_said()
+    public void Unusable_certificate_Secret_is_rejected_with_a_specific_error()
     {
         var old = Issue(Authority, "a");
         var client = CertificateAuthority.Issue(Authority, new("app", []), TimeSpan.FromDays(1), Now);

@@ -61,7 +61,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     [Theory]
     [Tier(Tier.Test)]
     [MemberData(nameof(TieredCases))]
-    public void Nobody_is_turned_away_on_the_way_to_any_other(Way from, Way to, int size)
+    public void Switching_between_certificate_sources_never_rejects_a_connection(Way from, Way to, int size)
     {
         using var cluster = new TrustedCluster(seed: 1 + (int)to, size, from == Way.Off ? null : Own);
         cluster.UntilAtRest();
@@ -80,7 +80,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     /// <summary>An application may have a certificate that a company's authority has signed itself.</summary>
     [Fact]
     [Tier(Tier.Test)]
-    public void A_former_issuer_is_trusted_until_its_overlap_ends()
+    public void Previous_issuer_is_trusted_until_the_overlap_ends()
     {
         using var cluster = new TrustedCluster(seed: 1, size: 1, Own);
         cluster.PutAuthority(Company);
@@ -107,7 +107,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_member_is_replaced_while_the_issuer_is()
+    public void Wiped_member_is_replaced_during_an_issuer_rotation()
     {
         using var cluster = new TrustedCluster(seed: 1, size: 3, Own);
         cluster.PutAuthority(Company);

@@ -45,7 +45,7 @@ public sealed class CorrectionDayTests
     [Theory]
     [Tier(Tier.Long)]
     [MemberData(nameof(Cases))]
-    public void A_commit_to_a_running_cluster_is_corrected_by_the_next(string mistake, int size, string more)
+    public void Bad_commit_to_a_running_cluster_is_fixed_by_the_next_commit(string mistake, int size, string more)
     {
         AssertEndsWell(
             [.. Mistakes[mistake], $"commit {{size: {size}}}", "rest", $"commit {{size: {size}, {mistake}}}", "pass 90"],
@@ -58,7 +58,7 @@ public sealed class CorrectionDayTests
 
     [Theory]
     [MemberData(nameof(NewClusterCases))]
-    public void The_first_commit_of_a_new_cluster_is_corrected_by_the_next(string mistake, int size, string more)
+    public void Bad_first_commit_of_a_new_cluster_is_fixed_by_the_next_commit(string mistake, int size, string more)
     {
         AssertEndsWell([.. Mistakes[mistake], $"commit {{size: {size}, {mistake}}}", "pass 60"], size, more);
     }

@@ -43,7 +43,7 @@ public sealed class CorrectionTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void A_commit_to_a_running_cluster_is_corrected_by_the_next(string mistake, int size, string correction)
+    public void Bad_commit_to_a_running_cluster_is_fixed_by_the_next_commit(string mistake, int size, string correction)
     {
         var wrong = Mistake.ByName[mistake];
         var right = Scene.Desired(size).Spec;
@@ -64,7 +64,7 @@ public sealed class CorrectionTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void The_first_commit_of_a_new_cluster_is_corrected_by_the_next(string mistake, int size, string correction)
+    public void Bad_first_commit_of_a_new_cluster_is_fixed_by_the_next_commit(string mistake, int size, string correction)
     {
         var wrong = Mistake.ByName[mistake];
         var right = Scene.Desired(size).Spec;
@@ -86,7 +86,7 @@ public sealed class CorrectionTests
     [InlineData(5, 2)]
     [InlineData(5, 3)]
     [InlineData(5, 5)]
-    public void Members_of_a_node_pool_that_was_replaced_go_to_another_one_with_the_next_commit(int size, int lost)
+    public void Members_of_a_replaced_node_pool_recover_after_the_nodeSelector_is_corrected(int size, int lost)
     {
         var old = Mistake.ByName["a nodeSelector that fits no node"].Change(Scene.Desired(size).Spec);
         foreach (var (name, correction) in Corrections)

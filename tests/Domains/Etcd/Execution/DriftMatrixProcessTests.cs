@@ -197,7 +197,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         null,
         false
     )]
-    public async Task A_changed_field_is_reported_left_in_mode_report_and_put_back_in_mode_correct(
+    public async Task Changed_field_is_kept_in_report_mode_and_reverted_in_correct_mode(
         string target,
         string patch,
         string path,
@@ -238,7 +238,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     [InlineData(Boot)]
     [InlineData(Budget)]
     [InlineData(Set)]
-    public async Task A_deleted_object_is_reported_without_an_actor_and_made_anew(string target)
+    public async Task Deleted_object_is_reported_without_an_actor_and_recreated(string target)
     {
         await drift.ReadyAsync(Token);
         await drift.SetModeAsync(DriftMode.Report, Token);
@@ -266,7 +266,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     [InlineData(Peers, """{"spec":{"ports":[{"name":"more","port":1234,"protocol":"TCP"}]}}""", "spec.ports[more]")]
     [InlineData(Boot, """{"data":{"THEIRS":"1"}}""", "data.THEIRS")]
     [InlineData(Budget, """{"spec":{"unhealthyPodEvictionPolicy":"AlwaysAllow"}}""", "spec.unhealthyPodEvictionPolicy")]
-    public async Task What_another_manager_adds_is_named_and_left_alone(string target, string patch, string path)
+    public async Task Field_added_by_another_manager_is_reported_and_preserved(string target, string patch, string path)
     {
         await drift.ReadyAsync(Token);
         await PatchAsync(target, patch);
@@ -280,7 +280,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
 
     /// <summary>What <c>kubectl rollout restart</c> does.</summary>
     [Fact]
-    public async Task Who_restarts_by_kubectl_is_told_how_to()
+    public async Task Kubectl_rollout_restart_is_reported_with_the_supported_restart_command()
     {
         await drift.ReadyAsync(Token);
         await PatchAsync(Set, """{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"now"}}}}}""");
@@ -296,7 +296,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     [InlineData(Clients)]
     [InlineData(Boot)]
     [InlineData(Budget)]
-    public async Task A_label_of_another_manager_is_no_drift(string target)
+    public async Task Labels_and_annotations_from_another_manager_are_not_drift(string target)
     {
         await drift.ReadyAsync(Token);
         await PatchAsync(target, """{"metadata":{"labels":{"theirs":"1"},"annotations":{"theirs":"1"}}}""");
@@ -309,7 +309,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     [Theory]
     [InlineData("http://elsewhere:2380")]
     [InlineData(null)]
-    public async Task A_member_added_by_hand_is_reported_without_an_actor_and_removed_as_it_never_started(string? elsewhere)
+    public async Task Manually_added_learner_that_never_started_is_reported_and_removed(string? elsewhere)
     {
         var url = elsewhere ?? OneMemberWorld.Names.PeerUrl(1);
         await drift.ReadyAsync(Token);
@@ -330,7 +330,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     }
 
     [Fact]
-    public async Task An_idle_resync_makes_no_call_to_Kubernetes_and_four_to_etcd_for_each_member()
+    public async Task Idle_resync_makes_no_Kubernetes_calls_and_four_etcd_calls_per_member()
     {
         await drift.ReadyAsync(Token);
         var before = drift.Looks.Length;

@@ -22,7 +22,7 @@ public sealed class EtcdExecutorProcessTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Membership_steps_done_twice_are_done_once()
+    public async Task Membership_steps_are_idempotent()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
         using var calls = new EtcdCalls();
@@ -47,7 +47,7 @@ public sealed class EtcdExecutorProcessTests
     }
 
     [Fact]
-    public async Task What_was_seen_too_long_ago_is_not_acted_upon()
+    public async Task Step_based_on_a_stale_observation_is_not_executed()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
         using var calls = new EtcdCalls();
@@ -61,7 +61,7 @@ public sealed class EtcdExecutorProcessTests
     }
 
     [Fact]
-    public async Task A_cluster_that_is_suspended_before_it_was_begun_costs_no_call()
+    public async Task New_suspended_cluster_makes_no_API_calls()
     {
         await using var world = await OneMemberWorld.StartAsync();
         var services = new DomainServices(
@@ -104,7 +104,7 @@ public sealed class EtcdExecutorProcessTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Without_the_lease_nothing_is_sent()
+    public async Task Steps_make_no_API_calls_without_the_lease()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
         var live = await world.ObserveAsync();
@@ -130,7 +130,7 @@ public sealed class EtcdExecutorProcessTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_lease_that_is_lost_in_the_middle_of_a_step_stops_it_before_the_next_change()
+    public async Task Lease_lost_during_a_step_stops_the_next_write()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
         var live = await world.ObserveAsync();
@@ -151,7 +151,7 @@ public sealed class EtcdExecutorProcessTests
     }
 
     [Fact]
-    public async Task Of_two_writers_of_the_record_one_goes_on()
+    public async Task Record_write_based_on_a_stale_version_is_rejected()
     {
         await using var world = await OneMemberWorld.StartAsync();
         var before = await world.ObserveAsync();
@@ -166,7 +166,7 @@ public sealed class EtcdExecutorProcessTests
     }
 
     [Fact]
-    public async Task An_object_of_someone_else_is_seen_and_left_alone()
+    public async Task Unmanaged_Service_is_detected_and_not_modified()
     {
         await using var world = await OneMemberWorld.StartAsync();
         await world.Client.CoreV1.CreateNamespacedServiceAsync(
@@ -201,7 +201,7 @@ public sealed class EtcdExecutorProcessTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task The_voter_label_is_given_and_taken_on_template_and_pod()
+    public async Task Voter_label_is_added_to_and_removed_from_the_template_and_pod()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
         Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.AddToClientService(0)));
@@ -217,7 +217,7 @@ public sealed class EtcdExecutorProcessTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_StatefulSet_is_deleted_only_under_the_uid_that_was_seen()
+    public async Task StatefulSet_is_deleted_only_if_its_UID_matches()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
         NotYet(await world.ExecuteAsync(new EtcdStep.DeleteMember(0, "another-uid")));
@@ -230,7 +230,7 @@ public sealed class EtcdExecutorProcessTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Restoring_puts_back_a_sealed_boot_and_leaves_a_StatefulSet_that_is_there()
+    public async Task RestoreMember_recreates_a_sealed_boot_config_and_keeps_the_existing_StatefulSet()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
         await world.Client.CoreV1.DeleteNamespacedConfigMapAsync(Names.Boot(0), "default", cancellationToken: Token);

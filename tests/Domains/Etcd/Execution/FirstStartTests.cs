@@ -18,7 +18,7 @@ public sealed class FirstStartTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_boot_is_written_once_the_pod_has_had_an_address_for_a_while()
+    public async Task Boot_config_is_written_after_the_pod_address_has_had_time_to_publish()
     {
         await using var world = await OneMemberWorld.StartAsync();
         var executor = new EtcdExecutor(world.Client, world.View, world.Endpoints, new(), _time);
@@ -39,7 +39,7 @@ public sealed class FirstStartTests
     [Theory]
     [InlineData(false, false)]
     [InlineData(true, true)]
-    public async Task Nothing_is_waited_for_without_TLS_or_after_the_grace_period(bool isEncrypted, bool isGraceOver)
+    public async Task Member_starts_immediately_without_TLS_or_after_the_grace_period(bool isEncrypted, bool isGraceOver)
     {
         await using var world = await OneMemberWorld.StartAsync();
         var executor = new EtcdExecutor(world.Client, world.View, world.Endpoints, new(), _time);

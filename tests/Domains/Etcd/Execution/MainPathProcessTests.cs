@@ -21,7 +21,7 @@ public sealed class MainPathProcessTests
     [Theory]
     [InlineData(Binaries.Newest)]
     [InlineData(Binaries.Old, Traits = [Tier.Trait, Tier.Long])]
-    public async Task From_nothing_to_a_sealed_voter_then_rest_then_a_learner(string release)
+    public async Task New_cluster_bootstraps_a_sealed_voter_then_idles_then_adds_a_learner(string release)
     {
         await using var world = await OneMemberWorld.StartAsync(release);
         using var calls = new EtcdCalls();

@@ -23,7 +23,7 @@ public sealed class RestartProcessTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task A_member_that_has_come_to_lead_since_the_look_is_not_restarted() =>
+    public Task Member_that_became_leader_since_the_last_observation_is_not_restarted() =>
         HoldsAsync(
             async (world, leader, _) =>
             {
@@ -38,7 +38,7 @@ public sealed class RestartProcessTests
     /// <summary>A drain has taken another one meanwhile: the API server decides, at the very moment of the eviction.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public Task A_follower_goes_only_where_the_budget_can_spare_it() =>
+    public Task Follower_is_evicted_only_if_the_disruption_budget_allows_it() =>
         HoldsAsync(
             async (world, _, follower) =>
             {

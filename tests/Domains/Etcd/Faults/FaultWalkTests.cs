@@ -22,7 +22,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     [InlineData(3, 3, "3.6.12", "If a member fails during step 2, 3 or 5, writes stop until quorum is restored")]
     [InlineData(5, 5, "3.6.12", "Writes continue if any single member fails")]
     [InlineData(2, 2, "3.6.12", "If a member fails at any point, writes stop until quorum is restored")]
-    public void A_plan_says_whether_one_more_failure_stops_writes_and_when(int from, int to, string version, string headline)
+    public void Verdict_reports_whether_and_when_one_more_failure_stops_writes(int from, int to, string version, string headline)
     {
         var found = Walk(from, to, version, Scene.Next);
         var words = FaultMessages.Summarize(found);
@@ -35,7 +35,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_planner_that_is_wrong_gets_a_worse_verdict()
+    public void Faulty_planner_gets_a_worse_verdict()
     {
         Assert.Equal([2], Walk(3, 5, Version, Mutants.PromotesAtOnce).WeakSteps);
         Assert.Contains("a later step", Verdict(Mutants.HealthyFirst), StringComparison.Ordinal);
@@ -46,7 +46,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Clusters_that_are_alike_are_walked_once()
+    public void Equivalent_clusters_share_one_fault_check()
     {
         var checks = new FaultChecks(new FakeTimeProvider());
         for (var number = 0; number < 100; number++)
@@ -65,7 +65,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Where_the_time_is_over_it_says_how_many_states_were_walked_and_then_leaves_it()
+    public void Timed_out_check_reports_its_state_count_and_later_checks_are_skipped()
     {
         var checks = new FaultChecks(new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromMilliseconds(100) });
         var found = Enumerable
@@ -83,7 +83,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void What_a_loss_would_mean_now_is_said_of_each_member_and_each_place()
+    public void Loss_forecast_reports_write_availability_for_each_member_and_zone()
     {
         var live = Scene.Running(3);
         var alone = LossForecast.Unfold(Scene.Desired(3), live, places: null, Scene.Hashes);
@@ -115,7 +115,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     [InlineData(4, 3, Version)]
     [InlineData(3, 2, Version)]
     [InlineData(3, 3, "3.6.12")]
-    public void The_verdict_is_that_of_the_proofs(int from, int to, string version)
+    public void Verdict_agrees_with_the_model_check(int from, int to, string version)
     {
         var found = Walk(from, to, version, Scene.Next);
         var (weak, stopped, worlds) = ByProof(from, to, version);

@@ -23,7 +23,7 @@ public sealed class AnswersByReleaseTests
     [InlineData("3.7", StatusCode.InvalidArgument, "etcdserver: invalid downgrade target version", EtcdFailure.Refused)]
     [InlineData("3.5", StatusCode.Unavailable, "etcdserver: unhealthy cluster", EtcdFailure.UnhealthyCluster)]
     [InlineData("3.7", StatusCode.Unavailable, "etcdserver: unhealthy cluster", EtcdFailure.UnhealthyCluster)]
-    public void A_refusal_means_the_same_in_each_release(string release, StatusCode code, string words, EtcdFailure meaning)
+    public void Errors_from_each_release_map_to_the_expected_failure_type(string release, StatusCode code, string words, EtcdFailure meaning)
     {
         var failed = EtcdCallException.FromError($"etcd {release}", "call", new RpcException(new Status(code, words)), passed: null);
 
@@ -35,7 +35,7 @@ public sealed class AnswersByReleaseTests
     [InlineData("3.7", "alarm:CORRUPT", 0ul, "CORRUPT")]
     [InlineData("3.6", "memberID:11322487783935820507 alarm:CORRUPT ", 11322487783935820507ul, "CORRUPT")]
     [InlineData("3.4", "memberID:10501334649042878790 alarm:NOSPACE ", 10501334649042878790ul, "NOSPACE")]
-    public void An_alarm_is_read_with_and_without_its_member(string release, string error, ulong member, string name) =>
+    public void Alarm_is_parsed_with_and_without_a_member_ID(string release, string error, ulong member, string name) =>
         Assert.True(EtcdEndpoint.AlarmsOf(["etcdserver: no leader", error]).SequenceEqual([new MemberAlarm(member, name)]), release);
 
     [Theory]
@@ -52,6 +52,6 @@ public sealed class AnswersByReleaseTests
         "invalid value \"not-yet\" for flag -v2-deprecation: invalid value \"not-yet\"\nUsage:\n\n  etcd [flags]\n",
         "invalid value \"not-yet\" for flag -v2-deprecation: invalid value \"not-yet\""
     )]
-    public void The_line_that_says_why_etcd_has_ended_is_found(string log, string said) =>
+    public void Fatal_error_line_is_extracted_from_the_etcd_log(string log, string said) =>
         Assert.Equal(said, MemberDiagnostics.FatalLine(log));
 }

@@ -11,7 +11,7 @@ public sealed class BackupScheduleTests
     private static readonly DateTimeOffset Night = new(2026, 12, 21, 3, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void The_first_is_taken_at_once_and_then_one_each_night()
+    public void First_backup_runs_immediately_and_later_backups_run_nightly()
     {
         var record = Record(null);
         var taken = new List<DateTimeOffset>();
@@ -29,7 +29,7 @@ public sealed class BackupScheduleTests
     }
 
     [Fact]
-    public void One_makes_up_for_all_that_were_missed()
+    public void Missed_backups_result_in_a_single_backup()
     {
         var away = Record(new(Night, Night, null));
         var file = BackupSchedule.Due(away, null, Night.AddDays(5));
@@ -39,7 +39,7 @@ public sealed class BackupScheduleTests
     }
 
     [Fact]
-    public void One_that_is_under_way_keeps_its_name_and_one_that_failed_is_tried_again()
+    public void Running_backup_keeps_its_name_and_failed_backup_is_retried()
     {
         var before = Record(new(Night.AddDays(-1), Night.AddDays(-1), null));
         Assert.Equal("scheduled-20261221-0300.db", BackupSchedule.Due(before, "scheduled-20261221-0300.db", Night.AddMinutes(20)));
@@ -57,7 +57,7 @@ public sealed class BackupScheduleTests
     }
 
     [Fact]
-    public void What_a_clock_that_was_ahead_has_noted_costs_no_backup()
+    public void Future_timestamp_in_the_record_does_not_skip_a_backup()
     {
         var ahead = Night.AddDays(200);
 
@@ -70,7 +70,7 @@ public sealed class BackupScheduleTests
 
     /// <summary>The minute that a cluster waits is never one that leads to a second snapshot of the same night.</summary>
     [Fact]
-    public void Of_many_clusters_each_has_its_own_minute()
+    public void Backups_of_many_clusters_are_spread_over_ten_minutes()
     {
         var backup = new EtcdBackup(new("0 3 * * *"), 7);
 
@@ -89,7 +89,7 @@ public sealed class BackupScheduleTests
     [InlineData("2027-07-10", "00:30")]
     [InlineData("2027-03-28", "01:00")]
     [InlineData("2027-10-31", "00:30")]
-    public void It_is_the_time_of_the_clocks_that_are_named(string day, string utc)
+    public void Schedule_follows_its_time_zone_across_daylight_saving_changes(string day, string utc)
     {
         var schedule = new EtcdSchedule("30 2 * * *", "Europe/Berlin");
 
@@ -99,7 +99,7 @@ public sealed class BackupScheduleTests
     }
 
     [Fact]
-    public void Nothing_is_due_before_there_is_a_cluster_or_where_nobody_asks()
+    public void No_backup_is_due_before_bootstrap_or_without_a_schedule()
     {
         Assert.Null(BackupSchedule.Due(null, null, Night));
         Assert.Null(BackupSchedule.Due(Record(null) with { ClusterId = null }, null, Night));

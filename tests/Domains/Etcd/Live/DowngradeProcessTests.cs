@@ -18,7 +18,7 @@ public sealed class DowngradeProcessTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_downgrade_is_enabled_once_and_to_the_minor_before_whether_or_not_that_is_answered()
+    public async Task Downgrade_on_3_5_is_enabled_once_and_only_to_the_previous_minor_version()
     {
         await using var member = (await EtcdProcess.StartClusterAsync(Release(5), 1, Token))[0];
         using var endpoint = member.Connect();
@@ -40,7 +40,7 @@ public sealed class DowngradeProcessTests
 
     /// <summary>What docs/etcd/upgrades.md warns of: nothing that a member of 3.5 says of itself tells it.</summary>
     [Fact]
-    public async Task A_member_of_3_5_does_not_start_again_once_somebody_has_enabled_a_downgrade()
+    public async Task Member_on_3_5_fails_to_restart_after_a_downgrade_is_enabled()
     {
         await using var member = (await EtcdProcess.StartClusterAsync(Release(5), 1, Token))[0];
         using var endpoint = member.Connect();
@@ -61,7 +61,7 @@ public sealed class DowngradeProcessTests
     [Theory]
     [InlineData(6)]
     [InlineData(7)]
-    public async Task Later_releases_answer_and_say_what_they_go_back_to(int minor)
+    public async Task Newer_releases_report_the_downgrade_target_until_it_is_cancelled(int minor)
     {
         await using var member = (await EtcdProcess.StartClusterAsync(Release(minor), 1, Token))[0];
         using var endpoint = member.Connect();

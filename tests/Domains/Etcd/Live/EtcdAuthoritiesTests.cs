@@ -23,7 +23,7 @@ public sealed class EtcdAuthoritiesTests
     /// any other text would restart them.
     /// </summary>
     [Fact]
-    public void Secrets_of_the_first_release_restart_nobody()
+    public void Secrets_from_the_first_operator_release_yield_an_unchanged_trust_bundle()
     {
         var alone = Secret(Second, trust: Second.Certificate);
         var beside = Secret(Second, trust: $"{Second.Certificate}\n{First.Certificate}", former: First);
@@ -43,7 +43,7 @@ public sealed class EtcdAuthoritiesTests
 
     /// <summary>The first release trusted them for ever, and some may have been replaced since their keys were known to others.</summary>
     [Fact]
-    public void Others_that_an_issuers_Secret_lists_are_given_up_after_an_overlap()
+    public void Extra_CAs_in_the_issuer_Secret_are_trusted_until_they_are_retired()
     {
         var issuer = new ExternalSecrets((Secret(Company, trust: First.Certificate), null));
         var tls = new EtcdTls { Issuer = "ca" };
@@ -57,7 +57,7 @@ public sealed class EtcdAuthoritiesTests
 
     /// <summary>The first release told clients to trust a new authority alone, while members had certificates of another.</summary>
     [Fact]
-    public void Whoever_was_cut_off_by_the_first_release_is_let_in_again()
+    public void CA_that_signed_member_certificates_is_restored_to_the_trust_bundle()
     {
         var authority = Read(Secret(Second, trust: Second.Certificate), Tls, [Company], issuers: [Company]);
 
@@ -69,7 +69,7 @@ public sealed class EtcdAuthoritiesTests
     [InlineData(11, false)]
     [InlineData(9, true)]
     [InlineData(0, true)]
-    public void A_former_authority_leaves_once_its_overlap_is_over(int? days, bool isOver)
+    public void Previous_CA_is_retired_when_its_overlap_ends(int? days, bool isOver)
     {
         var tls = new EtcdTls { Overlap = days is { } some ? TimeSpan.FromDays(some) : null };
         var former = KeyOf(First);
@@ -85,7 +85,7 @@ public sealed class EtcdAuthoritiesTests
 
     /// <summary>With the rotation that was carried out last, a document that still asks for it asks for nothing new.</summary>
     [Fact]
-    public void An_authority_that_is_lost_or_damaged_stays_trusted()
+    public void Missing_or_corrupt_CA_stays_trusted()
     {
         var history = new TrustHistory { Rotation = "today" };
 
@@ -102,7 +102,7 @@ public sealed class EtcdAuthoritiesTests
 
     /// <summary>Nothing is lost where somebody else has signed all there is: the operator is to make its first one.</summary>
     [Fact]
-    public void An_authority_that_was_never_made_is_not_lost()
+    public void CA_that_was_never_created_is_absent_and_not_an_error()
     {
         var authority = Read(null, Tls, [Company], [Company]);
 

@@ -15,7 +15,7 @@ public sealed class EtcdEndpointProcessTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory, MemberData(nameof(Releases))]
-    public async Task A_learner_is_added_promoted_given_the_lead_and_removed(string release)
+    public async Task Learner_is_added_then_promoted_then_made_leader_and_the_seed_is_removed(string release)
     {
         await using var seed = new EtcdProcess(Binaries.Etcd(release), "m0");
         seed.Start("new", $"m0={seed.PeerUrl}");
@@ -80,7 +80,7 @@ public sealed class EtcdEndpointProcessTests
 
     [Theory, MemberData(nameof(Releases))]
     [Tier(Tier.Test)]
-    public async Task Status_tells_who_leads_how_far_the_log_is_and_which_alarms_are_raised(string release)
+    public async Task Status_reports_the_leader_version_database_size_and_alarms(string release)
     {
         var members = await EtcdProcess.StartClusterAsync(Binaries.Etcd(release), 1, Token);
         await using var member = members[0];
@@ -99,7 +99,7 @@ public sealed class EtcdEndpointProcessTests
     }
 
     [Theory, MemberData(nameof(Releases))]
-    public async Task Without_quorum_a_member_answers_for_itself_but_reads_and_lists_nothing(string release)
+    public async Task Member_without_quorum_returns_status_but_fails_reads_and_member_lists(string release)
     {
         var members = await EtcdProcess.StartClusterAsync(Binaries.Etcd(release), 3, Token);
         await using var first = members[0];
@@ -129,7 +129,7 @@ public sealed class EtcdEndpointProcessTests
 
     /// <summary>By this count a member refuses a new one, and its API does not tell it.</summary>
     [Theory, MemberData(nameof(Releases))]
-    public async Task The_metrics_of_a_member_tell_whom_it_is_connected_to(string release)
+    public async Task Active_peers_are_read_from_member_metrics(string release)
     {
         var members = await EtcdProcess.StartClusterAsync(Binaries.Etcd(release), 3, Token);
         await using var first = members[0];
@@ -158,7 +158,7 @@ public sealed class EtcdEndpointProcessTests
     }
 
     [Fact]
-    public async Task Nobody_there_is_unreachable_and_a_cancelled_caller_gets_a_cancellation()
+    public async Task Refused_connection_is_unreachable_and_cancellation_is_propagated()
     {
         using var nobody = new EtcdEndpoint(LoopbackPorts.RefusingUrl, TimeSpan.FromSeconds(2), TimeProvider.System);
         var failure = await Assert.ThrowsAsync<EtcdCallException>(() => nobody.StatusAsync(Token));
@@ -170,7 +170,7 @@ public sealed class EtcdEndpointProcessTests
     }
 
     [Theory, MemberData(nameof(Releases))]
-    public async Task It_says_where_most_keys_are(string release)
+    public async Task Key_prefixes_with_the_most_keys_are_reported_with_percentages(string release)
     {
         var members = await EtcdProcess.StartClusterAsync(Binaries.Etcd(release), 1, Token);
         await using var member = members[0];

@@ -17,7 +17,7 @@ public sealed class EtcdHistoryTests
     private readonly EtcdHistory _history = New();
 
     [Fact]
-    public void Silence_counts_from_when_it_was_first_seen_and_an_answer_ends_it()
+    public void Grace_period_starts_at_the_first_failed_poll_and_resets_on_a_response()
     {
         Assert.Equal(new EndpointLive.Unreachable(false), Evaluate(null));
         _time.Advance(TimeSpan.FromSeconds(29));
@@ -30,7 +30,7 @@ public sealed class EtcdHistoryTests
     }
 
     [Fact]
-    public void An_operator_that_has_just_started_waits_the_whole_time()
+    public void Restarted_operator_waits_the_full_grace_period()
     {
         Evaluate(null);
         _time.Advance(TimeSpan.FromHours(1));
@@ -39,7 +39,7 @@ public sealed class EtcdHistoryTests
 
     /// <summary>What the machine's own clock says does not matter, and another pod of that name begins anew.</summary>
     [Fact]
-    public void A_pod_that_its_node_has_not_ended_in_time_is_stuck_there()
+    public void Pod_that_terminates_past_its_deadline_is_stuck()
     {
         var pod = new PodLive("u", PodPhase.Running, true, 0, true, Terminating: true, DataLost: false)
         {
@@ -56,7 +56,7 @@ public sealed class EtcdHistoryTests
 
     /// <summary>The way to a member is broken for an hour; then it is restarted, and has the whole time to come back.</summary>
     [Fact]
-    public void While_the_kubelet_finds_a_member_ready_it_is_not_silent()
+    public void Grace_period_does_not_expire_while_the_pod_is_ready()
     {
         var pod = new PodLive("u", PodPhase.Running, Ready: true, 0, true, Terminating: false, DataLost: false);
         Evaluate(null, EtcdRun.FromPod(pod, null));
@@ -69,7 +69,7 @@ public sealed class EtcdHistoryTests
 
     /// <summary>A drained node: no node takes the pod for an hour, then it is back and etcd needs a moment to start.</summary>
     [Fact]
-    public void What_Kubernetes_does_not_run_is_not_silent_and_gets_the_whole_time_once_it_runs()
+    public void Grace_period_starts_only_when_the_pod_is_running()
     {
         Evaluate(Status);
         Evaluate(null, null);
@@ -86,7 +86,7 @@ public sealed class EtcdHistoryTests
 
     /// <summary>Without that, what was silent before a correction would count as silent for long right after it.</summary>
     [Fact]
-    public void A_member_whose_StatefulSet_was_changed_gets_the_whole_time()
+    public void StatefulSet_spec_change_resets_the_grace_period()
     {
         var set = new StatefulSetLive("u", "before", VoterRole: true, Terminating: false);
         _history.NoteTemplate(0, set);
@@ -106,7 +106,7 @@ public sealed class EtcdHistoryTests
 
     [Theory]
     [MemberData(nameof(Others))]
-    public void Another_pod_or_another_spell_of_its_node_gets_the_whole_time(string podUid, string nodeReadySince)
+    public void New_pod_or_node_readiness_change_resets_the_grace_period(string podUid, string nodeReadySince)
     {
         Evaluate(null);
         _time.Advance(TimeSpan.FromSeconds(29));
@@ -125,7 +125,7 @@ public sealed class EtcdHistoryTests
     /// A container that is started anew gets the time that it needs to start; one that ends over and over does not get it for ever.
     /// </summary>
     [Fact]
-    public void A_container_that_ends_over_and_over_is_silent_at_last()
+    public void Crash_looping_container_eventually_exceeds_the_grace_period()
     {
         var answers = new List<EndpointLive>();
         for (var restarts = 0; restarts < 6; restarts++)
@@ -138,7 +138,7 @@ public sealed class EtcdHistoryTests
     }
 
     [Fact]
-    public void Only_a_container_that_was_started_after_its_boot_was_found_sealed_counts_as_started_so()
+    public void Container_counts_as_started_sealed_only_if_it_started_after_the_seal_was_seen()
     {
         var pod = new PodLive("u", PodPhase.Running, false, 4, false, false, true);
         Assert.False(_history.Pods.IsStartedSealed(0, new(false, "…"), pod));
@@ -156,7 +156,7 @@ public sealed class EtcdHistoryTests
     }
 
     [Fact]
-    public void Calm_begins_anew_with_every_change_of_leader_term_health_or_membership_and_not_with_growth()
+    public void Stability_timer_resets_on_leader_term_health_or_membership_changes_only()
     {
         Assert.False(Settled(Status));
         _time.Advance(TimeSpan.FromSeconds(10));
@@ -175,7 +175,7 @@ public sealed class EtcdHistoryTests
     }
 
     [Fact]
-    public void After_three_joins_that_failed_the_next_is_due_after_a_pause_that_doubles()
+    public void Join_retries_back_off_exponentially_after_three_failures()
     {
         var retry = new Backoff(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(60));
         Assert.False(_history.IsJoinDue(2, retry, _time));
@@ -195,7 +195,7 @@ public sealed class EtcdHistoryTests
 
     /// <summary>As long as nobody looks for connections, looking costs nothing.</summary>
     [Fact]
-    public void A_new_member_is_pending_only_while_every_voter_answers_and_nothing_changes()
+    public void Pending_join_timer_runs_only_while_the_cluster_is_stable_and_voters_respond()
     {
         var announced = Announced(new EtcdIntent.Add(3));
         Assert.Equal(TimeSpan.Zero, Pending(announced));

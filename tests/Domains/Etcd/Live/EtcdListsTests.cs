@@ -8,7 +8,7 @@ public sealed class EtcdListsTests
     private static readonly MemberEntry One = new(0xb, "orders-1", "http://orders-1", IsLearner: false);
 
     [Fact]
-    public void Members_that_list_the_same_confirm_each_other_in_any_order_and_whether_or_not_a_name_is_known_yet()
+    public void Member_lists_match_regardless_of_order_and_missing_names()
     {
         var (list, others) = MemberListComparison.Compare([(1, Of(Zero, One)), (0, Of(One, Zero with { Name = "" }))]);
 
@@ -17,7 +17,7 @@ public sealed class EtcdListsTests
     }
 
     [Fact]
-    public void A_member_that_lists_others_is_named_with_its_list()
+    public void Member_with_a_different_list_is_reported_with_that_list()
     {
         var alone = Of(Zero);
 
@@ -25,7 +25,7 @@ public sealed class EtcdListsTests
     }
 
     [Fact]
-    public void One_that_has_another_in_another_role_or_another_cluster_lists_others()
+    public void Lists_with_a_different_learner_flag_or_cluster_ID_do_not_match()
     {
         var learner = Of(Zero, One with { IsLearner = true });
         var elsewhere = new MembershipLive(2, [Zero, One]);
@@ -37,7 +37,7 @@ public sealed class EtcdListsTests
     }
 
     [Fact]
-    public void One_that_gives_no_list_confirms_nothing_and_the_next_is_believed()
+    public void Missing_list_is_reported_and_the_next_member_list_is_used()
     {
         var (list, others) = MemberListComparison.Compare([(1, null), (0, Of(Zero, One))]);
 

@@ -15,7 +15,7 @@ public sealed class EtcdPodTests
     private static readonly DateTime Sealed = Now.UtcDateTime.AddMinutes(-5);
 
     [Fact]
-    public void A_pod_that_no_node_takes_has_the_scheduler_s_words()
+    public void Unschedulable_pod_reports_the_scheduler_message()
     {
         var pod = Pod(Crashing(""));
         pod.Status.Conditions.Add(
@@ -33,21 +33,21 @@ public sealed class EtcdPodTests
     }
 
     [Fact]
-    public void A_sealed_member_that_finds_no_peer_to_ask_has_lost_its_data() => Assert.True(Read(Crashing(LastWords)).DataLost);
+    public void Sealed_member_that_exits_with_a_bootstrap_error_has_lost_its_data() => Assert.True(Read(Crashing(LastWords)).DataLost);
 
     [Fact]
-    public void An_unsealed_member_may_end_so_without_having_lost_anything() =>
+    public void Bootstrap_error_of_an_unsealed_member_is_not_data_loss() =>
         Assert.False(EtcdPod.Read(Pod(Crashing(LastWords)), sealedAt: null).DataLost);
 
     [Fact]
-    public void Another_end_says_nothing_about_the_data() => Assert.False(Read(Crashing("panic: runtime error")).DataLost);
+    public void Unrelated_crash_is_not_data_loss() => Assert.False(Read(Crashing("panic: runtime error")).DataLost);
 
     [Fact]
-    public void A_member_that_is_ready_again_has_its_data() =>
+    public void Ready_member_is_not_reported_as_having_lost_data() =>
         Assert.False(EtcdPod.Read(Pod(Crashing(LastWords), ready: true), Sealed).DataLost);
 
     [Fact]
-    public void The_words_count_while_the_container_waits_to_be_restarted_and_while_it_is_down() =>
+    public void Data_loss_is_detected_for_waiting_and_terminated_containers() =>
         Assert.All(
             [Crashing(LastWords), new() { State = new() { Terminated = Ended(LastWords) } }],
             container => Assert.True(Read(container).DataLost)
@@ -58,7 +58,7 @@ public sealed class EtcdPodTests
     /// lives.
     /// </summary>
     [Fact]
-    public void Words_of_an_earlier_container_count_for_nothing_once_another_runs()
+    public void Previous_bootstrap_error_is_ignored_while_a_new_container_runs()
     {
         var container = new V1ContainerStatus
         {
@@ -74,14 +74,14 @@ public sealed class EtcdPodTests
     [InlineData(-60, false)]
     [InlineData(0, false)]
     [InlineData(1, true)]
-    public void Words_of_a_container_that_was_started_before_the_seal_count_for_nothing(int secondsAfter, bool counts) =>
+    public void Bootstrap_error_from_a_container_started_before_the_seal_is_ignored(int secondsAfter, bool counts) =>
         Assert.Equal(counts, Read(Crashing(LastWords, Sealed.AddSeconds(secondsAfter))).DataLost);
 
     [Theory]
     [InlineData("ImagePullBackOff")]
     [InlineData("CreateContainerConfigError")]
     [InlineData("ContainerCreating")]
-    public void Words_count_for_nothing_where_the_pod_is_silent_for_another_reason(string reason) =>
+    public void Bootstrap_error_is_ignored_if_the_container_waits_for_another_reason(string reason) =>
         Assert.False(
             Read(
                 new()
@@ -93,7 +93,7 @@ public sealed class EtcdPodTests
         );
 
     [Fact]
-    public void Words_count_for_nothing_once_the_pod_is_told_to_end()
+    public void Bootstrap_error_is_ignored_for_a_terminating_pod()
     {
         var pod = Pod(Crashing(LastWords));
         pod.Metadata.DeletionTimestamp = Now.UtcDateTime;
@@ -131,7 +131,7 @@ public sealed class EtcdPodTests
 
     [Theory]
     [MemberData(nameof(Troubles))]
-    public void What_keeps_the_container_from_running_is_told_in_the_kubelet_s_words(string phase, string? state, string? reason)
+    public void Waiting_reason_comes_from_the_kubelet_status(string phase, string? state, string? reason)
     {
         var pod = Pod(
             new()

@@ -36,10 +36,10 @@ public sealed class EtcdRecordJsonTests
     };
 
     [Fact]
-    public void What_was_written_is_read() => Assert.Equal((Full, null), Read(EtcdRecordJson.Write(Full)));
+    public void Record_round_trips_through_JSON() => Assert.Equal((Full, null), Read(EtcdRecordJson.Write(Full)));
 
     [Fact]
-    public void A_record_that_another_release_wrote_is_not_guessed_at() =>
+    public void Record_with_an_unknown_format_version_is_rejected() =>
         Assert.Contains(
             "version 2",
             Read(EtcdRecordJson.Write(Full).Replace("\"Version\": 1", "\"Version\": 2", StringComparison.Ordinal)).Fault,
@@ -64,12 +64,12 @@ public sealed class EtcdRecordJsonTests
     }
 
     [Fact]
-    public void A_record_out_of_all_bounds_is_refused_before_it_is_sent() =>
+    public void Oversized_record_is_rejected_before_it_is_written() =>
         Assert.Throws<InvalidOperationException>(() => EtcdRecordJson.Write(Full with { Incarnation = new('x', 1_100_000) }));
 
     /// <summary>Whoever may edit ConfigMaps may write anything: it is named, or harmless, and never ends in an exception.</summary>
     [Fact]
-    public void Any_value_that_is_replaced_by_another_is_a_fault_or_a_record_that_can_be_decided_on()
+    public void Mutated_record_is_rejected_or_planned_without_an_exception()
     {
         var live = Scene.Running(3);
         var good = EtcdRecordJson.Write(
@@ -153,7 +153,7 @@ public sealed class EtcdRecordJsonTests
     [InlineData(nameof(EtcdRecord.Discarded), """{"Kept":[],"Members":[{"Index":-1,"ClaimUid":"x"}]}""", "index -1")]
     [InlineData(nameof(EtcdRecord.Former), """{"Members":[{"Index":7,"ClaimUid":"x"}]}""", "index 7")]
     [InlineData(nameof(EtcdRecord.Intent), "{}", "invalid JSON")]
-    public void What_no_operator_would_have_written_is_named(string field, string value, string named)
+    public void Invalid_record_field_is_reported_with_a_specific_error(string field, string value, string named)
     {
         var json = JsonNode.Parse(EtcdRecordJson.Write(Full))!;
         json["Record"]![field] = JsonNode.Parse(value);

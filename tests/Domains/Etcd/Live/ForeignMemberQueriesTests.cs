@@ -39,7 +39,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_import_that_only_the_record_knows_of_has_nobody_called()
+    public async Task Import_found_only_in_the_record_makes_no_calls()
     {
         var record = Record(Victim, (0xb0, Victim));
 
@@ -51,7 +51,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     }
 
     [Fact]
-    public async Task Members_that_the_record_adds_to_an_import_of_git_are_not_called()
+    public async Task Import_members_listed_only_in_the_record_are_not_called()
     {
         var import = await QueryAsync(Record(Shop, (0xf0, Victim), (0xb0, Victim)), Asked(Shop, Open));
 
@@ -60,7 +60,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     }
 
     [Fact]
-    public async Task Members_are_called_where_the_cluster_itself_lists_them_once_the_server_that_git_names_is_gone()
+    public async Task Own_member_list_is_used_when_the_import_endpoint_is_gone()
     {
         _lists.Remove(Shop);
 
@@ -71,7 +71,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     }
 
     [Fact]
-    public async Task An_address_that_a_member_lists_is_called_only_where_the_repository_may()
+    public async Task Listed_member_address_is_called_only_if_the_repository_policy_allows_it()
     {
         _lists[Shop] = List((0xf0, ShopMember), (0xb0, Victim), (0xc0, "unix://nowhere"));
 
@@ -83,7 +83,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_member_with_one_address_that_may_be_called_needs_no_other()
+    public async Task Member_with_one_allowed_address_is_queried_at_that_address()
     {
         _lists[Shop] = List((0xf0, $"http://node-7:2379,{ShopMember}"));
 
@@ -99,7 +99,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     [InlineData(null, false, false)]
     [InlineData("shop*", false, true)]
     [InlineData("shop*", true, true)]
-    public async Task A_proposal_has_only_servers_called_that_the_configuration_names(string? allowed, bool isMerged, bool isCalled)
+    public async Task Unmerged_change_calls_only_explicitly_allowed_endpoints(string? allowed, bool isMerged, bool isCalled)
     {
         var policy = new DocumentPolicy { ImportFrom = allowed is null ? null : [allowed] };
 
@@ -111,7 +111,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
 
     /// <summary>Who takes over an "etcd" of their own could have members of others asked without a certificate.</summary>
     [Fact]
-    public void How_a_member_is_reached_is_decided_for_each_cluster_by_itself()
+    public void Connections_and_client_identities_are_isolated_per_cluster()
     {
         var identities = new List<EtcdIdentity?>();
         using var endpoints = new EtcdEndpoints(

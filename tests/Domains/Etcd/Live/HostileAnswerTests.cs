@@ -11,7 +11,7 @@ public sealed class HostileAnswerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Trait, Tier.Storm])]
-    public void Metrics_are_read_in_a_time_that_their_length_explains(bool thorough) =>
+    public void Malformed_metrics_are_parsed_in_bounded_time(bool thorough) =>
         HostileText.Read(
             text => ActivePeers.Parse(text),
             ["etcd_network_active_peers{", "Remote=\"", "f0", "\"", "}", "} 1", "{", ",", " ", "\n", "1", "ffffffffffffffffff"],
@@ -22,7 +22,7 @@ public sealed class HostileAnswerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Trait, Tier.Storm])]
-    public void A_record_is_read_or_refused_in_a_time_that_its_length_explains(bool thorough) =>
+    public void Malformed_record_is_parsed_or_rejected_in_bounded_time(bool thorough) =>
         HostileText.Read(
             text =>
             {

@@ -23,7 +23,7 @@ public sealed class MemberHealthTests
     /// <summary>Whoever counts for the quorum has to be all of this: each condition alone has kept a majority that was not there.</summary>
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_member_is_no_healthy_voter_that(string other)
+    public void Member_that_fails_any_single_condition_is_not_a_healthy_voter(string other)
     {
         Assert.True(MemberHealth.IsHealthyVoter(Voter));
         Assert.False(MemberHealth.IsHealthyVoter(Others[other]));
@@ -31,7 +31,7 @@ public sealed class MemberHealthTests
 
     /// <summary>Only a sealed member that has no data says that it cannot learn its cluster; one that joins says so, too.</summary>
     [Fact]
-    public void Data_is_lost_only_where_the_boot_was_sealed()
+    public void Member_counts_as_wiped_only_if_it_is_sealed_and_down_on_a_ready_node()
     {
         var wiped = Voter.Wiped();
 

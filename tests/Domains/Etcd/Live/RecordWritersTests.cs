@@ -10,7 +10,7 @@ public sealed class RecordWritersTests
     private int _version;
 
     [Fact]
-    public void Who_takes_over_is_alone()
+    public void Takeover_from_another_operator_is_not_a_conflict()
     {
         Assert.Null(Written("them"));
         Assert.Null(Written("them"));
@@ -20,7 +20,7 @@ public sealed class RecordWritersTests
 
     /// <summary>It had been sent when its writer was told that it does not lead any more.</summary>
     [Fact]
-    public void One_write_that_comes_late_is_nobody_who_writes_in_turn()
+    public void Single_late_write_from_the_previous_operator_is_not_a_conflict()
     {
         Written("us");
 
@@ -30,7 +30,7 @@ public sealed class RecordWritersTests
     }
 
     [Fact]
-    public void Two_that_write_in_turn_are_named_until_the_other_is_quiet()
+    public void Alternating_writers_are_a_conflict_until_the_rival_stops_writing()
     {
         Written("us");
         Written("them");
@@ -48,7 +48,7 @@ public sealed class RecordWritersTests
 
     /// <summary>An older release says nothing of itself.</summary>
     [Fact]
-    public void A_record_that_names_nobody_is_nobody_elses()
+    public void Record_without_a_writer_name_is_not_a_conflict()
     {
         Written("us");
 
@@ -58,7 +58,7 @@ public sealed class RecordWritersTests
 
     /// <summary>Who notices first stops, so that the other would never see a second turn.</summary>
     [Fact]
-    public void One_that_is_told_knows_it_at_once()
+    public void Conflict_flagged_in_the_record_is_detected_immediately()
     {
         Written("us");
         Assert.Null(Written("them"));
@@ -70,7 +70,7 @@ public sealed class RecordWritersTests
 
     /// <summary>Else each would take the other to have stopped, and both would begin again.</summary>
     [Fact]
-    public void While_both_live_they_remind_each_other_and_neither_is_quiet()
+    public void Conflict_stays_flagged_while_both_operators_are_running()
     {
         RecordWriters[] both = [new("a"), new("b")];
         string[] names = ["a", "b"];

@@ -19,7 +19,7 @@ public sealed class ServedSnapshotProcessTests
     [Theory]
     [InlineData(Binaries.Old)]
     [InlineData(Binaries.Newest)]
-    public async Task Its_keys_are_counted_unless_it_asks_for_a_user(string role)
+    public async Task Keys_are_counted_unless_authentication_is_enabled(string role)
     {
         var version = Binaries.Etcd(role);
         await using var etcd = Assert.Single(await EtcdProcess.StartClusterAsync(version, 1, Token));
@@ -47,7 +47,7 @@ public sealed class ServedSnapshotProcessTests
     }
 
     [Fact]
-    public async Task One_that_never_serves_is_no_proof() =>
+    public async Task Verification_fails_if_etcd_never_serves_the_snapshot() =>
         Assert.Contains(
             "did not serve",
             (

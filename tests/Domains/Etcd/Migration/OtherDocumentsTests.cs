@@ -52,7 +52,7 @@ public sealed class OtherDocumentsTests
         """;
 
     [Fact]
-    public void A_document_of_CoreOS_operator_means_the_same_here()
+    public void CoreOS_operator_manifest_maps_to_an_equivalent_spec()
     {
         var document = Read(CoreOs);
 
@@ -70,7 +70,7 @@ public sealed class OtherDocumentsTests
     }
 
     [Fact]
-    public void A_document_of_etcd_ios_operator_means_the_same_here()
+    public void Manifest_for_the_etcd_io_operator_maps_to_an_equivalent_spec()
     {
         var spec = Read(EtcdIo).Spec;
 
@@ -86,7 +86,7 @@ public sealed class OtherDocumentsTests
     [Theory]
     [InlineData("etcd.database.coreos.com/v1beta2")]
     [InlineData("operator.etcd.io/v1alpha1")]
-    public void Without_a_word_of_volumes_there_are_none(string apiVersion) =>
+    public void Storage_defaults_to_ephemeral(string apiVersion) =>
         Assert.IsType<EtcdStorage.Ephemeral>(
             Read(
                 $"{{apiVersion: {apiVersion}, kind: EtcdCluster, metadata: {{name: a}}, spec: {{size: 3, version: v3.5.33}}}}"
@@ -97,7 +97,7 @@ public sealed class OtherDocumentsTests
     [Theory]
     [InlineData(CoreOs)]
     [InlineData(EtcdIo)]
-    public void What_convert_prints_says_the_same(string text)
+    public void Converted_manifest_has_the_same_key_spec_and_labels(string text)
     {
         var theirs = Read(text);
 
@@ -110,7 +110,7 @@ public sealed class OtherDocumentsTests
 
     /// <summary>Where both are there, nobody can say which of them counts.</summary>
     [Fact]
-    public void A_cluster_has_one_document_whoever_it_was_written_for()
+    public void Cluster_defined_in_two_manifest_formats_is_rejected_as_a_duplicate()
     {
         var state = Others().Read([Documents.File("a.yaml", CoreOs), Documents.File("b.yaml", NativeDocumentWriter.Write(Read(CoreOs)))]);
 

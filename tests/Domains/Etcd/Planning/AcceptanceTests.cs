@@ -15,7 +15,7 @@ public sealed class AcceptanceTests
     private static readonly EtcdLive OneWithoutNode = Scene.Running(3).With(1, OnNoNode);
 
     [Fact]
-    public void Another_version_waits_for_a_member_that_does_not_answer_and_the_rest_of_the_document_does_not()
+    public void Version_change_is_deferred_while_a_member_is_down_but_other_changes_apply()
     {
         var desired = Commit(spec => spec with { Version = new(3, 5, 30), ImageRepository = "registry.example/etcd" });
 
@@ -28,7 +28,7 @@ public sealed class AcceptanceTests
     }
 
     [Fact]
-    public void An_image_with_a_digest_waits_with_the_version_that_it_holds()
+    public void Image_digest_is_deferred_with_the_version_change()
     {
         var desired = Commit(spec =>
             spec with
@@ -45,7 +45,7 @@ public sealed class AcceptanceTests
 
     /// <summary>With a flag that their release does not have, stopped members would never start again.</summary>
     [Fact]
-    public void Flags_that_only_the_newer_version_has_wait_with_it()
+    public void Flags_that_require_the_new_version_are_deferred_with_it()
     {
         var former = Flagged(Scene.Desired(3, version: "3.5.33"), "experimental-corrupt-check-time");
         var lost = EtcdModel.Blind(Scene.AtRest(former, Scene.Nothing).With(1, OnNoNode).With(2, OnNoNode));
@@ -64,7 +64,7 @@ public sealed class AcceptanceTests
     [Theory]
     [InlineData(null, "sha256:")]
     [InlineData("prod-", null)]
-    public void A_correction_reaches_stopped_members_whose_image_has_a_tag_or_digest_of_its_own(string? tag, string? digest)
+    public void Pod_fix_without_quorum_keeps_the_previous_image_tag_and_digest(string? tag, string? digest)
     {
         var former = Scene.Desired(3).Spec with { ImageDetails = Image(1) };
         var newer = former with { Version = new(3, 5, 30), ImageDetails = Image(2) };
@@ -91,7 +91,7 @@ public sealed class AcceptanceTests
     [InlineData("2Gi", null, true)]
     [InlineData("512Mi", null, false)]
     [InlineData("1Gi", "fast", false)]
-    public void Larger_volumes_are_accepted_without_a_quorum_and_no_other_storage(string size, string? storageClass, bool isAccepted)
+    public void Volume_growth_is_the_only_storage_change_accepted_without_quorum(string size, string? storageClass, bool isAccepted)
     {
         var lost = EtcdModel.Blind(Scene.Running(3).With(1, OnNoNode).With(2, OnNoNode));
         var storage = new EtcdStorage.Persistent(Specs.Quantity.TryParse(size, out var read) ? read : default, storageClass);
@@ -101,7 +101,7 @@ public sealed class AcceptanceTests
     }
 
     [Fact]
-    public void What_waits_is_said()
+    public void Deferred_version_is_named_in_the_blocker()
     {
         var desired = Commit(spec => spec with { Version = new(3, 5, 30) });
         var nodeIsLost = Scene
@@ -115,7 +115,7 @@ public sealed class AcceptanceTests
 
     /// <summary>The process may run there still.</summary>
     [Fact]
-    public void A_member_on_a_node_that_is_silent_is_not_restarted()
+    public void Member_on_an_unresponsive_node_is_not_restarted()
     {
         var desired = Commit(spec => spec with { ImageRepository = "registry.example/etcd" });
         var nodesAreLost = EtcdModel.Blind(Scene.Running(3).With(1, OnLostNode).With(2, OnLostNode));
@@ -127,7 +127,7 @@ public sealed class AcceptanceTests
     }
 
     [Fact]
-    public void Members_that_wake_come_back_with_what_they_ran_before_anything_newer_is_accepted()
+    public void Hibernated_members_resume_with_the_previous_spec_before_a_change_is_accepted()
     {
         var asleep = Scene.AtRest(Commit(spec => spec with { Hibernate = true }), Scene.Running(3));
         var desired = Commit(spec => spec with { ImageRepository = "registry.example/etcd" });
@@ -141,7 +141,7 @@ public sealed class AcceptanceTests
     [Theory]
     [InlineData("3.6.17", "3.7.4", "feature-gates", "PriorityRequest=true")]
     [InlineData("3.6.12", "3.6.17", "v2-deprecation", "write-only-skip-check")]
-    public void Values_of_flags_that_only_the_newer_version_takes_wait_with_it(string runs, string version, string flag, string value)
+    public void Flag_values_that_require_the_new_version_are_deferred_with_it(string runs, string version, string flag, string value)
     {
         var options = new EtcdOptions { ExtraFlags = EtcdOptions.None.ExtraFlags.Add(flag, value) };
         var desired = Scene.Desired(5, version: version).Changed(spec => spec with { Options = options });
@@ -153,7 +153,7 @@ public sealed class AcceptanceTests
 
     /// <summary>The restarts for the mode in between wait, such as for a maintenance window.</summary>
     [Fact]
-    public void How_clients_connect_is_judged_by_what_the_members_run()
+    public void Client_TLS_change_is_validated_against_the_running_members()
     {
         var allowed = Commit(spec => spec with { Tls = new() { Clients = TlsMode.Allowed } });
         var required = Commit(spec => spec with { Tls = new() { Clients = TlsMode.Required } });
@@ -170,7 +170,7 @@ public sealed class AcceptanceTests
     }
 
     [Fact]
-    public void A_pod_that_no_node_takes_is_traced_to_the_document_before_a_replacement_is_offered()
+    public void Unschedulable_pod_remediation_suggests_checking_the_manifest_first()
     {
         var remediation = Scene.Next(Three, OneWithoutNode).Blocker!.Remediation;
 
@@ -179,7 +179,7 @@ public sealed class AcceptanceTests
     }
 
     [Fact]
-    public void A_plan_names_the_settings_of_the_pods_that_change()
+    public void Plan_lists_the_changed_pod_settings()
     {
         var desired = Commit(spec => spec with { Pods = spec.Pods with { Spec = """{"nodeSelector":{"disk":"nvme"}}""" } });
 

@@ -13,7 +13,7 @@ public sealed class AcceptedSpecTests
     private static readonly EtcdLive Adding = Scene.Until(Four, Scene.Running(3), live => live.Record!.Intent is EtcdIntent.Add);
 
     [Fact]
-    public void An_image_that_somebody_has_put_into_the_record_is_taken_out_before_anything_is_started_with_it()
+    public void Image_edited_into_the_record_is_reverted_before_any_member_starts()
     {
         var written = Written(Scene.Next(Four, Edited(Adding)));
 
@@ -23,7 +23,7 @@ public sealed class AcceptedSpecTests
     }
 
     [Fact]
-    public void One_that_git_has_moved_on_from_is_known_as_long_as_the_operator_lives()
+    public void Edited_record_is_checked_against_specs_remembered_from_earlier_commits()
     {
         var five = Scene.Desired(5).After(Four);
 
@@ -35,7 +35,7 @@ public sealed class AcceptedSpecTests
 
     /// <summary>Where the document in git cannot be read, the record is all there is: it proves nothing of itself.</summary>
     [Fact]
-    public void What_came_from_the_record_proves_nothing()
+    public void Spec_loaded_from_the_record_is_not_trusted_as_a_reference()
     {
         var kept = Four with { IsFromGit = false, Source = Edited(Adding).Record!.Accepted! };
 

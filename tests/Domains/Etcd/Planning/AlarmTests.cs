@@ -21,7 +21,7 @@ public sealed class AlarmTests
     [Theory]
     [InlineData("NOSPACE", "no-space")]
     [InlineData("CORRUPT", "corrupt")]
-    public void A_cluster_that_takes_no_writes_is_neither_ready_nor_converged(string alarm, string rule)
+    public void Cluster_with_an_alarm_is_blocked_degraded_and_not_ready(string alarm, string rule)
     {
         var live = Alarmed(Scene.Running(3), alarm, 1) with { Hashes = Hashes(1, 2, 3) };
         var decision = Scene.Next(Scene.Desired(3), live);
@@ -33,7 +33,7 @@ public sealed class AlarmTests
     }
 
     [Fact]
-    public void A_restart_with_a_larger_quota_goes_on_in_spite_of_the_alarm()
+    public void Rolling_restart_continues_during_a_NOSPACE_alarm()
     {
         var desired = Scene.Desired(3, version: "3.5.30");
         var live = Alarmed(Scene.Until(desired, Scene.Running(3), l => l.Record!.Accepted == desired.Source), "NOSPACE", 1);
@@ -46,7 +46,7 @@ public sealed class AlarmTests
     }
 
     [Fact]
-    public void A_corrupt_member_is_replaced_while_the_others_have_the_same_data()
+    public void Corrupt_member_is_replaced_if_the_other_hashes_match()
     {
         var desired = Scene.Desired(3);
         var live = Alarmed(Scene.Running(3), MemberAlarm.Corrupt, 1) with { Hashes = Hashes(7, 8, 7) };
@@ -62,7 +62,7 @@ public sealed class AlarmTests
     [InlineData(3, new[] { 0, 1 }, new uint[] { 7, 7, 7 })]
     [InlineData(2, new[] { 1 }, new uint[] { 7, 8 })]
     [InlineData(1, new[] { 0 }, new uint[] { 7 })]
-    public void Where_nobody_knows_who_is_right_nobody_is_replaced(int size, int[] corrupt, uint[] hashes)
+    public void Corrupt_member_is_not_replaced_without_a_healthy_quorum_of_matching_hashes(int size, int[] corrupt, uint[] hashes)
     {
         var live = corrupt.Aggregate(Scene.Running(size), (all, index) => Alarmed(all, MemberAlarm.Corrupt, index)) with
         {
@@ -78,7 +78,7 @@ public sealed class AlarmTests
     [InlineData(3, new uint[] { 8, 7, 7 }, new[] { 1, 2, 3 })]
     [InlineData(5, new uint[] { 7, 8, 7, 9, 7 }, new[] { 0, 2, 4, 5, 6 })]
     [InlineData(3, new uint[] { 7, 7, 7 }, new[] { 0, 1, 2 })]
-    public void Where_etcd_does_not_say_whose_data_is_wrong_a_quorum_of_the_same_does(int size, uint[] hashes, int[] left)
+    public void Unidentified_corrupt_member_is_found_by_comparing_hashes_and_replaced(int size, uint[] hashes, int[] left)
     {
         var live = CorruptSomewhere(Scene.Running(size), hashes);
 
@@ -92,7 +92,7 @@ public sealed class AlarmTests
     [InlineData(3, new uint[] { 7, 8, 9 })]
     [InlineData(2, new uint[] { 7, 8 })]
     [InlineData(5, new uint[] { 7, 7, 8, 8, 9 })]
-    public void Without_such_a_quorum_a_person_decides_and_is_told_what_keeps_the_cluster(int size, uint[] hashes)
+    public void Unidentified_corruption_without_a_hash_quorum_blocks_with_manual_instructions(int size, uint[] hashes)
     {
         var live = CorruptSomewhere(Scene.Running(size), hashes);
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(size), live));
@@ -107,7 +107,7 @@ public sealed class AlarmTests
     }
 
     [Fact]
-    public void No_member_is_added_or_restarted_while_somebody_is_corrupt()
+    public void Corruption_alarm_blocks_member_additions_and_restarts()
     {
         var live = CorruptSomewhere(Scene.Running(3), 7, 7, 7) with { Hashes = null };
         var context = EtcdPlanner.Context(Scene.Desired(3), live);
@@ -119,7 +119,7 @@ public sealed class AlarmTests
 
     /// <summary>No other member can take its place before the alarm is taken back, and it will never say anything.</summary>
     [Fact]
-    public void A_member_that_is_lost_is_not_waited_for()
+    public void Hash_comparison_does_not_wait_for_a_lost_member()
     {
         var live = CorruptSomewhere(Scene.Running(3), 7, 7) with { Settled = true };
         var lost = live with { Members = [.. live.Members.Take(2), live.Members[2].Silent(beyondGrace: true)] };
@@ -134,7 +134,7 @@ public sealed class AlarmTests
 
     /// <summary>Hashes of different stretches say nothing of each other: what was compacted otherwise is other data.</summary>
     [Fact]
-    public void A_member_that_is_compacted_otherwise_than_a_quorum_is_the_wrong_one()
+    public void Member_whose_compact_revision_differs_from_the_quorum_is_replaced()
     {
         var live = CorruptSomewhere(Scene.Running(3), 7, 7, 7);
         var behind = live with
@@ -152,7 +152,7 @@ public sealed class AlarmTests
     }
 
     [Fact]
-    public void A_member_that_will_not_say_its_hash_is_named_with_its_words()
+    public void Failed_hash_request_is_reported_with_the_member_and_its_error()
     {
         var live = CorruptSomewhere(Scene.Running(3), 7, 7) with { Settled = true };
         var refusing = live with { Hashes = live.Hashes! with { Refusals = new Dictionary<int, string> { [2] = "permission denied" } } };
@@ -164,7 +164,7 @@ public sealed class AlarmTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_learner_that_answers_leaves_before_the_corrupt_member_does(bool isNamed)
+    public void Running_learner_is_removed_when_a_corrupt_member_is_replaced(bool isNamed)
     {
         var desired = Scene.Desired(5);
         var joining = Scene.Until(desired, Scene.Running(3), live => live.Members is [_, _, _, { Entry.Started: true, Boot.Sealed: true }]);
@@ -187,7 +187,7 @@ public sealed class AlarmTests
     [InlineData(3000, "quota-too-small")]
     [InlineData(1900, "quota-too-small")]
     [InlineData(1000, null)]
-    public void A_quota_that_the_data_fills_is_refused(long mebibytes, string? rule)
+    public void Quota_too_small_for_the_current_data_is_rejected(long mebibytes, string? rule)
     {
         var usual = Scene
             .Desired(3)

@@ -17,7 +17,7 @@ public sealed class AuthPlanningTests
 
     /// <summary>Those have other names, and kubelets need minutes to bring applications the operator's.</summary>
     [Fact]
-    public void It_does_not_come_together_with_the_end_of_certificates_that_somebody_else_has_made()
+    public void Enabling_auth_while_leaving_external_certificates_is_rejected()
     {
         var context = EtcdPlanner.Context(Scene.Desired(3), Scene.Running(3));
         var given = Scene.Desired(3).Spec with { Tls = new() { Certificates = new("orders-members", "orders-client") } };
@@ -29,7 +29,7 @@ public sealed class AuthPlanningTests
     }
 
     [Fact]
-    public void A_new_cluster_turns_nobody_away_who_has_a_user()
+    public void New_cluster_starts_with_auth_enabled_and_user_certificates_issued()
     {
         var live = AtRest(Alone, Nothing);
 
@@ -39,7 +39,7 @@ public sealed class AuthPlanningTests
     }
 
     [Fact]
-    public void Users_and_their_certificates_are_there_before_it_is_switched_on()
+    public void Users_roles_and_certificates_are_created_before_auth_is_enabled()
     {
         var live = AtRest(null, Nothing);
 
@@ -54,7 +54,7 @@ public sealed class AuthPlanningTests
 
     /// <summary>etcd 3.4 has no answer to whether its authentication is on.</summary>
     [Fact]
-    public void Members_of_a_release_that_cannot_say_who_is_known_are_upgraded_first()
+    public void Members_on_3_4_are_upgraded_before_auth_is_configured()
     {
         var old = Scene.Desired(3, version: "3.4.37");
         var live = Scene.Until(
@@ -75,7 +75,7 @@ public sealed class AuthPlanningTests
     }
 
     [Fact]
-    public void Applications_without_a_user_of_their_own_are_not_cut_off_in_one_step()
+    public void Enabling_auth_in_one_step_is_rejected_if_it_locks_out_existing_clients()
     {
         var live = AtRest(null, Nothing);
 
@@ -88,7 +88,7 @@ public sealed class AuthPlanningTests
     }
 
     [Fact]
-    public void It_is_switched_off_before_members_change_and_what_was_for_it_goes()
+    public void Removing_auth_from_the_spec_disables_it_and_deletes_user_certificates()
     {
         var live = AtRest(Everybody, Nothing);
 
@@ -104,7 +104,7 @@ public sealed class AuthPlanningTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void It_is_switched_off_also_where_the_record_was_written_anew(bool isChangedMeanwhile)
+    public void Auth_is_disabled_even_after_the_record_was_rebuilt(bool isChangedMeanwhile)
     {
         var lost = LossTests.Gone(LossTests.Tokens(AtRest(Alone, Nothing)));
 
@@ -115,7 +115,7 @@ public sealed class AuthPlanningTests
     }
 
     [Fact]
-    public void A_quorum_is_enough_to_take_a_right_away()
+    public void Permissions_are_revoked_while_one_member_is_down()
     {
         var more = Alone with { Users = [.. Alone.Users, new("former", ["billing"])] };
         var live = AtRest(more, Nothing).With(2, member => member.HeldUp(pod => pod with { Node = null }));
@@ -127,7 +127,7 @@ public sealed class AuthPlanningTests
 
     /// <summary>The newcomer may be waited for for days.</summary>
     [Fact]
-    public void A_right_is_taken_away_while_no_node_takes_a_newcomer()
+    public void Permissions_are_revoked_while_a_learner_is_unschedulable()
     {
         var more = Alone with { Users = [.. Alone.Users, new("former", ["billing"])] };
         var joining = Scene.Until(
@@ -144,7 +144,7 @@ public sealed class AuthPlanningTests
     }
 
     [Fact]
-    public void A_new_cluster_is_closed_before_its_second_member_comes()
+    public void New_cluster_enables_auth_before_adding_its_second_member()
     {
         var first = Scene.Until(Desired(Alone), Nothing, live => live.Record?.Intent is EtcdIntent.Add, EtcdHashes.Rendered);
 
@@ -156,7 +156,7 @@ public sealed class AuthPlanningTests
     [InlineData(null, true)]
     [InlineData(true, true)]
     [InlineData(false, false)]
-    public void A_cluster_that_begins_with_a_snapshot_asks_etcd_unless_it_is_known(bool? wasOn, bool asks)
+    public void Restored_cluster_checks_auth_unless_the_snapshot_is_known_to_have_it_disabled(bool? wasOn, bool asks)
     {
         var content = new TestRestoreContent(new(3, 5, 33), 7, 5);
         var kept = new KeptSnapshot("snapshot-1.db", new(3, 5, 33))
@@ -191,7 +191,7 @@ public sealed class AuthPlanningTests
     [InlineData("billing", false)]
     [InlineData("nothing", true)]
     [InlineData(null, true)]
-    public void Applications_are_cut_off_as_well_where_their_user_may_do_nothing(string? role, bool isRefused)
+    public void Enabling_auth_is_rejected_if_the_default_client_user_has_no_permissions(string? role, bool isRefused)
     {
         var auth = EtcdAuth.Create([new(EtcdAuth.Client, role is null ? [] : [role])], [Billing, new("nothing", [])]);
 
@@ -202,7 +202,7 @@ public sealed class AuthPlanningTests
 
     /// <summary>With a certificate that others have made for it this operator is none of etcd's users.</summary>
     [Fact]
-    public void The_operator_stays_root_until_it_is_switched_off()
+    public void Operator_keeps_its_root_certificate_until_auth_is_disabled()
     {
         var live = AtRest(Everybody, Nothing);
         var was = live.Record!.Accepted!;
@@ -242,7 +242,7 @@ public sealed class AuthPlanningTests
     }
 
     [Fact]
-    public void What_somebody_has_switched_on_by_hand_stays_on()
+    public void Manually_enabled_auth_stays_enabled()
     {
         var live = AtRest(null, Nothing) with { Auth = AuthLive.Untouched with { IsOn = true } };
 
@@ -250,7 +250,7 @@ public sealed class AuthPlanningTests
     }
 
     [Fact]
-    public void Rights_that_somebody_gave_by_hand_are_taken_back()
+    public void Manually_granted_permissions_are_revoked()
     {
         var live = AtRest(Alone, Nothing);
         var role = Billing with { Permissions = [new(PermissionType.ReadWrite, KeyRange.All)] };
@@ -265,7 +265,7 @@ public sealed class AuthPlanningTests
     }
 
     [Fact]
-    public void Nothing_is_changed_while_etcd_does_not_say_what_there_is()
+    public void Planner_waits_while_the_auth_state_is_unknown()
     {
         var live = AtRest(Alone, Nothing) with { Auth = null };
 

@@ -22,7 +22,7 @@ public sealed class BootstrapTests
         );
 
     [Fact]
-    public void A_seed_that_does_not_start_names_its_trouble_and_what_to_commit()
+    public void Seed_that_cannot_start_is_reported_with_its_cause_and_fix()
     {
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3, version: "3.5.99"), Stuck));
 
@@ -32,7 +32,7 @@ public sealed class BootstrapTests
     }
 
     [Fact]
-    public void A_newer_document_is_accepted_and_the_seed_made_anew_from_it()
+    public void Stuck_seed_is_recreated_from_a_corrected_manifest()
     {
         var mended = Scene.Desired(3);
         var model = new EtcdModel(mended, Scene.Hashes);
@@ -55,7 +55,7 @@ public sealed class BootstrapTests
     }
 
     [Fact]
-    public void Another_size_alone_leaves_the_seed_as_it_is()
+    public void Size_change_does_not_recreate_a_stuck_seed()
     {
         var five = Scene.Desired(5, version: "3.5.99");
         var written = Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(five, Stuck)).Step);
@@ -70,7 +70,7 @@ public sealed class BootstrapTests
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public void A_seed_that_has_started_once_is_never_made_anew(bool isSealed, bool isReady)
+    public void Seed_that_has_started_once_is_never_recreated(bool isSealed, bool isReady)
     {
         var old = Stuck.With(0, m => m with { Boot = m.Boot! with { Sealed = isSealed }, Pod = m.Pod! with { Ready = isReady } });
 
@@ -79,7 +79,7 @@ public sealed class BootstrapTests
 
     /// <summary>It is well, and its labels have a NetworkPolicy keep the operator out: it may have founded the cluster.</summary>
     [Fact]
-    public void A_seed_that_runs_out_of_reach_is_restarted_with_the_newer_document_and_keeps_its_volume()
+    public void Unreachable_running_seed_restarts_with_the_new_manifest_and_keeps_its_volume()
     {
         var shut = Stuck.With(
             0,
@@ -99,7 +99,7 @@ public sealed class BootstrapTests
     }
 
     [Fact]
-    public void No_other_volume_is_deleted_than_the_one_that_was_seen_empty()
+    public void Seed_PVC_is_not_deleted_if_its_UID_has_changed()
     {
         var mended = Scene.Desired(3);
         var accepted = (EtcdStep.WriteRecord)((Decision<EtcdStep>.Act)Scene.Next(mended, Stuck)).Step;

@@ -40,7 +40,7 @@ public sealed class ClientEffectsTests
 
     [Theory]
     [MemberData(nameof(Policies))]
-    public void Whoever_may_no_longer_connect_is_named(string? was, string? becomes, string? cutOff)
+    public void Network_policy_change_lists_the_clients_that_lose_access(string? was, string? becomes, string? cutOff)
     {
         var steps = Plan(Allowing(was), Allowing(becomes));
 
@@ -53,7 +53,7 @@ public sealed class ClientEffectsTests
     [InlineData("ClusterIP", "LoadBalancer", RiskClass.None, "none: clients outside Kubernetes")]
     [InlineData("LoadBalancer", "ClusterIP", RiskClass.Outage, "the load balancer is removed")]
     [InlineData("NodePort", "ClusterIP", RiskClass.Outage, "clients that connect through a node port")]
-    public void Another_type_of_the_Service_is_listed(string was, string becomes, RiskClass risk, string impact)
+    public void Service_type_change_is_listed_with_its_risk_and_client_impact(string was, string becomes, RiskClass risk, string impact)
     {
         var steps = Plan(spec => spec with { ClientService = new(was, "{}") }, spec => spec with { ClientService = new(becomes, "{}") });
 
@@ -63,7 +63,7 @@ public sealed class ClientEffectsTests
     }
 
     [Fact]
-    public void Connections_that_members_refuse_from_then_on_are_named()
+    public void TLS_change_lists_the_connections_that_will_be_rejected()
     {
         Assert.Contains("must use TLS and present a certificate", Refused(Either, new()), StringComparison.Ordinal);
         Assert.Contains("no longer connect with TLS", Refused(Either, Plain), StringComparison.Ordinal);

@@ -28,7 +28,7 @@ public sealed class ConnectionTests
 
     [Theory]
     [MemberData(nameof(Answers))]
-    public void It_is_said_then_cured_and_in_the_end_left_to_people(int voters, int before, bool ephemeral, bool due, string answer)
+    public void Missing_peer_connection_is_reported_then_repaired_then_escalated(int voters, int before, bool ephemeral, bool due, string answer)
     {
         var live = Refused(voters, ephemeral, due);
 
@@ -42,7 +42,7 @@ public sealed class ConnectionTests
     [InlineData(2, false, "delete pod orders-1-0.* with its data.* cannot accept writes")]
     [InlineData(2, true, "resumes automatically$")]
     [InlineData(3, true, "resumes automatically$")]
-    public void People_are_told_how_to_cure_it_where_no_data_is_lost_by_it(int voters, bool ephemeral, string pattern)
+    public void Remediation_suggests_pod_deletion_only_if_no_data_would_be_lost(int voters, bool ephemeral, string pattern)
     {
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(5, ephemeral), Refused(voters, ephemeral)));
 
@@ -50,7 +50,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void Whoever_has_all_connections_is_asked_to_take_the_new_member()
+    public void Learner_is_added_if_one_voter_is_connected_to_all_peers()
     {
         var live = Refused(3);
         var one = live with { MissingConnections = live.MissingConnections! with { Pairs = live.MissingConnections.Pairs.RemoveAt(0) } };
@@ -60,7 +60,7 @@ public sealed class ConnectionTests
 
     /// <summary>The pod goes though it is as desired, and only that one: its successor is back.</summary>
     [Fact]
-    public void One_follower_is_restarted_and_then_the_new_member_joins()
+    public void Single_follower_restarts_before_the_new_member_joins()
     {
         var desired = Scene.Desired(5);
         var model = new EtcdModel(desired, Scene.Hashes);
@@ -81,7 +81,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void A_follower_that_has_come_to_lead_hands_over_first()
+    public void Follower_that_became_leader_transfers_leadership_before_its_restart()
     {
         var desired = Scene.Desired(5);
         var model = new EtcdModel(desired, Scene.Hashes);
@@ -92,7 +92,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public void A_newer_commit_is_not_held_up_by_it()
+    public void Missing_peer_connection_does_not_block_a_newer_commit()
     {
         var desired = Scene.Desired(3);
         var live = Refused(3);
@@ -105,7 +105,7 @@ public sealed class ConnectionTests
 
     /// <summary>What git says meanwhile may ask for a snapshot before any member is restarted with it.</summary>
     [Fact]
-    public void Another_version_is_accepted_once_the_restart_is_over()
+    public void Version_change_is_accepted_after_the_reconnect_restart_finishes()
     {
         var desired = Scene.Desired(5);
         var announced = new EtcdModel(desired, Scene.Hashes).ApplyTo(Refused(3), Step(Scene.Next(desired, Refused(3))));

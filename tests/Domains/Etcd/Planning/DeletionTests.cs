@@ -17,7 +17,7 @@ public sealed class DeletionTests
     [InlineData("")]
     [InlineData("yes")]
     [InlineData("incarnation-2")]
-    public void A_tombstone_that_names_no_life_or_another_one_deletes_nothing_and_is_told_the_right_one(string value)
+    public void Tombstone_with_a_wrong_incarnation_is_blocked_and_shown_the_correct_value(string value)
     {
         var (decision, rule) = EtcdPlanner.Decide(Dead(3, volumes: true, value), Scene.Running(3), Scene.Hashes);
 
@@ -26,7 +26,7 @@ public sealed class DeletionTests
     }
 
     [Fact]
-    public void Clients_go_first_then_member_by_member_then_the_volumes_and_the_record_tells_what_went()
+    public void Deletion_stops_client_traffic_first_then_removes_members_and_records_them()
     {
         var (end, steps) = Walk(Dead(3, volumes: true), Scene.Running(3));
 
@@ -59,7 +59,7 @@ public sealed class DeletionTests
     }
 
     [Fact]
-    public void Volumes_stay_where_git_does_not_say_otherwise_and_bring_the_cluster_back()
+    public void Volumes_are_retained_by_default_and_can_restore_the_cluster()
     {
         var (end, steps) = Walk(Dead(3, volumes: false), Scene.Running(3));
 
@@ -78,7 +78,7 @@ public sealed class DeletionTests
     }
 
     [Fact]
-    public void Volumes_that_were_kept_go_when_git_says_so_later()
+    public void Retained_volumes_are_deleted_when_a_later_commit_requests_it()
     {
         var (kept, _) = Walk(Dead(3, volumes: false), Scene.Running(3));
 
@@ -90,7 +90,7 @@ public sealed class DeletionTests
     }
 
     [Fact]
-    public void A_deletion_goes_on_wherever_it_was_interrupted()
+    public void Deletion_completes_after_an_interruption_at_any_step()
     {
         var dead = Dead(5, volumes: true);
         var model = new EtcdModel(dead, Scene.Hashes);
@@ -107,7 +107,7 @@ public sealed class DeletionTests
     }
 
     [Fact]
-    public void Once_all_is_gone_a_document_without_a_tombstone_makes_a_new_cluster_of_another_incarnation()
+    public void Removing_the_tombstone_after_full_deletion_creates_a_new_incarnation()
     {
         var (end, _) = Walk(Dead(3, volumes: true), Scene.Running(3));
         var (same, _) = Walk(Dead(3, volumes: true), end);
@@ -126,7 +126,7 @@ public sealed class DeletionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_cluster_that_was_deleted_before_it_was_founded_begins_again_without_the_tombstone(bool isOld)
+    public void Cluster_deleted_during_bootstrap_starts_again_when_the_tombstone_is_removed(bool isOld)
     {
         var started = Scene.Until(Scene.Desired(1), Scene.Nothing, live => live.Members is [{ StatefulSet: not null, Claim: not null }]);
         var (end, _) = Walk(Dead(1, volumes: false), started.With(0, seed => seed.Silent(beyondGrace: true)));
@@ -143,7 +143,7 @@ public sealed class DeletionTests
 
     /// <summary>The data that somebody has approved is on the volume already.</summary>
     [Fact]
-    public void A_new_life_that_was_deleted_before_it_was_founded_comes_back_with_its_data()
+    public void Restored_cluster_deleted_during_bootstrap_comes_back_with_its_data()
     {
         var running = Scene.Running(3);
         var lost = RestoreTests.WithoutMajority(running);
@@ -164,7 +164,7 @@ public sealed class DeletionTests
 
     /// <summary>An etcd on a copy of all data would run on, and keep the claim.</summary>
     [Fact]
-    public void Pods_that_hold_a_copy_of_the_data_end_before_the_members_go()
+    public void Snapshot_and_restore_pods_are_deleted_before_the_members()
     {
         var live = Scene.Running(3) with
         {
@@ -187,7 +187,7 @@ public sealed class DeletionTests
 
     /// <summary>Such as another version than the data can be read by.</summary>
     [Fact]
-    public void A_document_that_is_refused_brings_nothing_back()
+    public void Rejected_manifest_does_not_revive_a_deleted_cluster()
     {
         var (kept, _) = Walk(Dead(3, volumes: false), Scene.Running(3));
 
@@ -195,11 +195,11 @@ public sealed class DeletionTests
     }
 
     [Fact]
-    public void Nothing_is_made_of_a_document_that_is_a_tombstone_already() =>
+    public void New_manifest_with_a_tombstone_creates_no_cluster() =>
         Assert.Equal("never-made", EtcdPlanner.Decide(Dead(3, volumes: true), Scene.Nothing, Scene.Hashes).Rule);
 
     [Fact]
-    public void A_cluster_that_is_suspended_is_not_deleted_either()
+    public void Suspended_cluster_is_not_deleted()
     {
         var dead = Dead(3, volumes: true);
 
@@ -219,7 +219,7 @@ public sealed class DeletionTests
     }
 
     [Fact]
-    public void The_plan_says_what_is_lost()
+    public void Deletion_plan_reports_removed_members_and_data_loss()
     {
         var plan = EtcdForecast.Unfold(Dead(3, volumes: true), Scene.Running(3), Scene.Hashes);
 

@@ -23,7 +23,7 @@ public sealed class DowngradeTests
         );
 
     [Fact]
-    public void Data_is_saved_and_made_ready_before_the_first_member_goes_back()
+    public void Snapshot_and_data_migration_precede_the_first_member_downgrade()
     {
         var steps = StepsTo(Older, Scene.Running(3, version: "3.6.12"), out var end);
 
@@ -42,7 +42,7 @@ public sealed class DowngradeTests
     }
 
     [Fact]
-    public void Half_way_it_is_cancelled_before_members_run_the_newer_release_again()
+    public void Reverted_downgrade_is_cancelled_before_members_are_upgraded_again()
     {
         var steps = StepsTo(Newer, HalfWay, out var end);
 
@@ -56,7 +56,7 @@ public sealed class DowngradeTests
     }
 
     [Fact]
-    public void A_downgrade_that_somebody_has_enabled_by_hand_is_cancelled_or_in_mode_report_told()
+    public void Manually_enabled_downgrade_is_cancelled_or_reported_in_report_mode()
     {
         var byHand = EtcdModel.GoBackTo(Scene.Running(3, version: "3.6.12"), new(3, 5, 0));
 
@@ -68,7 +68,7 @@ public sealed class DowngradeTests
 
     /// <summary>A member says nothing of its data until the cluster has a version.</summary>
     [Fact]
-    public void A_plan_ends_also_where_members_do_not_say_what_their_data_is_made_for()
+    public void Plan_completes_if_members_report_no_storage_version()
     {
         var live = EtcdModel.GoBackTo(Scene.Running(3, version: "3.6.12"), new(3, 5, 0));
         var silent = live with
@@ -91,7 +91,7 @@ public sealed class DowngradeTests
     [Theory]
     [InlineData(false, "3.6.12")]
     [InlineData(true, "3.5.33")]
-    public void A_member_that_is_lost_on_the_way_is_replaced_by_one_that_can_join(bool isHalfWay, string joins)
+    public void Member_lost_during_a_downgrade_is_replaced_with_a_compatible_version(bool isHalfWay, string joins)
     {
         var live = isHalfWay ? HalfWay : Scene.Until(Older, Scene.Running(3, version: "3.6.12"), IsReady);
         Assert.NotNull(TargetOf(live));
@@ -107,7 +107,7 @@ public sealed class DowngradeTests
     }
 
     [Fact]
-    public void A_member_that_is_lost_on_a_second_way_back_is_replaced_by_one_that_can_join()
+    public void Member_lost_during_a_second_downgrade_is_replaced_with_a_compatible_version()
     {
         var back = Scene.Until(
             Newer,
@@ -123,7 +123,7 @@ public sealed class DowngradeTests
     }
 
     [Fact]
-    public void A_member_whose_objects_are_lost_is_not_started_with_what_its_data_is_too_new_for()
+    public void Recreated_member_keeps_the_newer_version_until_its_data_is_migrated()
     {
         var accepted = Scene.Until(Older, Scene.Running(3, version: "3.6.12"), live => live.Record!.SnapshotDue);
 
@@ -137,7 +137,7 @@ public sealed class DowngradeTests
 
     /// <summary>That is no downgrade: its data was never opened by the newer release, and the cluster's version has not risen.</summary>
     [Fact]
-    public void The_last_member_of_an_upgrade_that_does_not_start_goes_back_at_once()
+    public void Last_member_of_an_upgrade_rolls_back_without_a_downgrade_if_it_fails_to_start()
     {
         var last = Scene.Until(
             Newer,
@@ -159,7 +159,7 @@ public sealed class DowngradeTests
     }
 
     [Fact]
-    public void Members_without_volumes_cannot_go_back()
+    public void Downgrade_is_rejected_for_ephemeral_storage()
     {
         var refused = Assert
             .IsType<Decision<EtcdStep>.Refused>(
@@ -172,7 +172,7 @@ public sealed class DowngradeTests
     }
 
     [Fact]
-    public void It_does_not_begin_while_a_member_is_down_that_was_restarted_for_another_reason()
+    public void Downgrade_is_deferred_while_a_restarted_member_is_down()
     {
         var restarting = Scene.Running(3, version: "3.6.12");
         restarting = restarting with { Record = restarting.Record! with { Intent = new EtcdIntent.Update(1, new(3, 6, 12)) } };
@@ -188,7 +188,7 @@ public sealed class DowngradeTests
     [Theory]
     [InlineData("3.6.12", null)]
     [InlineData("3.5.33", "3.6.12")]
-    public void A_release_that_no_member_was_given_is_not_gone_back_from(string version, string? from)
+    public void Version_that_no_member_ran_is_not_recorded_as_the_downgrade_source(string version, string? from)
     {
         var untried = Scene.Accepting(Scene.Desired(3, version: "3.7.4"), Scene.Running(3, version: "3.6.12"));
         var desired = Scene.Desired(3, version: version);
@@ -200,7 +200,7 @@ public sealed class DowngradeTests
     }
 
     [Fact]
-    public void A_backup_is_of_the_release_that_runs_while_the_way_back_waits()
+    public void Backup_during_a_pending_downgrade_records_the_running_version()
     {
         var asked = Scene.Accepting(Older, Scene.Running(3, version: "3.6.12")) with { AskedSnapshot = "asked.db" };
 

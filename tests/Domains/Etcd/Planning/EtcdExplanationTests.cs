@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 public sealed class EtcdExplanationTests
 {
     [Fact]
-    public void It_says_what_is_seen_what_the_gate_says_and_what_comes_next()
+    public void Explanation_lists_member_state_safety_checks_and_the_next_step()
     {
         var desired = Scene.Desired(3, version: "3.5.30");
         var live = Scene.Until(desired, Scene.Running(3), l => l.Record!.Intent is EtcdIntent.Update) with { Settled = true };
@@ -21,7 +21,7 @@ public sealed class EtcdExplanationTests
     }
 
     [Fact]
-    public void Held_back_it_names_the_line_that_it_waits_for()
+    public void Explanation_names_the_failing_safety_check()
     {
         var desired = Scene.Desired(5);
         var accepted = Scene.Running(3) with { Record = Scene.Running(3).Record! with { Accepted = desired.Source } };
@@ -34,7 +34,7 @@ public sealed class EtcdExplanationTests
     }
 
     [Fact]
-    public void Blocked_it_names_the_rule_and_what_would_unblock_it()
+    public void Explanation_of_a_blocked_cluster_names_the_rule_and_remediation()
     {
         var text = EtcdExplanation.Write(Scene.Desired(3), AlarmTests.Alarmed(Scene.Running(3), "NOSPACE", 1), Scene.Hashes);
 
@@ -43,7 +43,7 @@ public sealed class EtcdExplanationTests
     }
 
     [Fact]
-    public void Where_nothing_is_to_be_done_it_says_so() =>
+    public void Explanation_of_a_converged_cluster_reports_no_action() =>
         Assert.EndsWith(
             "Next action\n  no action: the live state matches the desired state\n",
             EtcdExplanation.Write(Scene.Desired(3), Scene.Running(3), Scene.Hashes),

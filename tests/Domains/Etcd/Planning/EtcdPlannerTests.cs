@@ -704,7 +704,7 @@ public sealed class EtcdPlannerTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void The_right_rule_answers(string world)
+    public void Each_scenario_is_decided_by_the_expected_rule(string world)
     {
         var given = Worlds[world];
 
@@ -715,7 +715,7 @@ public sealed class EtcdPlannerTests
     }
 
     [Fact]
-    public void Every_rule_has_a_case()
+    public void Every_planner_rule_has_a_test_case()
     {
         // A removal in flight, an unrecorded learner and mode report are walked through by the tests below, a reviewed change, a deletion,
         // a snapshot that was asked for, certificates, users, a way back and clusters of others by those of their own.
@@ -772,7 +772,7 @@ public sealed class EtcdPlannerTests
     }
 
     [Fact]
-    public void Mode_report_carries_out_what_git_says_and_then_changes_nothing()
+    public void Report_mode_applies_commits_but_does_not_correct_drift()
     {
         var growing = Scene.Desired(4) with { RepositoryMode = DriftMode.Report };
         var accepted = Assert.IsType<EtcdStep.WriteRecord>(
@@ -789,7 +789,7 @@ public sealed class EtcdPlannerTests
     }
 
     [Fact]
-    public void A_pause_works_in_the_middle_of_a_change()
+    public void Suspend_takes_effect_in_the_middle_of_a_change()
     {
         var adding = Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Record!.Intent is EtcdIntent.Add);
 
@@ -801,7 +801,7 @@ public sealed class EtcdPlannerTests
     }
 
     [Fact]
-    public void A_learner_that_nobody_remembers_is_brought_in()
+    public void Learner_without_a_recorded_intent_is_adopted()
     {
         var learner = Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Members.Any(m => m.Entry is { IsLearner: true }));
 
@@ -812,7 +812,7 @@ public sealed class EtcdPlannerTests
     }
 
     [Fact]
-    public void A_leader_that_leaves_loses_its_clients_then_its_leadership_then_its_place()
+    public void Leader_is_drained_of_clients_and_transfers_leadership_before_removal()
     {
         var desired = Scene.Desired(2);
         var model = new EtcdModel(desired, Scene.Hashes);
@@ -841,7 +841,7 @@ public sealed class EtcdPlannerTests
     }
 
     [Fact]
-    public void The_gate_explains_itself_line_by_line()
+    public void Quorum_gate_reports_each_failed_check()
     {
         var live = Scene.Running(3).With(1, m => m.Silent(beyondGrace: true)) with { Settled = false };
         var verdict = QuorumGateChecks.Check(
@@ -860,7 +860,7 @@ public sealed class EtcdPlannerTests
     [InlineData(1, "Progress")]
     [InlineData(2, "WriteRecord: orders-3 will be restarted")]
     [InlineData(4, "MoveLeader 0")]
-    public void In_a_rolling_change_the_clock_is_asked_until_one_member_has_proven_it(int changed, string next)
+    public void Rolling_update_skips_the_stabilization_delay_after_the_second_member(int changed, string next)
     {
         var desired = Scene.Desired(5, version: "3.5.30");
         var live = Scene.Until(desired, Scene.Running(5), IsBetweenTwo) with { Settled = false };
@@ -891,7 +891,7 @@ public sealed class EtcdPlannerTests
 
     /// <summary>The annotation that is asked for is the one that counts, and for no other member and no other volume.</summary>
     [Fact]
-    public void A_member_whose_node_is_lost_is_replaced_once_that_is_approved()
+    public void Member_on_a_lost_node_is_replaced_after_approval()
     {
         var lost = Scene.Running(3).With(1, NodeLost);
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), lost));
@@ -909,7 +909,7 @@ public sealed class EtcdPlannerTests
 
     /// <summary>The story of a healthy majority that was deleted with its volumes: who follows whom is said, and nothing goes.</summary>
     [Fact]
-    public void Of_two_histories_what_is_seen_is_told_and_what_to_decide_by()
+    public void Diverged_histories_are_reported_with_member_state_and_approval_options()
     {
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), Alone(2, m => m)));
 
@@ -929,7 +929,7 @@ public sealed class EtcdPlannerTests
     /// One of two cannot prove that the other was removed and not left behind, so somebody says so, of this volume alone.
     /// </summary>
     [Fact]
-    public void What_is_left_of_a_member_whose_departure_nobody_confirms_goes_once_that_is_approved()
+    public void Member_with_an_unconfirmed_removal_is_cleaned_up_after_approval()
     {
         var removed = Removed(Scene.Running(2), 1) with { Settled = true };
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(2), removed));
@@ -944,7 +944,7 @@ public sealed class EtcdPlannerTests
     }
 
     [Fact]
-    public void A_member_that_cannot_be_started_is_replaced_once_that_is_approved()
+    public void Member_that_cannot_start_is_replaced_after_approval()
     {
         var held = Scene.Running(3).With(1, CannotStart);
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), held));
@@ -1131,7 +1131,7 @@ public sealed class EtcdPlannerTests
 
     /// <summary>A quorum of five would keep all three, and none could ever be evicted to be restarted.</summary>
     [Fact]
-    public void While_members_are_restarted_the_budget_keeps_a_quorum_of_those_that_are()
+    public void Disruption_budget_follows_the_current_voter_count_during_restarts()
     {
         var desired = Scene.Desired(5, version: "3.5.30");
         var restarting = Scene.Until(desired, Scene.Running(3), l => l.Members.Any(m => m.Pod is { Terminating: true }));

@@ -32,7 +32,7 @@ public sealed class EtcdPolicyTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_wiped_member_is_replaced_while_a_refused_Service_stays_closed(bool isDeleted)
+    public void Wiped_member_is_replaced_while_a_disallowed_Service_is_not_restored(bool isDeleted)
     {
         var open = Scene.AtRestAsRendered(
             Allowed.Changed(spec => spec with { ClientService = EtcdClientService.Default with { Type = "NodePort" } })
@@ -53,7 +53,7 @@ public sealed class EtcdPolicyTests
     }
 
     [Fact]
-    public void A_backup_that_needs_a_refused_pod_is_recorded_as_failed_and_Services_are_repaired()
+    public void Backup_with_a_disallowed_image_fails_and_Services_are_still_repaired()
     {
         var due = Edited(WithRefusedImage, "StatefulSet/orders-0") with
         {
@@ -71,7 +71,7 @@ public sealed class EtcdPolicyTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_change_to_an_allowed_image_is_finished(bool isSetLost)
+    public void Rollout_to_an_allowed_image_completes(bool isSetLost)
     {
         var accepted = Scene.Accepting(Allowed, WithRefusedImage, EtcdHashes.Rendered);
         Assert.NotNull(accepted.Record!.Waiting);
@@ -83,7 +83,7 @@ public sealed class EtcdPolicyTests
     }
 
     [Fact]
-    public void A_member_is_not_removed_while_its_replacement_would_need_the_refused_image()
+    public void Member_is_not_removed_if_its_replacement_needs_a_disallowed_image()
     {
         var upgrade = Allowed.Changed(spec => spec with { Version = new(3, 5, 30) });
         var live = Scene.Accepting(upgrade, WithRefusedImage, EtcdHashes.Rendered);
@@ -95,7 +95,7 @@ public sealed class EtcdPolicyTests
     }
 
     [Fact]
-    public void With_a_refused_image_a_boot_configuration_is_restored_and_a_StatefulSet_is_not()
+    public void Disallowed_image_blocks_restoring_a_StatefulSet_but_not_a_boot_config()
     {
         var (end, _) = Run(WithRefusedImage.With(1, member => member with { Boot = null }));
         Assert.NotNull(end.Members[1].Boot);
@@ -107,7 +107,7 @@ public sealed class EtcdPolicyTests
     [Theory]
     [InlineData("""{"hostNetwork":true}""", "privilege-not-allowed")]
     [InlineData("""{"serviceAccountName":"admin"}""", "service-account-not-allowed")]
-    public void No_pod_is_made_with_a_privilege_or_an_account_that_is_refused_now(string template, string rule)
+    public void Pod_with_a_disallowed_privilege_or_service_account_is_not_recreated(string template, string rule)
     {
         var live = Scene.AtRestAsRendered(Allowed.Changed(spec => spec with { Pods = spec.Pods with { Template = template } }));
         var lost = live.With(1, WithoutSet);
@@ -119,7 +119,7 @@ public sealed class EtcdPolicyTests
     }
 
     [Fact]
-    public void Of_a_cluster_whose_kind_is_refused_now_only_certificates_are_renewed()
+    public void Disallowed_kind_permits_certificate_renewal_but_not_member_repair()
     {
         var policy = new EtcdPolicy(new() { Kinds = ["Prometheus"] }, Recall(WithRefusedImage), WithRefusedImage);
 
@@ -128,7 +128,7 @@ public sealed class EtcdPolicyTests
     }
 
     [Fact]
-    public void A_deletion_that_was_under_way_ends_without_the_volumes()
+    public void Deletion_in_progress_keeps_the_volumes_once_deletion_is_disallowed()
     {
         var live = Scene.AtRestAsRendered(WithDeletion);
         var dead = WithDeletion with { Tombstone = live.Record!.Incarnation };
@@ -140,7 +140,7 @@ public sealed class EtcdPolicyTests
     }
 
     [Fact]
-    public void A_tombstone_of_the_record_deletes_no_volume_where_that_is_refused_now()
+    public void Recorded_tombstone_cannot_delete_volumes_if_deletion_is_disallowed()
     {
         var live = Scene.AtRestAsRendered(WithDeletion);
         var dead = Recall(live) with { Tombstone = live.Record!.Incarnation };

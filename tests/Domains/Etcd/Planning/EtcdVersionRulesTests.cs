@@ -42,7 +42,7 @@ public sealed class EtcdVersionRulesTests
     [InlineData("3.7.0", "3.8.0", "version-unknown")]
     [InlineData("3.5.16", "4.0.0", "version-unknown")]
     [InlineData("2.3.8", "3.5.16", "version-unknown")]
-    public void A_way_is_open_or_refused_by_name(string running, string desired, string? rule) =>
+    public void Version_change_is_allowed_or_rejected_by_the_expected_rule(string running, string desired, string? rule) =>
         Assert.Equal(rule, EtcdVersionRules.Check([.. running.Split(' ').Select(Version)], Version(desired))?.Rule);
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class EtcdVersionRulesTests
     [InlineData("3.4.23", "3.7.1", "3.4.23, 3.5.32 or later, 3.6.11 or later, 3.7.1")]
     [InlineData("3.5.16", "3.6.12", "3.5.16, 3.5.32 or later, 3.6.12")]
     [InlineData("3.5.40", "3.6.12", "3.5.40, 3.6.12")]
-    public void The_hops_that_would_work_are_named_and_each_is_open(string from, string to, string hops)
+    public void Suggested_upgrade_path_contains_only_allowed_steps(string from, string to, string hops)
     {
         var named = EtcdVersionRules.Hops(Version(from), Version(to));
 
@@ -62,7 +62,7 @@ public sealed class EtcdVersionRulesTests
     [Theory]
     [InlineData("3.7.1", "3.5.33", "3.7.1 -> 3.6.11 or later -> 3.5.33")]
     [InlineData("3.7.1", "3.5.16", "3.7.1 -> 3.6.11 or later -> 3.5.32 or later")]
-    public void The_way_back_is_named_too(string from, string to, string hops)
+    public void Rejected_downgrade_suggests_a_path_of_allowed_steps(string from, string to, string hops)
     {
         var refused = EtcdVersionRules.Check([Version(from)], Version(to))!;
 
@@ -72,7 +72,7 @@ public sealed class EtcdVersionRulesTests
     }
 
     [Fact]
-    public void No_flag_that_is_rendered_was_removed_in_the_release_that_it_is_rendered_for()
+    public void Rendered_flags_are_supported_by_every_known_release()
     {
         foreach (var release in EtcdReleases.Known)
         {
@@ -96,7 +96,7 @@ public sealed class EtcdVersionRulesTests
     [InlineData("compaction-batch-limit", "3.5.30", "named experimental-compaction-batch-limit")]
     [InlineData("socket-reuse-port", "3.4.40", "added in 3.5")]
     [InlineData("max-txn-op", "3.5.30", "Did you mean max-txn-ops?")]
-    public void A_flag_that_a_release_has_not_is_refused(string flag, string version, string? refusal)
+    public void Flag_unsupported_by_the_release_is_rejected(string flag, string version, string? refusal)
     {
         var found = EtcdFlags.Refusal(flag, Version(version));
         Assert.Equal(refusal is null, found is null);

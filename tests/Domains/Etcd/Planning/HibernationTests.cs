@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 public sealed class HibernationTests
 {
     [Fact]
-    public void The_members_stop_after_a_snapshot_and_come_back_as_they_were()
+    public void Members_stop_after_a_snapshot_and_resume_unchanged()
     {
         var running = Scene.Running(3);
 
@@ -33,7 +33,7 @@ public sealed class HibernationTests
 
     /// <summary>It may wait for its maintenance window for days.</summary>
     [Fact]
-    public void Backups_are_taken_until_the_members_stop()
+    public void Backups_continue_until_the_members_stop()
     {
         var ready = Scene.Until(Sleeping, Scene.Running(3), live => live.Record!.Snapshot is not null);
         Assert.True(Assert.IsType<EtcdStep.WriteRecord>(Step(ready)).Record.Hibernates);
@@ -47,7 +47,7 @@ public sealed class HibernationTests
     }
 
     [Fact]
-    public void A_cluster_that_is_not_whole_is_repaired_first()
+    public void Degraded_cluster_is_repaired_before_it_hibernates()
     {
         var down = Scene.Running(3).With(1, member => member.Wiped());
 
@@ -57,7 +57,7 @@ public sealed class HibernationTests
     }
 
     [Fact]
-    public void The_plan_says_that_clients_are_not_served()
+    public void Hibernation_plan_reports_an_outage()
     {
         var plan = EtcdForecast.Unfold(Sleeping, Scene.Running(3));
 
@@ -68,7 +68,7 @@ public sealed class HibernationTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Members_that_fell_asleep_on_the_way_to_encrypted_addresses_or_back_find_each_other(bool isWayBack)
+    public void Cluster_hibernated_during_a_peer_TLS_migration_resumes_with_the_same_peer_URLs(bool isWayBack)
     {
         var plain = Tls(Scene.Desired(3), null);
         var encrypted = Tls(Scene.Desired(3), new() { Clients = TlsMode.Allowed });
@@ -87,7 +87,7 @@ public sealed class HibernationTests
 
     /// <summary>Members with certificates of two authorities would refuse each other.</summary>
     [Fact]
-    public void Certificates_that_were_exchanged_while_members_slept_are_given_to_all_before_the_first_one_starts()
+    public void Certificates_replaced_during_hibernation_are_distributed_before_members_start()
     {
         var given = new EtcdTls { Certificates = new("members", "operator") };
         var awake = Until(Tls(Scene.Desired(3), given), Scene.Nothing with { Certificates = new() }, _ => false);
@@ -112,7 +112,7 @@ public sealed class HibernationTests
 
     /// <summary>A version, a restore or a way of connecting that a rule refuses: nothing of such a document is applied.</summary>
     [Fact]
-    public void A_document_that_is_refused_wakes_nobody()
+    public void Rejected_manifest_does_not_resume_a_hibernated_cluster()
     {
         var asleep = Scene.AtRest(Sleeping, Scene.Running(3));
 
@@ -121,7 +121,7 @@ public sealed class HibernationTests
 
     /// <summary>Backups and certificates of a cluster that sleeps are nobody's to miss.</summary>
     [Fact]
-    public void Nothing_is_late_while_a_cluster_sleeps()
+    public void Hibernated_cluster_reports_no_backup_status()
     {
         var backed = Sleeping with
         {
@@ -135,7 +135,7 @@ public sealed class HibernationTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Members_that_fall_asleep_after_a_way_back_wake_with_the_older_release(bool hasRun)
+    public void Cluster_hibernated_after_a_downgrade_resumes_with_the_older_version(bool hasRun)
     {
         var older = Scene.Desired(3, version: "3.6.17");
         var newer = Scene.Desired(3, version: "3.7.4");
@@ -155,7 +155,7 @@ public sealed class HibernationTests
     }
 
     [Fact]
-    public void A_document_that_is_refused_stops_nobody()
+    public void Rejected_manifest_does_not_hibernate_the_cluster()
     {
         var jump = Scene.Desired(3, version: "3.7.4").Changed(spec => spec with { Hibernate = true });
 
@@ -163,7 +163,7 @@ public sealed class HibernationTests
     }
 
     [Fact]
-    public void A_size_that_is_reached_by_members_that_were_lost_misses_no_voter()
+    public void Cluster_scaled_down_by_removing_lost_members_can_hibernate()
     {
         var left = Scene.AtRest(Scene.Desired(3), Scene.Running(5).With(3, member => member.Wiped()).With(4, member => member.Wiped()));
 
@@ -172,7 +172,7 @@ public sealed class HibernationTests
     }
 
     [Fact]
-    public void A_cluster_that_is_to_sleep_and_runs_has_not_converged()
+    public void Cluster_with_pending_hibernation_is_not_converged()
     {
         var unsaid = Scene.Accepting(Sleeping, Scene.Running(3)).With(1, member => member with { Pod = member.Pod! with { Image = null } });
 
@@ -181,7 +181,7 @@ public sealed class HibernationTests
 
     /// <summary>It has waited for its maintenance window since.</summary>
     [Fact]
-    public void An_old_snapshot_is_taken_again_right_before_the_members_stop()
+    public void Stale_snapshot_is_retaken_before_the_members_stop()
     {
         var ready = Scene.Until(Sleeping, Scene.Running(3), live => live.Record!.Snapshot is not null) with { IsSnapshotOld = true };
 

@@ -25,7 +25,7 @@ public sealed class HistoryChoiceTests
     private static EtcdLive Forced => Moves.SeenBy(Scene.Running(3), 2, m => m.Silent(beyondGrace: true));
 
     [Fact]
-    public void The_history_of_the_majority_is_kept()
+    public void Approving_the_majority_history_replaces_the_diverged_member()
     {
         var (steps, end) = Carried(Approved(Annotation(OldVolume, 0)), OldVolume);
 
@@ -45,7 +45,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>What is left to do stands in the cluster's status while it is done.</summary>
     [Fact]
-    public void What_follows_from_the_choice_is_told()
+    public void Plan_for_an_approved_history_includes_the_replacement_member()
     {
         var plan = EtcdForecast.Unfold(Approved(Annotation(OldVolume, 0)), OldVolume);
 
@@ -54,7 +54,7 @@ public sealed class HistoryChoiceTests
     }
 
     [Fact]
-    public void The_history_of_one_alone_is_kept()
+    public void Approving_the_history_of_a_single_member_replaces_the_others()
     {
         var (steps, end) = Carried(Approved(Annotation(OldVolume, 1)), OldVolume);
 
@@ -64,7 +64,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>Each is announced until it has gone: taking turns, neither ever would.</summary>
     [Fact]
-    public void A_member_that_has_lost_its_data_goes_after_the_one_that_is_discarded()
+    public void Wiped_member_and_discarded_member_are_both_replaced()
     {
         var five = Scene.Running(5);
         var two = five with { OtherLists = [new(0, Moves.SeenBy(five, 0, m => m).Membership)] };
@@ -75,7 +75,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>etcd takes one change at a time, so the removal would be refused for as long as somebody joins.</summary>
     [Fact]
-    public void Whoever_joins_joins_before_the_other_history_leaves()
+    public void Pending_join_and_removal_of_a_discarded_member_both_complete()
     {
         var joining = Scene.Until(Scene.Desired(4), Scene.Running(3), live => live.Members.Any(m => m.Entry is { IsLearner: true }));
         var two = joining with
@@ -91,7 +91,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>That it is further back was decided with it, and is not asked about again.</summary>
     [Fact]
-    public void The_history_that_is_kept_may_be_the_shorter_one()
+    public void Approved_history_may_be_behind_the_recorded_log_position()
     {
         var far = OldVolume with { Record = OldVolume.Record! with { Reached = new(9, 9000) } };
         var (_, end) = Carried(Approved(Annotation(far, 1)), far);
@@ -102,7 +102,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>While members are unlisted or list others, which history a leader's log is of is not known.</summary>
     [Fact]
-    public void How_far_one_of_two_histories_has_come_is_not_remembered()
+    public void Log_position_is_not_recorded_while_histories_diverge()
     {
         var forced = Forced with { Record = Forced.Record! with { Reached = null } };
 
@@ -111,7 +111,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>Nobody knows what the silent ones list until they are back, so no volume goes before.</summary>
     [Fact]
-    public void The_history_of_those_that_were_told_to_end_is_kept()
+    public void Keeping_the_history_of_stopped_members_deletes_no_volume_until_they_return()
     {
         var approved = Approved(Annotation(Forced, 1));
         var live = Forced;
@@ -135,7 +135,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>Those that answer have less than the record knows of, so nobody is asked to give up the others.</summary>
     [Fact]
-    public void Who_is_behind_proves_nobody_gone()
+    public void Members_behind_the_recorded_log_position_cannot_confirm_a_removal()
     {
         var departure = Approved(Annotation(Forced, 0));
         var behind = Forced with { Record = Forced.Record! with { Reached = new(2, 2420) } };
@@ -151,7 +151,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>Of these volumes alone, and for as long as the approval stands in git.</summary>
     [Fact]
-    public void Another_volume_is_not_meant_and_an_approval_that_is_taken_back_counts_no_more()
+    public void Approval_is_void_if_a_volume_changes_or_the_approval_is_withdrawn()
     {
         var approved = Approved(Annotation(OldVolume, 0));
         var another = OldVolume.With(0, m => m with { Claim = m.Claim! with { Uid = "another" } });
@@ -166,7 +166,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>Who may edit the record, and not git, discards nobody.</summary>
     [Fact]
-    public void A_record_alone_discards_nobody()
+    public void Edited_record_cannot_discard_a_member_without_approval()
     {
         var three = Scene.Running(3);
         var edited = three with { Record = three.Record! with { Discarded = new([], [new(1, three.Members[1].Claim!.Uid)]) } };
@@ -187,7 +187,7 @@ public sealed class HistoryChoiceTests
     [Theory]
     [InlineData(2, 1000)]
     [InlineData(1, 1001)]
-    public void A_cluster_that_is_further_back_than_it_was_is_left_alone_until_that_is_approved(ulong term, ulong index)
+    public void Cluster_behind_its_recorded_log_position_is_blocked_until_approved(ulong term, ulong index)
     {
         var three = Scene.Running(3);
         Assert.Equal(new LogPosition(1, 1000), three.Record!.Reached);
@@ -205,7 +205,7 @@ public sealed class HistoryChoiceTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
-    public void A_cluster_that_has_had_elections_is_planned_to_its_end(int size)
+    public void Plan_completes_for_a_cluster_with_a_high_Raft_term(int size)
     {
         var live = Scene.Running(3, version: "3.5.32");
         var later = live with
@@ -227,7 +227,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>A later term is further on, whatever was written since: such a position is never written, so it is not begun to.</summary>
     [Fact]
-    public void A_leader_of_an_earlier_term_is_behind_however_much_it_has()
+    public void Leader_with_an_older_term_is_behind_regardless_of_its_index()
     {
         var far = At(Scene.Running(3), 4002);
         var behind = far with { Record = far.Record! with { Reached = new(2, 1000) } };
@@ -237,7 +237,7 @@ public sealed class HistoryChoiceTests
     }
 
     [Fact]
-    public void How_far_the_cluster_has_come_is_written_when_it_has_doubled()
+    public void Log_position_is_recorded_when_the_index_has_doubled()
     {
         var three = Scene.Running(3);
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), At(three, 4001)));
@@ -249,7 +249,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>The volume of a voter that is replaced is there until the one in its place votes.</summary>
     [Fact]
-    public void What_a_replaced_voter_stored_goes_last()
+    public void Volume_of_a_replaced_voter_is_deleted_after_its_replacement_is_promoted()
     {
         var (steps, end) = Carried(Scene.Desired(3), Scene.Running(3).With(1, m => m.Wiped()));
 
@@ -261,7 +261,7 @@ public sealed class HistoryChoiceTests
 
     /// <summary>It is neither a member nor in anybody's way while the newcomer does not come up.</summary>
     [Fact]
-    public void A_volume_that_is_retained_counts_as_no_member()
+    public void Retained_volume_is_not_a_member_and_is_deleted_with_the_cluster()
     {
         var waiting = Scene.Until(Scene.Desired(3), Scene.Running(3).With(1, m => m.Wiped()), live => !live.RetainedVolumes.IsEmpty);
 

@@ -56,7 +56,7 @@ public sealed class ImportTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Nothing_is_changed_before_all_is_as_it_has_to_be(string hindrance)
+    public void Import_is_blocked_until_all_preconditions_are_met(string hindrance)
     {
         var (live, rule, why) = Hindrances[hindrance];
 
@@ -84,7 +84,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void All_of_ours_join_before_any_of_its_own_leaves_and_the_leader_leaves_last()
+    public void New_members_join_before_source_members_leave_and_the_leader_leaves_last()
     {
         var steps = Steps(Three, Scene.Foreign(3), out var end);
 
@@ -115,7 +115,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void A_newcomer_is_told_of_every_member_there_is()
+    public void Initial_cluster_of_a_new_member_includes_all_source_members()
     {
         var start = Steps(Three, Scene.Foreign(2), out _).OfType<EtcdStep.StartMember>().First();
 
@@ -128,7 +128,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void Members_of_the_same_name_are_told_apart_by_their_numbers()
+    public void New_member_index_skips_names_used_by_source_members()
     {
         var live = Scene.Foreign(1).WithForeign(0, m => m with { Member = m.Member with { Name = "orders-4" } });
 
@@ -136,7 +136,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void It_goes_on_only_while_git_asks_for_it()
+    public void Import_continues_only_while_the_manifest_requests_it()
     {
         var joining = Scene.Until(Three, Scene.Foreign(3), live => live.Voters.Any() && live.Record!.Intent is null);
         var from = Three.Spec.ImportFrom! with { Endpoint = "http://payments.team-b.svc:2379" };
@@ -166,7 +166,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void A_record_that_names_somebody_elses_etcd_opens_no_port()
+    public void Import_forged_in_the_record_does_not_open_the_peer_port()
     {
         var running = Scene.Running(3) with { NetworkPolicy = new(EtcdRendering.NetworkPolicyHash(Scene.Desired(3))) };
         var forged = running with
@@ -179,7 +179,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void It_stops_where_another_operator_has_begun_to_manage_the_members()
+    public void Import_is_blocked_if_another_operator_manages_the_source_members()
     {
         var joining = Scene.Until(Three, Scene.Foreign(3), live => live.Voters.Any() && live.Record!.Intent is null);
         var managed = joining with
@@ -204,7 +204,7 @@ public sealed class ImportTests
 
     /// <summary>A review says what it does not know, and keeps nobody from merging.</summary>
     [Fact]
-    public void The_plan_of_a_proposal_whose_server_is_not_called_says_so()
+    public void Plan_for_an_unmerged_import_warns_that_the_source_was_not_queried()
     {
         var plan = EtcdForecast.Unfold(Three, Scene.Nothing with { Import = new([]) { IsAskedAfterMerge = true } });
 
@@ -214,7 +214,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void A_tombstone_on_the_way_gives_the_cluster_back()
+    public void Tombstone_during_an_import_returns_the_cluster_to_the_source_members()
     {
         var joined = Scene.Until(Three, Scene.Foreign(3), live => live.Voters.Count() == 2);
         joined = EtcdModel.Lead(joined, joined.Voters.First().Entry!.Id);
@@ -235,7 +235,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void Another_version_waits_until_the_cluster_is_taken_over()
+    public void Version_change_is_deferred_until_the_import_completes()
     {
         var joining = Scene.Until(Three, Scene.Foreign(3), live => live.Voters.Any());
 
@@ -248,7 +248,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void A_cluster_that_is_there_already_takes_over_no_other()
+    public void Import_into_an_existing_cluster_is_rejected()
     {
         var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Three, Scene.Running(3)));
 
@@ -256,7 +256,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void One_of_its_own_that_somebody_removes_is_gone_once_a_quorum_says_so_or_a_person()
+    public void Unconfirmed_removal_of_a_source_member_blocks_the_import_until_approved()
     {
         var joined = Scene.Until(Three, Scene.Foreign(1), live => live.Voters.Any() && live.Settled);
         var removed = joined with { Membership = joined.Membership!.Without(joined.ForeignVoters[0].Id), Import = new([]) };
@@ -271,7 +271,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void The_status_says_how_far_it_is()
+    public void Status_reports_import_progress()
     {
         var joining = Scene.Until(Three, Scene.Foreign(2), live => live.Voters.Count() == 1);
         var leaving = Scene.Until(Three, joining, live => live.ForeignVoters.Length == 1 && live.Record!.Import!.Members.Count == 1);
@@ -300,7 +300,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public void Members_of_others_reach_ours_for_as_long_as_they_are_there()
+    public void Peer_port_is_unrestricted_only_during_the_import()
     {
         var joining = Scene.Until(Three, Scene.Foreign(1), live => live.Record is not null);
 

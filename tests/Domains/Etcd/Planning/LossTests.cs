@@ -11,7 +11,7 @@ public sealed class LossTests
     private static readonly EtcdLive Running = Tokens(Scene.Running(3));
 
     [Fact]
-    public void A_record_that_is_gone_is_written_anew_as_the_members_say()
+    public void Lost_record_is_rebuilt_from_the_running_members()
     {
         var written = Written(Scene.Next(Scene.Desired(3), Gone(Running)));
 
@@ -22,7 +22,7 @@ public sealed class LossTests
 
     /// <summary>What git says otherwise than live is a change like any other, with its snapshot and its rules.</summary>
     [Fact]
-    public void What_git_says_by_now_is_accepted_after_that()
+    public void Manifest_change_is_accepted_only_after_the_record_is_rebuilt()
     {
         var desired = Scene.Desired(5, version: "3.5.30");
         var written = Written(Scene.Next(desired, Gone(Running)));
@@ -36,7 +36,7 @@ public sealed class LossTests
     [InlineData("storage", "storage-change")]
     [InlineData("version", "version-downgrade")]
     [InlineData("tls", "clients-cut-off")]
-    public void What_was_refused_is_refused_after_that(string change, string rule)
+    public void Rejected_change_stays_rejected_after_the_record_is_rebuilt(string change, string rule)
     {
         var desired = Scene.Desired(3);
         var spec = change switch
@@ -62,12 +62,12 @@ public sealed class LossTests
 
     /// <summary>A record that says no would have its members ask everybody for a user, for ever.</summary>
     [Fact]
-    public void It_is_not_written_anew_before_etcd_says_whether_its_authentication_is_on() =>
+    public void Record_is_not_rebuilt_while_the_auth_state_is_unknown() =>
         Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), Gone(Tokens(Scene.Running(3))) with { Auth = null }));
 
     /// <summary>The seed is 0, and the index of a member that has left is not used again where anything of it is left.</summary>
     [Fact]
-    public void The_next_index_is_beyond_all_that_are_there()
+    public void Rebuilt_next_index_exceeds_all_existing_member_indexes()
     {
         var later = Tokens(Scene.AtRest(Scene.Desired(3), Scene.Running(3).With(1, m => m.Wiped())));
 
@@ -78,7 +78,7 @@ public sealed class LossTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Whatever_a_cluster_has_been_through_no_index_is_given_out_twice(bool fromGit)
+    public void Rebuilt_record_never_reuses_the_index_of_a_removed_member(bool fromGit)
     {
         var live = Scene.Nothing;
         var used = new HashSet<int>();
@@ -112,7 +112,7 @@ public sealed class LossTests
     [InlineData("incarnation-1", null)]
     [InlineData("incarnation-1", 2)]
     [InlineData("incarnation-1", 999_999)]
-    public void What_git_s_status_says_counts_only_where_it_can_be_so(string uid, int? next)
+    public void Implausible_next_index_in_the_Git_status_is_ignored(string uid, int? next)
     {
         var desired = Scene.Desired(3) with { KnownUid = uid, KnownNextIndex = next };
 
@@ -120,7 +120,7 @@ public sealed class LossTests
     }
 
     [Fact]
-    public void While_git_s_status_cannot_be_read_the_record_waits_unless_the_operator_remembers_it()
+    public void Rebuild_waits_for_the_Git_status_unless_the_operator_remembers_the_record()
     {
         var unread = Scene.Desired(3) with { StatusUnread = "the remote does not answer" };
 
@@ -130,7 +130,7 @@ public sealed class LossTests
 
     /// <summary>Nobody starts its members then, so that no quorum could ever say what they are.</summary>
     [Fact]
-    public void A_cluster_that_slept_when_its_record_went_is_started_once_that_is_approved()
+    public void Hibernated_cluster_that_lost_its_record_starts_after_approval()
     {
         var sleeping = Scene.Desired(3);
         sleeping = sleeping with { Source = sleeping.Source with { BlobId = "asleep", Spec = sleeping.Spec with { Hibernate = true } } };
@@ -159,14 +159,14 @@ public sealed class LossTests
     [InlineData("orders-", null)]
     [InlineData("others-5", null)]
     [InlineData("", null)]
-    public void The_name_of_the_next_member_tells_its_index(string name, int? index) =>
+    public void Member_index_is_parsed_from_the_member_name(string name, int? index) =>
         Assert.Equal(index, new EtcdNames(Scene.Orders).IndexOfMember(name));
 
     public static TheoryData<string> Doubts => ["silent", "unlisted", "another list", "an unknown member", "without its StatefulSet"];
 
     [Theory]
     [MemberData(nameof(Doubts))]
-    public void Where_live_does_not_agree_a_person_says_so(string doubt)
+    public void Rebuild_requires_approval_if_the_live_state_is_inconsistent(string doubt)
     {
         var live = Gone(
             doubt switch
@@ -192,7 +192,7 @@ public sealed class LossTests
     }
 
     [Fact]
-    public void Objects_of_two_lives_or_without_an_answer_are_not_put_together()
+    public void Rebuild_is_rejected_for_mixed_incarnations_or_unresponsive_members()
     {
         var two = Gone(Running).With(1, m => m with { Boot = m.Boot! with { Token = "another" } });
         Assert.Equal("leftovers-without-record", Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Scene.Desired(3), two)).By.Rule);
@@ -205,7 +205,7 @@ public sealed class LossTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Where_a_cluster_was_no_empty_one_is_founded_until_that_is_approved(bool fromGit)
+    public void Lost_cluster_is_not_recreated_empty_without_approval(bool fromGit)
     {
         var desired = Scene.Desired(3) with { KnownUid = fromGit ? "uid-1" : null };
         var live = Scene.Nothing with { RecordGone = fromGit ? null : new("uid-1", 3) };
@@ -221,7 +221,7 @@ public sealed class LossTests
     }
 
     [Fact]
-    public void While_it_is_not_known_whether_a_cluster_was_there_none_is_founded()
+    public void Bootstrap_waits_while_the_status_branch_is_unreadable()
     {
         var unread = Scene.Desired(3) with { StatusUnread = "the remote does not answer" };
 
@@ -234,7 +234,7 @@ public sealed class LossTests
 
     /// <summary>The record is there and nothing else is.</summary>
     [Fact]
-    public void Of_a_record_alone_a_new_cluster_begins_once_that_is_approved()
+    public void Cluster_with_only_its_record_left_is_recreated_after_approval()
     {
         var live = Running with { Members = [], Membership = null };
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), live));

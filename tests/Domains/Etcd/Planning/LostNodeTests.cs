@@ -10,7 +10,7 @@ public sealed class LostNodeTests
     private static readonly EtcdDesired Five = Scene.Desired(5);
 
     [Fact]
-    public void Two_of_five_on_one_node_are_replaced_one_by_one_with_one_approval_in_any_document()
+    public void Members_on_the_same_lost_node_are_replaced_sequentially_with_one_approval()
     {
         var lost = Lost(Scene.Running(5), 1, 3);
         var blocked = Blocked(Five, lost);
@@ -37,7 +37,7 @@ public sealed class LostNodeTests
     }
 
     [Fact]
-    public void Of_members_on_no_node_each_is_approved_by_itself()
+    public void Unscheduled_members_each_require_their_own_approval()
     {
         var lost = Scene
             .Running(5)
@@ -52,7 +52,7 @@ public sealed class LostNodeTests
     }
 
     [Fact]
-    public void A_pod_on_a_node_that_was_given_up_is_not_waited_for()
+    public void Pod_stuck_on_an_abandoned_node_is_force_deleted()
     {
         var lost = Lost(Scene.Running(3), 1);
         var approved = Scene.Desired(3) with { Approvals = [Digests(Blocked(Scene.Desired(3), lost))] };
@@ -71,7 +71,7 @@ public sealed class LostNodeTests
     }
 
     [Fact]
-    public void While_no_node_takes_a_newcomer_the_budget_is_that_of_the_voters_there_are()
+    public void Disruption_budget_ignores_an_unschedulable_new_member()
     {
         var joining = Scene.Until(Five, Scene.Running(3), live => live.Members.Any(m => m is { Index: 3, StatefulSet: not null }));
         Assert.Equal("min 3", joining.Shared.DisruptionBudgetHash);
@@ -82,7 +82,7 @@ public sealed class LostNodeTests
     }
 
     [Fact]
-    public void A_majority_that_lost_its_data_with_its_pods_gives_way_to_a_new_cluster_once_that_is_approved()
+    public void Ephemeral_cluster_that_lost_a_majority_is_recreated_after_approval()
     {
         var desired = Scene.Desired(3, ephemeral: true);
         var gone = EtcdModel.Blind(Scene.Running(3, ephemeral: true).With(1, m => m.Wiped()).With(2, m => m.Wiped()));

@@ -11,7 +11,7 @@ public sealed class MaintenanceTests
     private static readonly DateTimeOffset Night = new(2026, 12, 20, 4, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Where_etcd_has_no_space_old_values_go_first_and_the_leader_is_defragmented_last()
+    public void NOSPACE_recovery_compacts_first_and_defragments_the_leader_last()
     {
         // The quota of a volume of 1 GiB is 640 MiB.
         var full = Holding(Scene.Running(3), size: 640, inUse: 10, MemberAlarm.NoSpace) with
@@ -24,7 +24,7 @@ public sealed class MaintenanceTests
 
     /// <summary>No node may take it for weeks, and until there is room nobody can write.</summary>
     [Fact]
-    public void Where_etcd_has_no_space_a_newcomer_that_does_not_run_makes_way()
+    public void NOSPACE_recovery_removes_an_unschedulable_learner()
     {
         var joining = Scene.Until(Scene.Desired(4), Scene.Running(3), now => now.Members.Any(one => one is { Index: 3, Pod: not null }));
         var full = Holding(joining, size: 640, inUse: 10, MemberAlarm.NoSpace)
@@ -42,7 +42,7 @@ public sealed class MaintenanceTests
 
     /// <summary>Its volume has no room for a second copy, and it would fail again and again.</summary>
     [Fact]
-    public void Where_room_cannot_be_given_back_it_is_said_and_others_get_their_turn()
+    public void Failed_defragmentation_is_reported_and_other_members_still_proceed()
     {
         var full = Holding(Scene.Running(3), size: 640, inUse: 10, MemberAlarm.NoSpace)
             .With(1, member => member with { DefragmentationFault = "no space left on device" });
@@ -56,7 +56,7 @@ public sealed class MaintenanceTests
 
     /// <summary>The document's own time for it counts as much as a maintenance window, for a leader, too.</summary>
     [Fact]
-    public void At_the_time_for_it_no_step_waits_for_a_maintenance_window()
+    public void Scheduled_defragmentation_does_not_wait_for_a_maintenance_window()
     {
         var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10) with { MaintenanceDue = Night };
         var model = new EtcdModel(Maintained, Scene.Hashes);
@@ -72,7 +72,7 @@ public sealed class MaintenanceTests
     }
 
     [Fact]
-    public void What_keys_hold_now_is_not_touched()
+    public void Quota_filled_by_live_data_blocks_without_compaction_or_defragmentation()
     {
         var full = Holding(Scene.Running(3), size: 640, inUse: 630, MemberAlarm.NoSpace);
 
@@ -85,7 +85,7 @@ public sealed class MaintenanceTests
     [InlineData(400, 10, new[] { "Defragment 1", "Defragment 2", "MoveLeader", "Defragment 0", "WriteRecord" })]
     [InlineData(400, 390, new[] { "WriteRecord" })]
     [InlineData(15, 1, new[] { "WriteRecord" })]
-    public void At_the_time_for_it_members_that_hold_much_more_than_they_need_take_their_turn(int size, int inUse, string[] steps)
+    public void Scheduled_maintenance_defragments_only_heavily_fragmented_members(int size, int inUse, string[] steps)
     {
         var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size, inUse);
 
@@ -95,7 +95,7 @@ public sealed class MaintenanceTests
 
     /// <summary>Its volume has no room for a second copy of its data, and it fails each time.</summary>
     [Fact]
-    public void One_that_cannot_be_defragmented_keeps_no_other_from_its_turn()
+    public void Member_that_was_already_attempted_does_not_block_defragmenting_the_others()
     {
         var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10) with { MaintenanceDue = Night };
         var tried = live with { Record = live.Record! with { Defragmented = new([1]) } };
@@ -105,7 +105,7 @@ public sealed class MaintenanceTests
     }
 
     [Fact]
-    public void A_member_is_spared_while_another_one_is_down()
+    public void Defragmentation_waits_while_a_member_is_down()
     {
         var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10).With(2, member => member.Silent()) with
         {
@@ -117,7 +117,7 @@ public sealed class MaintenanceTests
 
     /// <summary>etcd waits for whoever reads a snapshot, with all its locks held.</summary>
     [Fact]
-    public void No_member_is_defragmented_while_a_snapshot_is_saved()
+    public void Defragmentation_waits_while_a_snapshot_is_being_saved()
     {
         var live = Holding(Scene.AtRest(Maintained, Scene.Nothing), size: 400, inUse: 10) with
         {
@@ -132,7 +132,7 @@ public sealed class MaintenanceTests
 
     /// <summary>The operator was replaced meanwhile.</summary>
     [Fact]
-    public void That_a_member_defragments_is_forgotten_once_it_answers()
+    public void Defragmentation_marker_is_cleared_when_the_member_responds()
     {
         var live = Scene.AtRest(Maintained, Scene.Nothing);
         live = live with { Record = live.Record! with { Defragmenting = 1 } };
@@ -152,7 +152,7 @@ public sealed class MaintenanceTests
     [InlineData("2026-12-20T04:30:07Z", "2026-12-20T03:50:00Z", "2026-12-20T04:30:00Z", "* * * * *")] // One makes up for all.
     [InlineData("2026-12-20T04:30:07Z", null, "2026-12-20T04:30:00Z", "@every_second")]
     [InlineData("2026-12-20T04:30:07Z", "2026-12-20T04:30:00Z", null, "@every_second")]
-    public void It_is_due_for_an_hour_and_once(string now, string? done, string? due, string schedule = "0 4 * * 0")
+    public void Maintenance_is_due_once_within_an_hour_of_its_scheduled_time(string now, string? done, string? due, string schedule = "0 4 * * 0")
     {
         var record = Scene.Running(1).Record!;
         record = record with

@@ -17,7 +17,7 @@ public sealed class MaintenanceWindowTests
     /// </summary>
     [Theory]
     [MemberData(nameof(Changes))]
-    public void Until_it_opens_members_stay_as_they_are(string change)
+    public void Members_are_unchanged_until_the_window_opens(string change)
     {
         var before = Scene.AtRest(Scene.Desired(3), Scene.Running(3));
         var desired = change switch
@@ -39,7 +39,7 @@ public sealed class MaintenanceWindowTests
     [InlineData(3, "3.5.33", false)]
     [InlineData(3, "3.5.16", true)]
     [InlineData(5, "3.5.30", true)]
-    public void A_commit_in_the_middle_of_a_change_has_begun_where_members_are_as_it_says(int size, string version, bool hasBegun)
+    public void Commit_during_a_rollout_counts_as_started_only_if_members_already_match_it(int size, string version, bool hasBegun)
     {
         var half = Scene.Until(
             Scene.Desired(3, version: "3.5.30"),
@@ -53,12 +53,12 @@ public sealed class MaintenanceWindowTests
     }
 
     [Fact]
-    public void Every_rule_that_goes_on_meanwhile_is_one() =>
+    public void Postponed_rule_lists_contain_only_existing_rule_IDs() =>
         Assert.Empty(PostponedRules.Independent.Union(PostponedRules.Stopping).Except(EtcdPlanner.RuleIds));
 
     /// <summary>It only adds, and does not bring the newer version early.</summary>
     [Fact]
-    public void A_cluster_grows_while_its_restarts_wait()
+    public void Cluster_scales_up_while_its_restarts_wait_for_the_window()
     {
         var before = Scene.AtRest(Scene.Desired(3), Scene.Running(3));
         var desired = Scene.Desired(5, version: "3.5.34");
@@ -71,7 +71,7 @@ public sealed class MaintenanceWindowTests
     }
 
     [Fact]
-    public void What_is_announced_names_its_member_and_a_deletion_the_cluster()
+    public void Disruptive_record_write_names_the_affected_member_or_cluster()
     {
         var live = Scene.AtRest(Scene.Desired(3), Scene.Running(3));
         var restart = new EtcdStep.WriteRecord(live.Record! with { Intent = new EtcdIntent.Update(1) }, "");

@@ -15,7 +15,7 @@ public sealed class NetworkPolicyTests
     private static readonly EtcdLive Managed = Scene.Nothing with { NetworkPolicy = new(null) };
 
     [Fact]
-    public void It_is_there_before_the_first_member_and_follows_the_document()
+    public void Policy_is_created_before_the_first_member_and_follows_the_manifest()
     {
         var first = Scene.Until(Scene.Desired(3), Managed, live => live.Members.Length > 0);
         Assert.Equal(EtcdRendering.NetworkPolicyHash(Scene.Desired(3)), first.NetworkPolicy!.Hash);
@@ -26,7 +26,7 @@ public sealed class NetworkPolicyTests
     }
 
     [Fact]
-    public void Where_the_operator_makes_none_a_document_that_counts_on_it_is_told_so()
+    public void Manifest_that_needs_a_policy_is_blocked_if_policies_are_not_managed()
     {
         var stopped = Scene.Until(For(Shop), Scene.Nothing, live => live.Shared.PeerServiceHash is not null);
 
@@ -36,7 +36,7 @@ public sealed class NetworkPolicyTests
 
     /// <summary>The connections that a cluster lives by, and the one that nobody else is to have.</summary>
     [Fact]
-    public void Members_reach_each_other_and_the_operator_reaches_clients_port()
+    public void Policy_restricts_the_peer_port_to_members_and_the_client_port_to_allowed_pods()
     {
         var rules = EtcdRendering.NetworkPolicy(For(Shop)).Spec.Ingress.ToDictionary(rule => rule.Ports.Single().Port.Value);
 
@@ -55,7 +55,7 @@ public sealed class NetworkPolicyTests
 
     /// <summary>A label is anybody's to give, and a namespace is not.</summary>
     [Fact]
-    public void Of_the_pods_that_look_like_an_operator_only_its_own_are_let_in()
+    public void Policy_admits_operator_pods_only_from_the_operator_namespace()
     {
         var desired = For(Shop) with { OperatorNamespace = "operators" };
 
@@ -64,7 +64,7 @@ public sealed class NetworkPolicyTests
 
     /// <summary>A policy of an older operator names no namespace. It is applied once, and no member is restarted for it.</summary>
     [Fact]
-    public void A_policy_is_brought_up_to_date_by_the_operator_and_left_as_it_is_by_a_command()
+    public void Outdated_policy_is_updated_by_the_operator_but_not_by_a_CLI_command()
     {
         var before = Scene.AtRest(For(Shop), Managed);
         var byOperator = For(Shop) with { OperatorNamespace = "operators" };
@@ -79,7 +79,7 @@ public sealed class NetworkPolicyTests
 
     /// <summary>Shards may have a namespace each, and the first one asks the clusters of all.</summary>
     [Fact]
-    public void A_policy_of_one_operator_lets_in_those_of_all_namespaces_once_there_are_shards()
+    public void Policy_admits_operator_pods_from_all_namespaces_when_sharding_is_enabled()
     {
         var ofOne = Scene.AtRest(For(Shop) with { OperatorNamespace = "operators" }, Managed);
 

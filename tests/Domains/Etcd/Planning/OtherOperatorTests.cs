@@ -15,7 +15,7 @@ public sealed class OtherOperatorTests
     [Theory]
     [InlineData("Service/orders")]
     [InlineData("StatefulSet/orders")]
-    public void Nothing_is_made_while_the_other_operators_cluster_is_there(string namesake)
+    public void Cluster_is_not_created_while_the_cluster_of_the_other_operator_exists(string namesake)
     {
         // CoreOS' has a Service for clients besides, which has the name of ours: what is said is the same.
         foreach (var live in new[] { WithTheirs, WithTheirs with { Foreign = ["Service/orders-client"] } })
@@ -30,15 +30,15 @@ public sealed class OtherOperatorTests
     }
 
     [Fact]
-    public void Once_it_is_gone_the_cluster_is_made() => Assert.Equal(3, Scene.AtRest(Theirs, Scene.Nothing).Members.Length);
+    public void Cluster_is_created_after_the_cluster_of_the_other_operator_is_gone() => Assert.Equal(3, Scene.AtRest(Theirs, Scene.Nothing).Members.Length);
 
     /// <summary>Clients that know the old name keep it by a Service that people make.</summary>
     [Fact]
-    public void A_Service_of_that_name_is_nobodys_business_once_the_cluster_is_ours() =>
+    public void Service_with_the_cluster_name_is_ignored_once_the_cluster_exists() =>
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Theirs, Scene.Running(3) with { Namesake = "Service/orders" }));
 
     /// <summary>Whoever has written the document for this operator knows what it does.</summary>
     [Fact]
-    public void A_document_of_our_own_is_carried_out_beside_it() =>
+    public void Native_manifest_is_applied_alongside_the_cluster_of_the_other_operator() =>
         Assert.Equal("new-cluster", EtcdPlanner.Decide(Scene.Desired(3), WithTheirs, Scene.Hashes).Rule);
 }

@@ -75,7 +75,7 @@ public sealed class PlanGoldenTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Plan_reads_as_it_did(string name)
+    public void Plan_output_matches_the_golden_file(string name)
     {
         var (desired, live) = Plans[name]();
         var plan = EtcdForecast.Unfold(desired, live, Scene.Hashes);
@@ -94,7 +94,7 @@ public sealed class PlanGoldenTests
     }
 
     [Fact]
-    public void A_document_cannot_break_out_of_the_comment()
+    public void Manifest_path_is_escaped_in_the_Markdown_comment()
     {
         var desired = Scene.Desired(3);
         var hostile = desired with { Source = desired.Source with { Path = "etcd/@root`|<!-- x.yaml" } };

@@ -17,11 +17,11 @@ public sealed class ReportModeTests
     private static readonly EtcdDesired Reporting = With(Scene.Desired(3), spec => spec);
 
     [Fact]
-    public void Every_rule_that_it_names_is_one() =>
+    public void Drift_rule_lists_contain_only_existing_rule_IDs() =>
         Assert.Empty(DriftRules.Duties.Union(DriftRules.Reverting).Except(EtcdPlanner.RuleIds));
 
     [Fact]
-    public void A_cluster_that_slept_wakes_as_a_whole()
+    public void Hibernated_cluster_resumes_all_members()
     {
         var asleep = Scene.AtRest(With(Scene.Desired(3), spec => spec with { Hibernate = true }), Scene.Running(3));
 
@@ -29,7 +29,7 @@ public sealed class ReportModeTests
     }
 
     [Fact]
-    public void A_cluster_that_was_deleted_comes_back_from_its_volumes_as_a_whole()
+    public void Deleted_cluster_restores_all_members_from_retained_volumes()
     {
         var dead = With(Scene.Desired(3), spec => spec with { MayBeDeleted = true }) with { Tombstone = "incarnation-1" };
 
@@ -38,7 +38,7 @@ public sealed class ReportModeTests
 
     /// <summary>Somebody has deleted the clients' Service, and nobody puts it back.</summary>
     [Fact]
-    public void What_stays_changed_keeps_no_certificate_from_being_renewed()
+    public void Uncorrected_drift_does_not_block_certificate_renewal()
     {
         var encrypted = With(Scene.Desired(3), spec => spec with { Tls = new() });
         var live = Scene.Until(encrypted, Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
@@ -54,7 +54,7 @@ public sealed class ReportModeTests
 
     /// <summary>Members are restarted for it, so all is carried out as for a change of git.</summary>
     [Fact]
-    public void The_former_authority_is_trusted_no_more_once_the_overlap_is_over()
+    public void Previous_CA_is_removed_from_members_when_the_overlap_ends()
     {
         var encrypted = With(Scene.Desired(3), spec => spec with { Tls = new() });
         var rotated = With(Scene.Desired(3), spec => spec with { Tls = new() { Rotate = "again" } });
@@ -79,7 +79,7 @@ public sealed class ReportModeTests
 
     /// <summary>Members trust the key already, and turn everybody away once the certificate that they have of it has expired.</summary>
     [Fact]
-    public void An_authority_that_is_renewed_with_its_key_gets_to_the_members()
+    public void CA_renewed_with_the_same_key_is_rolled_out_to_members()
     {
         var encrypted = With(Scene.Desired(3), spec => spec with { Tls = new() });
         var live = Scene.Until(encrypted, Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
@@ -108,7 +108,7 @@ public sealed class ReportModeTests
     }
 
     [Fact]
-    public void The_pod_of_a_backup_ends_and_members_are_defragmented()
+    public void Snapshot_cleanup_and_scheduled_maintenance_run_despite_drift()
     {
         var maintained = With(Scene.Desired(3), spec => spec with { Maintenance = new("0 4 * * *") });
         var live = Scene.AtRest(maintained, Scene.Nothing);
@@ -121,7 +121,7 @@ public sealed class ReportModeTests
     }
 
     [Fact]
-    public void A_member_that_is_lost_is_only_reported() =>
+    public void Lost_member_is_reported_but_not_replaced() =>
         Assert.Equal(
             "report-only",
             Decide(Reporting, Scene.AtRest(Reporting, Scene.Running(3)).With(1, member => member.Wiped())).Blocker?.Rule

@@ -65,7 +65,7 @@ public sealed class RestartTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void The_record_alone_changes_nothing_wherever_a_cluster_is_when_it(string change)
+    public void Operator_with_only_the_record_takes_no_new_actions_at_any_stage_of_a_change(string change)
     {
         var (start, desired) = Changes[change];
         var states = new List<(EtcdLive Truth, Decision<EtcdStep> Decision)>();
@@ -95,7 +95,7 @@ public sealed class RestartTests
     [Theory]
     [InlineData(false, "converged")]
     [InlineData(true, "suspended")]
-    public void What_an_older_record_does_not_say_starts_and_stops_nothing(bool wasSuspended, string rule)
+    public void Older_record_without_a_suspend_flag_keeps_the_previous_suspend_state(bool wasSuspended, string rule)
     {
         var live = Scene.Running(3);
         var old = live with { Record = live.Record! with { Suspended = null } };

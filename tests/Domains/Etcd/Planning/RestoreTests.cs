@@ -17,7 +17,7 @@ public sealed partial class RestoreTests
     private static readonly ClaimLive Snapshots = new("claim-snapshots", Terminating: false);
 
     [Fact]
-    public void A_new_cluster_begins_with_it_and_never_empty()
+    public void New_cluster_restores_the_snapshot_before_its_seed_starts()
     {
         var steps = Steps(Restoring(3), Scene.Nothing, out var end);
 
@@ -35,7 +35,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData("3.5.33")]
     [InlineData("3.6.14")]
-    public void A_new_cluster_is_not_begun_with_a_snapshot_of_a_newer_minor(string version)
+    public void Snapshot_from_a_newer_minor_version_blocks_the_bootstrap(string version)
     {
         var restore = new EtcdRestore("others-snapshots", "snapshot-2.db");
         var desired = Scene.Desired(1, version: version) is var plain
@@ -55,7 +55,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void Other_credentials_for_what_it_began_with_ask_nobody()
+    public void Changing_credentials_of_a_completed_restore_needs_no_approval()
     {
         var stored = Backup with { Store = new("backups") { Secret = "old" } };
         _ = Steps(Restoring(1, stored), Scene.Nothing, out var end);
@@ -70,7 +70,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void What_a_restore_has_left_half_done_is_begun_anew()
+    public void Interrupted_restore_starts_over_with_a_new_volume()
     {
         var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
 
@@ -83,7 +83,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void An_operator_that_was_stopped_before_it_made_the_volume_makes_it()
+    public void Restore_recreates_a_volume_that_is_missing_after_an_operator_crash()
     {
         var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
 
@@ -97,7 +97,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData(SnapshotState.UnderWay)]
     [InlineData(SnapshotState.Failed)]
-    public void A_newer_document_corrects_what_keeps_the_first_members_data_from_being_restored(SnapshotState state)
+    public void Newer_manifest_unblocks_a_stuck_initial_restore(SnapshotState state)
     {
         var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
         var stuck = restoring with
@@ -116,7 +116,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData("3.5.30", true)]
     [InlineData("3.5.16", false)]
-    public void What_another_release_has_restored_is_restored_anew(string version, bool isAnew)
+    public void Restore_is_repeated_if_the_version_changes_before_the_seed_starts(string version, bool isAnew)
     {
         var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
         var done = restoring with
@@ -138,7 +138,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void A_newer_document_corrects_what_keeps_a_cluster_from_going_on_with_its_snapshot()
+    public void Newer_manifest_unblocks_a_stuck_quorum_recovery()
     {
         var lost = WithoutMajority(Scene.Running(3));
         var approved = Scene.Desired(3) with { Approvals = [Digest(Reason(Scene.Desired(3), lost))], NewIncarnation = "incarnation-2" };
@@ -152,7 +152,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void One_that_fails_says_why_and_another_file_is_taken_at_once()
+    public void Failed_restore_reports_its_error_and_retries_with_a_different_file()
     {
         var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
         var failed = restoring with
@@ -171,7 +171,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void One_that_fails_is_tried_again_with_another_release()
+    public void Failed_restore_is_retried_after_a_version_change()
     {
         var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
         var image = Restoring(1).Spec.Image;
@@ -185,7 +185,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void A_cluster_that_runs_is_put_back_only_where_a_person_approves_it_and_keeps_its_volumes()
+    public void Restoring_a_running_cluster_requires_approval_and_retains_the_old_volumes()
     {
         var running = Scene.Running(3) with { SnapshotClaim = Snapshots };
         var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Restoring(3), running));
@@ -213,7 +213,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData(null)]
     [InlineData("shop-snapshots")]
-    public void What_is_approved_is_the_very_file(string? claim)
+    public void Approval_is_void_if_the_snapshot_file_is_overwritten(string? claim)
     {
         var desired = Restoring(3, new(claim, "snapshot-1.db"));
         var then = new DateTimeOffset(2026, 12, 21, 3, 0, 0, TimeSpan.Zero);
@@ -245,7 +245,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData(false, 0)]
     [InlineData(true, 1)]
-    public void Data_that_is_restored_stays_where_only_the_pod_changes(bool isOtherVolume, int again)
+    public void Restored_data_is_kept_on_an_image_change_but_not_on_a_storage_class_change(bool isOtherVolume, int again)
     {
         var opening = Scene
             .Until(Restoring(1), Scene.Nothing, live => live.Members is [{ Pod: not null }])
@@ -273,7 +273,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void The_same_file_is_restored_again_once_the_field_was_taken_out()
+    public void Adding_a_removed_restore_field_again_requests_a_new_restore()
     {
         _ = Steps(Restoring(1), Scene.Nothing, out var restored);
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Restoring(1), restored));
@@ -289,7 +289,7 @@ public sealed partial class RestoreTests
     [InlineData("networkPolicy", "spec.networkPolicy")]
     [InlineData("version", "etcd 3.5.16, but spec.version is 3.4.37")]
     [InlineData("snapshot", "3.5 cannot use data from etcd 3.6")]
-    public void What_would_keep_the_new_life_from_beginning_is_refused_before_anything_stops(string change, string said)
+    public void Incompatible_restore_is_rejected_before_any_member_stops(string change, string said)
     {
         var kept = new KeptSnapshot(Backup.File, change == "snapshot" ? new(3, 6, 14) : new(3, 5, 16));
         var running = Scene.Running(3);
@@ -309,7 +309,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void Without_a_majority_each_way_on_is_offered()
+    public void Quorum_loss_offers_a_separate_approval_for_each_recovery_source()
     {
         var kept = new KeptSnapshot("snapshot-2.db", new(3, 5, 16)) { Object = "shop/orders/2.db", Store = new("backups") };
         var lost = WithoutMajority(Scene.Running(3));
@@ -339,7 +339,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void An_approval_that_is_taken_back_before_anything_has_stopped_leaves_the_cluster_as_it_was()
+    public void Withdrawing_approval_before_members_stop_leaves_the_cluster_unchanged()
     {
         var running = Scene.Running(3) with { SnapshotClaim = Snapshots };
         var approved = Restoring(3) with { Approvals = [Digest(Reason(Restoring(3), running))] };
@@ -358,7 +358,7 @@ public sealed partial class RestoreTests
     [InlineData(null, false)]
     [InlineData(null, true)]
     [InlineData("snapshot-7.db", false)]
-    public void A_restore_that_git_asks_for_no_more_ends_and_the_cluster_is_as_it_was(string? other, bool hasStopped)
+    public void Removing_or_changing_the_restore_request_keeps_the_original_cluster(string? other, bool hasStopped)
     {
         var running = Scene.Running(3) with { SnapshotClaim = Snapshots };
         var approved = Restoring(3) with { Approvals = [Digest(Reason(Restoring(3), running))] };
@@ -379,7 +379,7 @@ public sealed partial class RestoreTests
 
     /// <summary>The operator was started anew, and has only the record, which does not say what git asks for.</summary>
     [Fact]
-    public void An_approved_restore_of_another_cluster_s_snapshot_goes_on_while_the_document_cannot_be_read()
+    public void Approved_restore_from_another_cluster_continues_without_a_readable_manifest()
     {
         var desired = Restoring(3, new("shop-snapshots", Backup.File));
         var kept = new KeptSnapshot(Backup.File, new(3, 5, 16)) { Taken = new(2026, 12, 21, 3, 0, 0, TimeSpan.Zero) };
@@ -400,7 +400,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData("snapshot-1.db", "fast")]
     [InlineData("snapshot-2.db", null)]
-    public void A_restored_seed_that_answers_once_a_newer_document_is_accepted_makes_way_before_its_volume(
+    public void Outdated_restored_seed_is_deleted_before_its_volume(
         string file,
         string? storageClass
     )
@@ -431,7 +431,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void A_record_of_before_the_restore_that_is_put_back_costs_a_cluster_that_runs_nothing()
+    public void Reverting_to_a_record_from_before_the_restore_does_not_disrupt_the_cluster()
     {
         _ = Steps(Restoring(1), Scene.Nothing, out var running);
         var old = running.Record! with
@@ -448,7 +448,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void Without_a_majority_the_cluster_goes_on_with_the_member_that_knows_most_once_that_is_approved()
+    public void Approved_quorum_recovery_restores_from_the_most_current_member()
     {
         var lost = WithoutMajority(Scene.Running(3));
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), lost));
@@ -469,7 +469,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void The_plan_of_an_approved_way_on_is_the_same_after_one_look()
+    public void Approved_recovery_plan_is_the_same_before_and_after_the_grace_period()
     {
         var justSeen = WithoutMajority(Scene.Running(3)).With(1, member => member.Wiped()).With(2, member => member.Wiped());
         var lost = justSeen.With(1, UnresponsiveMember.ForLong).With(2, UnresponsiveMember.ForLong);
@@ -487,7 +487,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void What_was_approved_stays_whatever_the_document_says_of_a_snapshot(bool isFirst)
+    public void Approved_recovery_source_takes_precedence_over_the_restore_field(bool isFirst)
     {
         var stored = new EtcdRestore(null, "old.db") { Store = new("backups") { Secret = "old" } };
         _ = Steps(isFirst ? Restoring(3, stored) : Scene.Desired(3), Scene.Nothing, out var running);
@@ -505,7 +505,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void Where_the_first_of_a_new_life_does_not_start_another_snapshot_is_taken_once_that_is_approved()
+    public void Restored_seed_that_fails_to_start_is_replaced_from_a_snapshot_after_approval()
     {
         var lost = WithoutMajority(Scene.Running(3));
         var desired = Restoring(3, new(null, "snapshot-7.db"));
@@ -535,7 +535,7 @@ public sealed partial class RestoreTests
     [InlineData("3.6.14", "3.5.30", false)]
     [InlineData("3.4.37", "3.6.14", false)]
     [InlineData("3.5.16", "3.5.30", true)]
-    public void A_new_life_takes_another_version_only_where_its_data_can(string was, string version, bool isTaken)
+    public void Recovery_adopts_a_new_version_only_if_the_data_is_compatible(string was, string version, bool isTaken)
     {
         var lost = WithoutMajority(Scene.Running(3, version: was));
         var desired = Scene.Desired(3, version: version);
@@ -547,7 +547,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void A_majority_that_comes_back_in_time_is_left_alone()
+    public void Recovery_is_cancelled_if_the_majority_returns_in_time()
     {
         var running = Scene.Running(3);
         var lost = WithoutMajority(running);
@@ -564,7 +564,7 @@ public sealed partial class RestoreTests
 
     /// <summary>Whoever may edit ConfigMaps may write it there.</summary>
     [Fact]
-    public void A_record_alone_gives_nothing_up()
+    public void Forged_record_cannot_trigger_a_restore_or_deletion()
     {
         var running = Scene.Running(3);
         var anew = running with { Record = running.Record! with { Deleted = new([], []) { BeginsAnew = true } } };
@@ -588,7 +588,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData("3.7.4")]
     [InlineData("3.5.33")]
-    public void A_way_on_takes_the_version_that_git_puts_back(string accepted)
+    public void Recovery_uses_the_version_that_Git_reverted_to(string accepted)
     {
         var former = Scene.Desired(3, version: "3.6.17");
         var other = Scene.Desired(3, version: accepted);
@@ -603,7 +603,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void A_cluster_is_repaired_and_backed_up_while_its_restore_has_failed()
+    public void Repairs_and_backups_continue_after_a_failed_restore()
     {
         var (approved, failed) = Restored(new(null, "nosuch.db"), SnapshotState.Failed);
         var broken = failed.With(1, member => member.Wiped()) with { AskedSnapshot = "asked.db", Shared = new(null, null, null) };
@@ -624,7 +624,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public void No_backup_is_written_over_the_file_that_is_restored()
+    public void Backup_does_not_overwrite_the_file_being_restored()
     {
         var (approved, failed) = Restored(Backup, SnapshotState.Failed);
 
@@ -635,7 +635,7 @@ public sealed partial class RestoreTests
 
     /// <summary>Admission lets each step pass while a removal or a restart is announced.</summary>
     [Fact]
-    public void A_cluster_is_repaired_while_its_restore_waits_and_no_repair_lets_the_restore_in()
+    public void Repairs_run_while_a_restore_waits_and_do_not_trigger_it()
     {
         var (approved, waiting) = Restored(Backup, SnapshotState.Verified);
         var live = waiting.With(1, member => member.Wiped());
@@ -662,7 +662,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Restarts_that_are_half_done_do_not_let_a_restore_in_outside_of_its_window(bool isOldCopy)
+    public void Rollout_in_progress_does_not_let_a_restore_bypass_the_maintenance_window(bool isOldCopy)
     {
         var from = isOldCopy ? new(null, "copy.db") { Etcd = Scene.Shop } : Backup;
         var (approved, waiting) = Restored(from, SnapshotState.Verified);
@@ -678,7 +678,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData(true, 1)]
     [InlineData(false, 0)]
-    public void An_old_copy_of_a_running_etcd_is_made_again_right_before_it_is_put_in_place(bool isCopy, int again)
+    public void Stale_copy_of_a_running_etcd_is_retaken_before_the_cutover(bool isCopy, int again)
     {
         var (approved, waiting) = Restored(isCopy ? new(null, "copy.db") { Etcd = Scene.Shop } : Backup, SnapshotState.Verified);
 
@@ -692,7 +692,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData("snapshot-9.db", true)]
     [InlineData("snapshot-1.db", false)]
-    public void Whoever_is_to_approve_a_file_that_is_not_known_is_told_which_are(string file, bool isTold)
+    public void Approval_prompt_for_an_unknown_file_lists_the_known_snapshots(string file, bool isTold)
     {
         var running = Scene.Running(3);
         running = running with { SnapshotClaim = Snapshots, Record = running.Record! with { Snapshot = new(Backup.File, new(3, 5, 16)) } };

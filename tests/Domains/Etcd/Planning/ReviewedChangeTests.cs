@@ -13,7 +13,7 @@ public sealed class ReviewedChangeTests
     private const string Where = "pull request 7";
 
     [Fact]
-    public void A_change_that_is_as_good_as_it_was_reviewed_is_taken_over_at_once()
+    public void Change_that_matches_its_reviewed_plan_is_accepted_immediately()
     {
         var live = Scene.Running(3);
         var desired = Reviewed(Scene.Desired(5), live);
@@ -25,7 +25,7 @@ public sealed class ReviewedChangeTests
     }
 
     [Fact]
-    public void A_change_whose_cluster_has_lost_a_member_since_is_held_back_until_that_is_mended_and_then_carried_out()
+    public void Change_is_held_until_a_member_lost_since_the_review_is_replaced()
     {
         var desired = Reviewed(Scene.Desired(5), Scene.Running(3));
         var hurt = Scene.Running(3).With(1, m => m.Wiped());
@@ -58,7 +58,7 @@ public sealed class ReviewedChangeTests
     }
 
     [Fact]
-    public void A_change_that_stays_worse_waits_says_why_and_is_remembered_by_the_record()
+    public void Change_worse_than_its_reviewed_plan_is_blocked_and_recorded_as_held()
     {
         var live = Scene.Running(3);
         var desired = Scene.Desired(3, version: "3.5.30") with
@@ -82,7 +82,7 @@ public sealed class ReviewedChangeTests
     }
 
     [Fact]
-    public void Another_document_is_judged_by_itself_and_ends_the_hold()
+    public void Different_manifest_releases_the_hold()
     {
         var live = Held(Scene.Running(3), Scene.Desired(3, version: "3.5.30"));
 
@@ -93,7 +93,7 @@ public sealed class ReviewedChangeTests
 
     /// <summary>That is what the operator tells people to do. Another label is enough, and the spec stays as it is.</summary>
     [Fact]
-    public void The_same_spec_in_another_commit_ends_the_hold()
+    public void Same_spec_in_a_new_commit_releases_the_hold()
     {
         var desired = Scene.Desired(3, version: "3.5.30");
         var held = Held(Scene.Running(3), desired);
@@ -107,7 +107,7 @@ public sealed class ReviewedChangeTests
     }
 
     [Fact]
-    public void What_somebody_agreed_to_is_done_however_bad_it_is()
+    public void Reviewed_change_is_accepted_even_if_it_loses_data()
     {
         var live = Scene.Running(3);
         var desired = Reviewed(Scene.Desired(1), live);
@@ -117,7 +117,7 @@ public sealed class ReviewedChangeTests
     }
 
     [Fact]
-    public void A_change_that_has_become_better_is_done()
+    public void Change_safer_than_its_reviewed_plan_is_accepted()
     {
         var desired = Reviewed(Scene.Desired(5), Scene.Running(3).With(1, m => m.Wiped()));
 
@@ -125,7 +125,7 @@ public sealed class ReviewedChangeTests
     }
 
     [Fact]
-    public void A_held_change_survives_its_way_through_the_ConfigMap()
+    public void Held_change_round_trips_through_the_ConfigMap()
     {
         var record = Held(Scene.Running(3), Scene.Desired(3, version: "3.5.30")).Record!;
 

@@ -19,11 +19,11 @@ public sealed class RolloutPolicyTests
     };
 
     [Fact]
-    public void A_newer_version_of_the_operator_restarts_nothing() =>
+    public void Operator_upgrade_restarts_no_members_by_default() =>
         Assert.Equal("converged", EtcdPlanner.Decide(Scene.Desired(3), Scene.Running(3), Newer).Rule);
 
     [Fact]
-    public void A_newer_version_of_the_operator_rolls_where_the_document_says_so()
+    public void Operator_upgrade_restarts_members_if_the_rollout_policy_is_Always()
     {
         var always = With(Scene.Desired(3), spec => spec with { RolloutPolicy = RolloutPolicy.Always });
 
@@ -37,7 +37,7 @@ public sealed class RolloutPolicyTests
     }
 
     [Fact]
-    public void A_restart_that_somebody_asks_for_is_of_each_member_once_and_of_the_leader_last()
+    public void Requested_restart_covers_each_member_once_and_the_leader_last()
     {
         var running = Scene.Running(3);
         var leader = running.Members.Single(member => MemberHealth.Status(member) is { } status && status.LeaderId == status.MemberId);
@@ -55,7 +55,7 @@ public sealed class RolloutPolicyTests
     }
 
     [Fact]
-    public void A_default_that_is_written_down_restarts_nothing()
+    public void Setting_a_default_value_explicitly_restarts_no_members()
     {
         var said = With(Scene.Desired(3), spec => spec with { Options = new() { SnapshotCount = 10_000 } });
 
@@ -66,7 +66,7 @@ public sealed class RolloutPolicyTests
     }
 
     [Fact]
-    public void The_next_change_of_the_document_brings_the_new_rendering_with_it()
+    public void Next_manifest_change_rolls_out_the_new_rendering()
     {
         var end = Scene.Until(Scene.Desired(3, version: "3.5.30"), Scene.Running(3), _ => false, Newer);
 
@@ -74,7 +74,7 @@ public sealed class RolloutPolicyTests
     }
 
     [Fact]
-    public void A_member_that_joins_meanwhile_has_the_new_rendering_and_the_others_stay()
+    public void New_members_get_the_new_rendering_and_existing_members_keep_the_old_one()
     {
         var end = Scene.Until(Scene.Desired(5), Scene.Running(3), _ => false, Newer);
 
@@ -85,7 +85,7 @@ public sealed class RolloutPolicyTests
     }
 
     [Fact]
-    public void What_does_not_say_what_was_asked_for_is_judged_by_what_it_was_rendered_as()
+    public void Member_without_a_desired_hash_is_compared_by_its_spec_hash()
     {
         var old = Scene.Running(3);
         old = old.Members.Aggregate(
@@ -109,7 +109,7 @@ public sealed class RolloutPolicyTests
     [InlineData("version", true)]
     [InlineData("image", true)]
     [InlineData("podAnnotations", true)]
-    public void What_is_asked_of_a_member_is_told_apart_from_what_is_asked_of_the_cluster(string field, bool ofMembers)
+    public void Desired_hash_changes_only_for_fields_that_affect_members(string field, bool ofMembers)
     {
         var desired = Scene.Desired(3);
         var changed = With(
@@ -131,7 +131,7 @@ public sealed class RolloutPolicyTests
     }
 
     [Fact]
-    public void A_different_rendering_is_told_and_not_put_back_and_what_somebody_changed_still_is()
+    public void Rendering_difference_is_only_reported_but_a_manual_edit_is_reverted()
     {
         var rendered = EtcdRendering.StatefulSet(Scene.Desired(3), 0, voter: true);
         var older = EtcdRendering.StatefulSet(Scene.Desired(3), 0, voter: true);

@@ -16,7 +16,7 @@ public sealed class SnapshotFirstTests
     private static readonly EtcdDesired Newer = Scene.Desired(3, version: "3.5.30");
 
     [Fact]
-    public void What_keeps_its_pod_from_running_is_said_at_once_and_stops_the_change_beyond_the_grace_period()
+    public void Pending_snapshot_pod_is_reported_and_blocks_after_the_grace_period()
     {
         var waiting = Waiting(heldUp: false);
         Assert.Contains(NoNode, Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Newer, waiting)).Expected, StringComparison.Ordinal);
@@ -28,7 +28,7 @@ public sealed class SnapshotFirstTests
     }
 
     [Fact]
-    public void A_claim_that_is_lost_is_replaced_once_that_is_approved_and_no_other_ever_is()
+    public void Lost_snapshot_PVC_is_replaced_only_with_an_approval_for_that_PVC()
     {
         var held = Waiting(heldUp: true);
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Newer, held)).By;
@@ -49,7 +49,7 @@ public sealed class SnapshotFirstTests
     [Theory]
     [InlineData(SnapshotState.Failed, "serve: panic: invalid downgrade", null)]
     [InlineData(SnapshotState.UnderWay, null, "its container is not started: ErrImagePull")]
-    public void A_version_that_does_not_run_on_the_data_reaches_no_member(SnapshotState state, string? fault, string? waiting)
+    public void Version_that_fails_on_a_copy_of_the_data_is_not_rolled_out(SnapshotState state, string? fault, string? waiting)
     {
         var held = Waiting(heldUp: true);
         var blocked = Assert
@@ -89,7 +89,7 @@ public sealed class SnapshotFirstTests
     [InlineData(3, null)]
     [InlineData(3, false)]
     [InlineData(3, true)]
-    public void Another_version_that_is_committed_while_a_member_restarts_waits_for_its_snapshot_too(int size, bool? silentForLong)
+    public void Version_committed_during_a_restart_still_waits_for_a_snapshot(int size, bool? silentForLong)
     {
         var restarting = Scene.Until(OfOtherImage(size, "3.5.16"), Scene.Running(size), live => live.Record!.Intent is EtcdIntent.Update);
         var index = restarting.Record!.Intent!.Index;
@@ -103,7 +103,7 @@ public sealed class SnapshotFirstTests
     }
 
     [Fact]
-    public void The_way_back_from_a_version_that_does_not_start_waits_for_none()
+    public void Rollback_from_a_version_that_fails_to_start_needs_no_snapshot()
     {
         var restarting = Scene.Until(
             Newer,
@@ -117,7 +117,7 @@ public sealed class SnapshotFirstTests
     }
 
     [Fact]
-    public void A_plan_in_the_middle_of_an_upgrade_names_the_snapshot_that_was_taken_before()
+    public void Plan_during_an_upgrade_names_the_snapshot_taken_before_it()
     {
         var started = Scene.Until(Newer, Scene.Running(3), live => live.Record!.Intent is EtcdIntent.Update);
 
@@ -127,7 +127,7 @@ public sealed class SnapshotFirstTests
     }
 
     [Fact]
-    public void Files_are_written_in_turn()
+    public void Snapshot_file_names_rotate()
     {
         var first = KeptSnapshot.FileAfter(null, 2);
         var second = KeptSnapshot.FileAfter(new(first, Newer.Spec.Version), 2);
@@ -139,7 +139,7 @@ public sealed class SnapshotFirstTests
 
     /// <summary>The first restart has waited for its maintenance window since.</summary>
     [Fact]
-    public void An_old_one_is_taken_again_right_before_the_first_restart_and_before_no_other()
+    public void Stale_snapshot_is_retaken_only_before_the_first_restart()
     {
         var old = Scene.Until(Newer, Scene.Running(3), live => live is { Record.Snapshot: not null, Snapshot: null });
         old = old with { IsSnapshotOld = true };
@@ -155,7 +155,7 @@ public sealed class SnapshotFirstTests
     }
 
     [Fact]
-    public void One_is_old_by_its_own_time_at_the_first_look_and_never_when_it_has_just_appeared()
+    public void Snapshot_age_uses_its_timestamp_at_startup_and_local_time_afterwards()
     {
         var time = new FakeTimeProvider();
         var age = new SnapshotAge();

@@ -15,7 +15,7 @@ public sealed class TlsPlanningTests
     private static readonly EtcdLive Nothing = Scene.Nothing with { Certificates = new() };
 
     [Fact]
-    public void A_new_cluster_has_its_certificates_before_its_members()
+    public void New_cluster_has_HTTPS_peer_URLs_and_a_certificate_for_each_member()
     {
         var live = AtRest(Desired(3, new()), Nothing);
 
@@ -24,7 +24,7 @@ public sealed class TlsPlanningTests
     }
 
     [Fact]
-    public void Members_move_one_by_one_and_always_reach_each_other()
+    public void Peer_TLS_is_enabled_and_disabled_without_breaking_peer_connectivity()
     {
         var plain = AtRest(Desired(3, null), Nothing);
 
@@ -39,7 +39,7 @@ public sealed class TlsPlanningTests
     [Theory]
     [InlineData(TlsMode.Disabled, TlsMode.Required)]
     [InlineData(TlsMode.Required, TlsMode.Disabled)]
-    public void Clients_are_not_cut_off_in_one_step(TlsMode from, TlsMode to)
+    public void Client_TLS_change_that_would_lock_out_clients_is_rejected(TlsMode from, TlsMode to)
     {
         var live = AtRest(Desired(3, new() { Clients = from }), Nothing);
 
@@ -50,7 +50,7 @@ public sealed class TlsPlanningTests
 
     /// <summary>Of a record that is gone nobody knows how clients were to connect, but their members say how they do.</summary>
     [Fact]
-    public void Nor_are_they_where_the_record_is_lost()
+    public void Client_lockout_is_still_prevented_after_the_record_is_lost()
     {
         var plain = LossTests.Gone(LossTests.Tokens(AtRest(Desired(3, null), Nothing)));
         var written = Until(Desired(3, new()), plain, live => live.Record is not null);
@@ -64,7 +64,7 @@ public sealed class TlsPlanningTests
     [Theory]
     [InlineData(1, 5)]
     [InlineData(3, 5)]
-    public void A_change_of_size_restarts_nobody(int from, int to)
+    public void Scaling_a_TLS_cluster_restarts_no_members(int from, int to)
     {
         var plan = EtcdForecast.Unfold(Desired(to, new()), AtRest(Desired(from, new()), Nothing));
 
@@ -73,7 +73,7 @@ public sealed class TlsPlanningTests
     }
 
     [Fact]
-    public void Another_authority_is_trusted_by_all_before_it_signs_anything()
+    public void New_CA_is_trusted_by_all_members_before_it_signs_certificates()
     {
         var live = AtRest(Desired(3, new()), Nothing);
         var desired = Desired(3, new() { Rotate = "2026-12-19" });
@@ -105,7 +105,7 @@ public sealed class TlsPlanningTests
     [Theory]
     [InlineData(null)]
     [InlineData(0)]
-    public void A_second_rotation_does_not_wait_for_the_overlap_of_the_first(int? overlap)
+    public void Second_rotation_does_not_wait_for_the_overlap_of_the_first(int? overlap)
     {
         var first = AtRest(Desired(3, new() { Rotate = "1" }), AtRest(Desired(3, new()), Nothing));
         var time = overlap is { } hours ? TimeSpan.FromHours(hours) : (TimeSpan?)null;
@@ -123,7 +123,7 @@ public sealed class TlsPlanningTests
     /// Nobody has the key of the authority before, and no member can be restarted: newcomers get the certificate of another one.
     /// </summary>
     [Fact]
-    public void Members_with_ephemeral_storage_are_exchanged_under_another_authority()
+    public void Ephemeral_members_are_replaced_when_the_CA_changes_without_its_old_key()
     {
         var own = Ephemeral(new());
         var issuer = Ephemeral(new() { Issuer = "company-ca" });
@@ -147,7 +147,7 @@ public sealed class TlsPlanningTests
     [Theory]
     [InlineData("suspended")]
     [InlineData("network-policies-not-managed")]
-    public void Certificates_are_renewed_while_a_cluster_is_left_alone(string because)
+    public void Certificates_are_renewed_while_the_cluster_is_suspended_or_blocked(string because)
     {
         var desired = Desired(3, new());
         var spec = because == "suspended" ? desired.Spec with { Suspend = true } : desired.Spec with { Clients = "[]" };
@@ -171,7 +171,7 @@ public sealed class TlsPlanningTests
     [Theory]
     [InlineData(null, 3)]
     [InlineData(0, 6)]
-    public void The_plan_of_another_authority_has_what_happens_now(int? overlap, int restarts)
+    public void CA_rotation_plan_includes_only_restarts_that_are_due_now(int? overlap, int restarts)
     {
         var rotating = new EtcdTls { Rotate = "2026-12-19", Overlap = overlap is { } hours ? TimeSpan.FromHours(hours) : null };
 
@@ -182,7 +182,7 @@ public sealed class TlsPlanningTests
     }
 
     [Fact]
-    public void An_authority_of_ones_own_takes_the_place_of_the_operator_s()
+    public void Custom_issuer_replaces_the_operator_CA()
     {
         var own = new EtcdTls { Issuer = "company-ca", Overlap = TimeSpan.Zero };
 
@@ -195,7 +195,7 @@ public sealed class TlsPlanningTests
     }
 
     [Fact]
-    public void Certificates_of_somebody_else_take_the_place_of_the_operator_s_and_give_it_back()
+    public void Cluster_switches_to_external_certificates_and_back()
     {
         var given = new EtcdTls { Certificates = new("members", "operator"), Overlap = TimeSpan.Zero };
 
@@ -209,7 +209,7 @@ public sealed class TlsPlanningTests
     }
 
     [Fact]
-    public void A_certificate_of_somebody_else_has_to_be_for_each_member()
+    public void External_certificate_must_cover_every_member_hostname()
     {
         var given = Desired(3, new() { Certificates = new("members", "operator") });
         var live = AtRest(given, Nothing);
@@ -250,7 +250,7 @@ public sealed class TlsPlanningTests
 
     /// <summary>Somebody else has renewed it, and left out a name.</summary>
     [Fact]
-    public void A_renewed_certificate_that_no_member_can_use_keeps_none_from_being_replaced()
+    public void Unusable_external_certificate_does_not_block_member_replacement()
     {
         var given = Desired(3, new() { Certificates = new("members", "operator") });
         var live = AtRest(given, Nothing);
@@ -271,7 +271,7 @@ public sealed class TlsPlanningTests
     }
 
     [Fact]
-    public void An_authority_whose_key_is_lost_is_replaced_where_git_asks_for_another()
+    public void CA_with_a_lost_key_is_replaced_when_rotation_is_requested()
     {
         var live = AtRest(Desired(3, new()), Nothing);
         var lost = live with
@@ -286,7 +286,7 @@ public sealed class TlsPlanningTests
     }
 
     [Fact]
-    public void The_certificate_of_a_member_goes_with_it()
+    public void Member_certificate_is_deleted_with_the_member()
     {
         var live = AtRest(Desired(1, new()), AtRest(Desired(3, new()), Nothing));
 
@@ -294,7 +294,7 @@ public sealed class TlsPlanningTests
     }
 
     [Fact]
-    public void Without_rights_to_Secrets_it_is_said_what_is_missing()
+    public void TLS_is_blocked_if_the_operator_cannot_manage_Secrets()
     {
         var (decision, rule) = Decide(Desired(3, BothForClients), AtRest(Desired(3, null), Scene.Nothing));
         Assert.Equal(("change-refused", "secrets-not-managed"), (rule, decision.Blocker?.Rule));
@@ -304,7 +304,7 @@ public sealed class TlsPlanningTests
     }
 
     [Fact]
-    public void An_authority_that_is_gone_stops_no_repair_and_no_member()
+    public void Missing_CA_is_reported_but_does_not_block_member_repair()
     {
         var running = AtRest(Desired(3, new()), Nothing);
         var lost = running with

@@ -14,7 +14,7 @@ public sealed class VolumeTests
     private static readonly EtcdLive Running = Scene.AtRestAsRendered(Scene.Desired(3));
 
     [Fact]
-    public void They_grow_in_place_and_then_the_members_are_restarted_one_by_one()
+    public void Volumes_expand_in_place_before_a_rolling_restart()
     {
         var plan = EtcdForecast.Unfold(Of("2Gi"), Running, EtcdHashes.Rendered);
 
@@ -38,7 +38,7 @@ public sealed class VolumeTests
     }
 
     [Fact]
-    public void What_has_not_grown_yet_need_not()
+    public void Size_increase_can_be_reverted_before_any_volume_has_expanded()
     {
         // No volume of this class can grow: the way back is open.
         var accepted = Scene.Until(Of("2Gi"), Running, live => live.Record!.Accepted == Of("2Gi").Source, EtcdHashes.Rendered);
@@ -49,7 +49,7 @@ public sealed class VolumeTests
     [Theory]
     [InlineData("512Mi", null)]
     [InlineData("1Gi", "fast")]
-    public void Smaller_ones_and_those_of_another_class_come_with_new_members(string size, string? storageClass)
+    public void Smaller_size_or_different_storage_class_replaces_the_members(string size, string? storageClass)
     {
         var desired = Of(size, storageClass);
 
@@ -66,7 +66,7 @@ public sealed class VolumeTests
     }
 
     [Fact]
-    public void What_the_data_has_no_room_in_is_refused()
+    public void Volume_size_too_small_for_the_data_is_rejected()
     {
         var full = Running.With(
             1,
@@ -78,7 +78,7 @@ public sealed class VolumeTests
 
     /// <summary>A volume never changes its class, so none is enlarged for a while and then kept.</summary>
     [Fact]
-    public void A_larger_size_and_another_class_at_once_bring_new_members_with_both()
+    public void Changing_size_and_class_together_replaces_members_without_expansion()
     {
         var from = Scene.Until(Of("1Gi", "slow"), Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
 
@@ -92,7 +92,7 @@ public sealed class VolumeTests
 
     /// <summary>The claim says of which class the volume is, whatever the StatefulSet asks for by now.</summary>
     [Fact]
-    public void Another_class_is_not_forgotten_when_a_StatefulSet_is_made_again()
+    public void Storage_class_migration_survives_a_recreated_StatefulSet()
     {
         var from = Scene.Until(Of("1Gi", "slow"), Scene.Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
         var moving = Scene.Until(Of("1Gi", "fast"), from, live => live.Record!.Accepted == Of("1Gi", "fast").Source, EtcdHashes.Rendered);
@@ -108,7 +108,7 @@ public sealed class VolumeTests
     }
 
     [Fact]
-    public void A_volume_that_was_enlarged_by_hand_stays_when_members_are_restarted()
+    public void Manually_expanded_volumes_are_kept_during_a_rolling_restart()
     {
         var enlarged = Running.Members.Aggregate(
             Running,
@@ -123,7 +123,7 @@ public sealed class VolumeTests
 
     /// <summary>The class cannot enlarge them: that is said, and everything else is done.</summary>
     [Fact]
-    public void Volumes_that_do_not_grow_hold_up_no_other_change()
+    public void Failed_volume_expansion_does_not_block_other_changes()
     {
         var large = Refusing(Scene.AtRestAsRendered(Of("8Gi")), "16Gi");
         var desired = Of("16Gi") with { Source = Of("16Gi").Source with { Spec = Of("16Gi").Spec with { Size = 5 } } };
@@ -138,7 +138,7 @@ public sealed class VolumeTests
 
     /// <summary>With a larger volume would come a larger quota, and the data would outgrow the volume that there is.</summary>
     [Fact]
-    public void Nobody_is_restarted_for_a_volume_that_does_not_grow()
+    public void Failed_volume_expansion_restarts_no_members()
     {
         var plan = EtcdForecast.Unfold(Of("2Gi"), Refusing(Running, "2Gi"), EtcdHashes.Rendered);
 
@@ -148,7 +148,7 @@ public sealed class VolumeTests
 
     /// <summary>What else git asks for comes with a restart, and the quota stays that of the volume.</summary>
     [Fact]
-    public void Members_are_restarted_for_other_changes_with_the_volumes_that_they_have()
+    public void Upgrade_proceeds_with_the_current_volume_size_if_expansion_fails()
     {
         var desired = Of("2Gi") with
         {
@@ -167,7 +167,7 @@ public sealed class VolumeTests
     [Theory]
     [InlineData("512Mi", null)]
     [InlineData("1Gi", "fast")]
-    public void Storage_that_is_committed_during_a_restart_comes_with_new_members(string size, string? storageClass)
+    public void Storage_change_committed_during_a_restart_replaces_the_members(string size, string? storageClass)
     {
         var restarting = Scene.Until(
             Scene.Desired(3, version: "3.5.30"),
@@ -188,7 +188,7 @@ public sealed class VolumeTests
     }
 
     [Fact]
-    public void Volumes_that_no_voter_has_got_are_taken_back()
+    public void Switch_to_persistent_storage_can_be_reverted_until_a_voter_uses_it()
     {
         var ephemeral = Scene.Desired(3, ephemeral: true);
         var persistent = Of("8Gi");

@@ -17,7 +17,7 @@ public sealed class WaitingMembersTests
     /// <summary>Whatever takes the StatefulSets away: a person, hibernation, or a tombstone that is taken back.</summary>
     [Theory]
     [MemberData(nameof(Changes))]
-    public void What_is_made_again_before_its_turn_is_what_it_was(string change)
+    public void Recreated_member_keeps_its_previous_version(string change)
     {
         var desired = Changed(change);
         var accepted = Scene.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
@@ -36,7 +36,7 @@ public sealed class WaitingMembersTests
 
     /// <summary>One that was restarted already has data that the former version may not start on.</summary>
     [Fact]
-    public void What_is_made_again_after_its_turn_is_as_accepted()
+    public void Member_recreated_after_its_upgrade_uses_the_new_version()
     {
         var desired = Changed("version");
         var half = Scene.Until(
@@ -62,7 +62,7 @@ public sealed class WaitingMembersTests
 
     /// <summary>Another member with a version that does not start would be no better than the one that it replaces.</summary>
     [Fact]
-    public void A_new_member_runs_what_the_others_run_until_the_version_was_tried()
+    public void Replacement_member_runs_the_current_version_until_the_new_one_is_verified()
     {
         var desired = Changed("version");
         var accepted = Scene.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
@@ -81,7 +81,7 @@ public sealed class WaitingMembersTests
     [Theory]
     [InlineData("podAnnotations")]
     [InlineData("version")]
-    public void What_Kubernetes_refuses_to_have_made_again_is_corrected_by_the_next_commit(string change)
+    public void StatefulSet_rejected_by_Kubernetes_is_recreated_from_the_corrected_manifest(string change)
     {
         var desired = Changed(change);
         var accepted = Scene.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);
@@ -96,7 +96,7 @@ public sealed class WaitingMembersTests
 
     /// <summary>Nobody wakes with what Kubernetes refuses, so the correction must not wait until they have.</summary>
     [Fact]
-    public void A_newer_document_is_accepted_without_a_quorum_where_Kubernetes_refuses_the_former()
+    public void Newer_manifest_is_accepted_without_quorum_if_Kubernetes_rejects_the_old_one()
     {
         var gone = EtcdModel.Blind(Running.Members.Aggregate(Running, (live, member) => live.With(member.Index, Stopped)));
         var desired = Changed("podAnnotations");
@@ -109,7 +109,7 @@ public sealed class WaitingMembersTests
 
     /// <summary>It runs the former release, and so would any other in its place.</summary>
     [Fact]
-    public void A_new_member_that_no_node_takes_is_waited_for_until_git_changes()
+    public void Unschedulable_new_member_is_not_replaced_until_the_manifest_changes()
     {
         var desired = Growing("""{"nodeSelector":{"pool":"full"}}""");
         var started = Scene.Until(
@@ -146,7 +146,7 @@ public sealed class WaitingMembersTests
 
     /// <summary>Whoever may edit ConfigMaps must not have members started with what no policy has seen.</summary>
     [Fact]
-    public void What_members_run_is_believed_from_git_and_not_from_the_record()
+    public void Previous_spec_is_taken_from_Git_and_not_from_an_edited_record()
     {
         var desired = Changed("version") with { Earlier = [Scene.Desired(3).Source] };
         var accepted = Scene.Until(desired, Running, live => live.Record!.Accepted == desired.Source, EtcdHashes.Rendered);

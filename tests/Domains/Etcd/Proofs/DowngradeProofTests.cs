@@ -13,7 +13,7 @@ public sealed class DowngradeProofTests(ITestOutputHelper output)
     [InlineData(2, false)]
     [InlineData(2, true, Traits = [Tier.Trait, Tier.Storm])]
     [InlineData(3, false, Traits = [Tier.Trait, Tier.Storm])]
-    public void In_every_world_on_the_way_back_each_step_is_safe_and_each_way_ends(int largest, bool resizing)
+    public void Downgrade_is_safe_and_terminates_in_every_reachable_state(int largest, bool resizing)
     {
         var scope = new Scope(largest, Versions: 2, resizing, First: 1);
         var explorer = Exploration.Run(Scene.Next, scope);
@@ -26,7 +26,7 @@ public sealed class DowngradeProofTests(ITestOutputHelper output)
     [Theory]
     [InlineData(nameof(Mutants.TakesDataForReady), "no-release-is-started-on-newer-data")]
     [InlineData(nameof(Mutants.NeverCancels), "none-joins-during-a-downgrade")]
-    public void A_planner_that_goes_back_wrongly_is_caught(string mutant, string property)
+    public void Faulty_downgrade_planner_is_detected(string mutant, string property)
     {
         var explorer = Exploration.Run(Mutants.ByName[mutant], new(2, 2, true, First: 1), until: property);
 

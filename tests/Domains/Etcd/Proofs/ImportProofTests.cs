@@ -11,7 +11,7 @@ public sealed class ImportProofTests(ITestOutputHelper output)
     [InlineData(2, 1)]
     [InlineData(1, 3, Traits = [Tier.Trait, Tier.Long])]
     [InlineData(3, 3, Traits = [Tier.Trait, Tier.Storm])]
-    public void In_every_world_that_can_be_reached_each_step_is_safe_and_each_way_ends(int foreign, int size)
+    public void Import_is_safe_and_terminates_in_every_reachable_state(int foreign, int size)
     {
         var scope = new Scope(size, Versions: 1, Resizing: false, Foreign: foreign);
         Exploration.AssertSafe(Exploration.Run(Scene.Next, scope), scope, output, "Blocked import-unreachable", "Blocked voters-answer");
@@ -23,7 +23,7 @@ public sealed class ImportProofTests(ITestOutputHelper output)
     [InlineData(nameof(ImportMutants.RemovesTheLeader), "leadership-leaves-before-the-member")]
     [InlineData(nameof(ImportMutants.SendsOthersAwayFirst), "others-leave-last-and-the-dead-first")]
     [InlineData(nameof(ImportMutants.BelievesAnyList), "no-listed-member-is-taken-for-gone")]
-    public void A_wrong_planner_is_caught(string mutant, string property)
+    public void Faulty_import_planner_is_detected(string mutant, string property)
     {
         var explorer = Exploration.Run(
             ImportMutants.ByName[mutant],

@@ -34,7 +34,7 @@ public sealed class MutantProofTests(ITestOutputHelper output)
     [InlineData(nameof(Mutants.ReconnectsForEver), "no-cycle")]
     [InlineData(nameof(Mutants.ReconnectsForEver), "only-the-spare-connect-anew")]
     [InlineData(nameof(Mutants.NeverRestores), "waits-end")]
-    public void A_wrong_planner_is_caught(string mutant, string property)
+    public void Faulty_planner_violates_the_expected_property(string mutant, string property)
     {
         var explorer = Exploration.Run(
             Mutants.ByName[mutant],

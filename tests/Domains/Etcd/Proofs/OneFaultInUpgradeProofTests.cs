@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 public sealed class OneFaultInUpgradeProofTests(ITestOutputHelper output)
 {
     [Fact]
-    public void In_every_world_of_four_members_each_step_is_safe_and_each_way_ends()
+    public void Upgrade_of_four_members_is_safe_and_terminates_with_one_fault()
     {
         var scope = new Scope(Largest: 4, Versions: 2, Resizing: false);
         Exploration.AssertSafe(Exploration.Run(Scene.Next, scope), scope, output);

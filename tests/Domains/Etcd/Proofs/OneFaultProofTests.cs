@@ -12,7 +12,7 @@ public sealed class OneFaultProofTests(ITestOutputHelper output)
     [InlineData(false, 3, 2, Traits = [Tier.Trait, Tier.Storm])]
     [InlineData(false, 3, 1)]
     [InlineData(false, 2, 3, Traits = [Tier.Trait, Tier.Storm])]
-    public void In_every_world_that_can_be_reached_each_step_is_safe_and_each_way_ends(bool ephemeral, int largest, int versions)
+    public void Planner_is_safe_and_terminates_in_every_state_reachable_with_one_fault(bool ephemeral, int largest, int versions)
     {
         var scope = new Scope(largest, versions, Resizing: true);
         // Without volumes the single copy of the data is gone with its pod.

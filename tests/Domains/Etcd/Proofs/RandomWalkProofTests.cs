@@ -43,7 +43,7 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
     internal static string PathOf(string mutant, string property) => Path.Combine(mutant, $"{property}.txt");
 
     [Fact]
-    public void On_random_ways_of_seven_members_each_step_is_safe()
+    public void Every_step_is_safe_in_random_walks_with_seven_members()
     {
         AssertSafe(new(7, 3, true, Faults: 2), walks: 50, mostVoters: 7);
     }
@@ -54,7 +54,7 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
-    public void On_random_ways_of_taking_over_each_step_is_safe(int foreign)
+    public void Every_step_is_safe_in_random_walks_of_an_import(int foreign)
     {
         AssertSafe(new(5, 2, true, Faults: 2, Foreign: foreign), walks: 5, mostVoters: 1);
     }
@@ -62,7 +62,7 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
     /// <summary>A property that nothing can break proves nothing.</summary>
     [Theory]
     [MemberData(nameof(WrongPlanners))]
-    public void A_wrong_planner_is_caught_on_a_random_way(string mutant, string property)
+    public void Faulty_planner_is_detected_by_a_random_walk(string mutant, string property)
     {
         var isImport = ImportMutants.ByName.ContainsKey(mutant);
         var scope = isImport ? new Scope(1, 1, false, Foreign: 3) : new Scope(3, 3, true, Faults: 2);

@@ -18,7 +18,7 @@ public sealed class RecordedRunTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_went_as_the_model_says_is_known()
+    public async Task Run_that_follows_the_model_has_no_disagreements()
     {
         var run = await KeptAsync(Passes(5));
 
@@ -56,7 +56,7 @@ public sealed class RecordedRunTests
 
     [Theory]
     [MemberData(nameof(Wrongs))]
-    public async Task What_did_not_go_so_is_named(string wrong, string named)
+    public async Task Deviation_from_the_model_is_reported(string wrong, string named)
     {
         var passes = Passes(5);
         var last = passes.Count - 1;
@@ -117,7 +117,7 @@ public sealed class RecordedRunTests
     }
 
     [Fact]
-    public async Task That_somebody_is_not_seen_for_a_moment_needs_no_reason()
+    public async Task Briefly_unreachable_member_is_not_a_disagreement()
     {
         var passes = Passes(3);
         var at = passes[^1];
@@ -131,7 +131,7 @@ public sealed class RecordedRunTests
     }
 
     [Fact]
-    public async Task That_the_container_of_a_wiped_member_is_started_again_needs_no_reason()
+    public async Task Container_restart_of_a_wiped_member_is_not_a_disagreement()
     {
         var desired = Scene.Desired(3);
         var wiped = EtcdModel.Change(Passes(3)[^1].Facts.Live, 1, MemberFaults.WithoutData);
@@ -141,7 +141,7 @@ public sealed class RecordedRunTests
     }
 
     [Fact]
-    public void A_plan_that_was_carried_out_is_kept()
+    public void Fully_executed_plan_counts_as_kept()
     {
         var plans = EtcdPlans.Judge(Passes(5));
 
@@ -149,7 +149,7 @@ public sealed class RecordedRunTests
     }
 
     [Fact]
-    public void A_plan_is_not_kept_where_a_step_is_left_out_or_one_is_done_that_it_does_not_list()
+    public void Plan_with_a_skipped_or_unlisted_step_counts_as_broken()
     {
         var passes = Passes(3);
         var without = passes.Where(pass => !pass.Decision.Contains("promote orders-1 ", StringComparison.Ordinal));
@@ -163,7 +163,7 @@ public sealed class RecordedRunTests
     }
 
     [Fact]
-    public void Plans_are_judged_until_something_is_done_that_they_do_not_know_of()
+    public void Plan_deviations_after_an_external_disturbance_are_ignored()
     {
         var passes = Passes(3).Select((pass, at) => pass with { At = default(DateTimeOffset).AddSeconds(at) }).ToList();
         var late = passes.FindIndex(pass => pass.Decision.Contains("promote orders-1 ", StringComparison.Ordinal));
@@ -174,7 +174,7 @@ public sealed class RecordedRunTests
     }
 
     [Fact]
-    public async Task A_file_that_is_full_takes_no_more()
+    public async Task Recorder_stops_writing_at_the_file_size_limit()
     {
         var file = Path.Combine(Directory.CreateTempSubdirectory("recording-").FullName, "recording.jsonl");
         await using (var filled = File.Create(file))

@@ -10,19 +10,19 @@ public sealed class StoredWayTests
 {
     [Theory]
     [MemberData(nameof(Paths))]
-    public void On_a_stored_way_each_step_is_safe(string path) => Assert.Empty(Journey.Replay(StoredWays.Read(path), Scene.Next));
+    public void Every_step_is_safe_when_a_stored_trace_is_replayed(string path) => Assert.Empty(Journey.Replay(StoredWays.Read(path), Scene.Next));
 
     /// <summary>A way on which nothing can go wrong proves nothing.</summary>
     [Theory]
     [MemberData(nameof(OfWrongPlanners))]
-    public void A_wrong_planner_is_caught_on_its_way(string mutant, string property) =>
+    public void Faulty_planner_is_detected_by_its_stored_trace(string mutant, string property) =>
         Assert.Contains(
             property,
             Journey.Replay(StoredWays.Read(RandomWalkProofTests.PathOf(mutant, property)), Mutants.Find(mutant)).Keys
         );
 
     [Fact]
-    public void A_way_is_read_as_it_was_written()
+    public void Trace_round_trips_through_its_text_format()
     {
         var way = new Way(new(5, 2, true, Faults: 2, First: 1, Foreign: 3), Ephemeral: true, ["settles", "1 is killed (2)"]);
 

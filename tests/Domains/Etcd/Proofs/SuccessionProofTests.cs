@@ -21,7 +21,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
     [Tier(Tier.Long)]
     [InlineData(500)]
     [InlineData(200_000, Traits = [Tier.Trait, Tier.Storm])]
-    public void One_life_follows_the_other_in_any_order_of_events(int runs)
+    public void Switch_to_a_new_incarnation_is_safe_under_random_event_orders(int runs)
     {
         var arrived = 0;
         for (var seed = 0; seed < runs; seed++)
@@ -39,7 +39,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
     [InlineData("does not see the old members", "two lives run at once")]
     [InlineData("takes a restore for done", "a life starts without its data")]
     [InlineData("deletes volumes, too", "a volume of the old life is gone")]
-    public void One_that_is_wrong_is_caught(string flaw, string property)
+    public void Faulty_recovery_planner_is_detected(string flaw, string property)
     {
         Planner planner = flaw switch
         {

@@ -14,7 +14,7 @@ public sealed class TwoFaultsProofTests(ITestOutputHelper output)
     [InlineData(3, 1, true, Traits = [Tier.Trait, Tier.Storm])]
     [InlineData(2, 2, false, Traits = [Tier.Trait, Tier.Storm])]
     [InlineData(5, 1, false, Traits = [Tier.Trait, Tier.Storm])]
-    public void With_two_things_wrong_at_once_each_step_is_safe_too(int largest, int versions, bool resizing)
+    public void Every_step_is_safe_with_two_simultaneous_faults(int largest, int versions, bool resizing)
     {
         var scope = new Scope(largest, versions, resizing, Faults: 2);
         Exploration.AssertSafe(Exploration.Run(Scene.Next, scope), scope, output, "Blocked several-members-silent", "Blocked nothing-left");

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 public sealed class BackupPodTests
 {
     [Fact]
-    public void It_has_no_token_of_Kubernetes_and_gets_the_credentials_from_their_Secret()
+    public void Backup_pod_has_no_service_account_token_and_reads_credentials_from_a_Secret()
     {
         var desired = Scene
             .Desired(3)

@@ -15,14 +15,14 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 public sealed class ChangedFieldTests
 {
     [Fact]
-    public void Each_changed_field_of_a_StatefulSet_is_found() =>
+    public void Every_changed_StatefulSet_field_is_detected() =>
         FindsEachChange(EtcdRendering.StatefulSet(Scene.Desired(3), 1, voter: true), atLeast: 100);
 
     [Fact]
-    public void Each_changed_field_of_a_Service_is_found() => FindsEachChange(EtcdRendering.ClientService(Scene.Desired(3)), atLeast: 15);
+    public void Every_changed_Service_field_is_detected() => FindsEachChange(EtcdRendering.ClientService(Scene.Desired(3)), atLeast: 15);
 
     [Fact]
-    public void One_more_label_in_a_selector_is_found()
+    public void Extra_selector_label_is_detected()
     {
         var rendered = EtcdRendering.ClientService(Scene.Desired(3));
         var live = Copy(rendered);

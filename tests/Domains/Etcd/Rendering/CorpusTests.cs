@@ -30,7 +30,7 @@ public sealed class CorpusTests
             .Select(folder => new TheoryDataRow<string>(Path.GetFileName(folder)));
 
     [Theory, MemberData(nameof(Releases))]
-    public void What_a_release_has_left_is_taken_over_without_a_write(string release)
+    public void Objects_from_earlier_operator_releases_are_adopted_without_writes(string release)
     {
         using var list = JsonDocument.Parse(
             File.ReadAllText(Path.Combine(GoldenFolder.At("Domains/Etcd/corpus"), release, "objects.json"))

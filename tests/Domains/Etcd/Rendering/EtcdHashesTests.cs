@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 public sealed class EtcdHashesTests
 {
     [Fact]
-    public void A_plan_renders_each_object_once()
+    public void Plan_renders_each_object_once()
     {
         var rendered = new List<string>();
         var counting = new EtcdHashes(
@@ -40,7 +40,7 @@ public sealed class EtcdHashesTests
     }
 
     [Fact]
-    public void What_is_remembered_of_one_is_not_taken_for_another()
+    public void Cached_hashes_match_fresh_hashes_for_different_inputs()
     {
         var plain = Scene.Desired(3);
         var encrypted = plain with

@@ -23,7 +23,7 @@ public sealed class HandEditTests
     private static EtcdDesired Desired => Of("3.5.16");
 
     [Fact]
-    public async Task Of_what_members_share_every_change_is_reverted_or_named()
+    public async Task Every_manual_edit_to_a_shared_object_is_reverted_or_reported()
     {
         await using var edits = await HandEdits.StartAsync(Owner, Token);
         var kinds = edits.Objects.Kinds;
@@ -42,7 +42,7 @@ public sealed class HandEditTests
     [Tier(Tier.Long)]
     [InlineData("3.5.16")]
     [InlineData("3.5.30")]
-    public async Task Of_a_member_every_change_is_reverted_or_named_also_while_a_commit_waits_for_its_turn(string version)
+    public async Task Every_manual_edit_to_a_member_is_reverted_or_reported_even_during_a_rollout(string version)
     {
         await using var edits = await HandEdits.StartAsync(Owner, Token);
 
@@ -57,7 +57,7 @@ public sealed class HandEditTests
     /// <summary>In mode <c>report</c> members are restarted for it.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Of_a_member_every_change_is_kept_where_another_authority_is_to_be_trusted()
+    public async Task Manual_edits_to_a_member_survive_a_trust_bundle_update()
     {
         await using var edits = await HandEdits.StartAsync(Owner, Token);
 

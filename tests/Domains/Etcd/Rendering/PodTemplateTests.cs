@@ -13,7 +13,7 @@ public sealed class PodTemplateTests
     private const string Digest = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
 
     [Fact]
-    public void It_is_laid_over_what_the_operator_renders()
+    public void Pod_template_is_merged_over_the_rendered_pod()
     {
         var pod = Pod(
             """
@@ -37,7 +37,7 @@ public sealed class PodTemplateTests
     }
 
     [Fact]
-    public void The_pod_that_takes_a_snapshot_runs_as_members_do()
+    public void Snapshot_pod_inherits_the_pod_template_settings()
     {
         var desired = Desired(
             "podTemplate: {spec: {securityContext: {runAsUser: 1000}, serviceAccountName: etcd, runtimeClassName: gvisor}}"
@@ -56,7 +56,7 @@ public sealed class PodTemplateTests
     [InlineData("3.5.16", $"image: {{repository: registry.k8s.io/etcd, digest: 'sha256:{Digest}'}}", "etcdctl", false)]
     [InlineData("3.6.4", "image: {repository: registry.k8s.io/etcd, tag: 3.6.4-0}", "etcdutl", true)]
     [InlineData("3.6.5", "image: {repository: registry.k8s.io/etcd, tag: 3.6.5-0}", "etcdutl", false)]
-    public void Snapshots_are_opened_by_what_the_image_has(string version, string image, string tool, bool isWarnedOf)
+    public void Snapshot_pod_uses_etcdctl_or_etcdutl_depending_on_the_image(string version, string image, string tool, bool isWarnedOf)
     {
         var desired = Desired(image, version);
 
@@ -76,7 +76,7 @@ public sealed class PodTemplateTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void The_trial_before_an_upgrade_has_the_flags_of_the_document(bool isTrial)
+    public void Upgrade_trial_uses_the_extra_flags_from_the_manifest(bool isTrial)
     {
         var desired = Desired("options: {extraFlags: {max-txn-ops: 4096, auth-token: 'jwt,pub-key=/keys/pub,sign-method=RS256'}}");
         var prover = new SnapshotVerifierSettings("operator", "etcd:new", "one") { IsTrial = isTrial };
@@ -105,7 +105,7 @@ public sealed class PodTemplateTests
     [InlineData("restartPolicy: Never", "podTemplate.spec.restartPolicy", "unknown field")]
     [InlineData("hostNetwork: true", "podTemplate.spec.hostNetwork", "unknown field")]
     [InlineData("runtimeClassNam: gvisor", "podTemplate.spec.runtimeClassNam", "runtimeClassName")]
-    public void What_the_operator_relies_on_is_refused(string template, string field, string why)
+    public void Overriding_a_field_that_the_operator_requires_is_rejected(string template, string field, string why)
     {
         var finding = Assert.Single(
             Documents.Read(Document($"podTemplate: {{spec: {{{template}}}}}")).Findings,
@@ -124,7 +124,7 @@ public sealed class PodTemplateTests
         "a/etcd:v3.5.16@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
         "/opt/bin/etcd"
     )]
-    public void The_image_is_as_its_registry_names_it(string image, string expected, string command)
+    public void Image_reference_and_command_follow_the_image_settings(string image, string expected, string command)
     {
         var etcd = EtcdRendering.StatefulSet(Desired(image), 0, voter: true).Spec.Template.Spec.Containers[0];
 
@@ -132,7 +132,7 @@ public sealed class PodTemplateTests
     }
 
     [Fact]
-    public void The_clients_service_is_of_the_type_and_with_the_annotations_that_the_document_gives()
+    public void Client_Service_uses_the_type_and_annotations_from_the_manifest()
     {
         var plain = Desired("");
         var desired = Desired("clientService: {type: LoadBalancer, annotations: {example.com/internal: \"true\"}}");

@@ -16,11 +16,11 @@ public sealed class RenderingGoldenTests
     private static readonly EtcdNames Names = new(new ClusterKey("etcd", "default", "orders"));
 
     [Fact]
-    public void A_cluster_with_claims() =>
+    public void Persistent_cluster_matches_the_golden_file() =>
         Matches("etcd-with-claims", () => Objects(Desired(new EtcdStorage.Persistent(Size("8Gi"), "fast")), voter: true));
 
     [Fact]
-    public void An_ephemeral_cluster_with_resources_and_an_image_of_ones_own() =>
+    public void Ephemeral_cluster_with_resources_and_a_custom_image_matches_the_golden_file() =>
         Matches(
             "etcd-ephemeral",
             () =>
@@ -42,7 +42,7 @@ public sealed class RenderingGoldenTests
         );
 
     [Fact]
-    public void A_cluster_with_options_and_settings_of_its_pods() =>
+    public void Cluster_with_options_and_pod_settings_matches_the_golden_file() =>
         Matches(
             "etcd-with-options",
             () =>
@@ -76,7 +76,7 @@ public sealed class RenderingGoldenTests
     [Theory]
     [InlineData("""{"a":"1"}""", "{}")]
     [InlineData("{}", """{"a":"1"}""")]
-    public void Further_labels_and_annotations_of_pods_are_another_hash(string labels, string annotations) =>
+    public void Pod_labels_and_annotations_change_the_StatefulSet_hash(string labels, string annotations) =>
         Assert.NotEqual(
             EtcdRendering.StatefulSetHash(Desired(new EtcdStorage.Ephemeral()), 0),
             EtcdRendering.StatefulSetHash(
@@ -88,11 +88,11 @@ public sealed class RenderingGoldenTests
     /// <summary>Written down when rolling changes came: were it another, every cluster there is would be restarted by a new
     /// release.</summary>
     [Fact]
-    public void What_says_nothing_new_hashes_as_ever() =>
+    public void Desired_hash_of_a_default_spec_matches_the_released_value() =>
         Assert.Equal("3553693a53d0a255", EtcdRendering.DesiredHash(Desired(new EtcdStorage.Ephemeral()), 1));
 
     [Fact]
-    public void The_hash_of_a_member_is_the_same_for_a_learner_and_a_voter_and_wherever_the_document_stands()
+    public void StatefulSet_hash_ignores_voter_role_manifest_location_and_cluster_size()
     {
         var desired = Desired(new EtcdStorage.Ephemeral());
         var hash = EtcdRendering.StatefulSetHash(desired, 1);
@@ -111,7 +111,7 @@ public sealed class RenderingGoldenTests
     }
 
     [Fact]
-    public void The_hashes_that_the_planner_compares_are_those_on_the_objects()
+    public void Planner_hashes_match_the_hashes_on_the_shared_objects()
     {
         var desired = Desired(new EtcdStorage.Ephemeral());
         Assert.Equal(
@@ -126,7 +126,7 @@ public sealed class RenderingGoldenTests
     }
 
     [Fact]
-    public void A_boot_is_sealed_only_where_it_names_the_member_alone_and_makes_no_new_cluster()
+    public void Boot_config_is_sealed_only_if_it_lists_one_member_of_an_existing_cluster()
     {
         var desired = Desired(new EtcdStorage.Ephemeral());
         Assert.True(Read(EtcdRendering.SealedBoot(desired, 1, "token")).Sealed);
@@ -146,7 +146,7 @@ public sealed class RenderingGoldenTests
     }
 
     [Fact]
-    public void No_object_can_be_collected_with_the_operator() =>
+    public void Rendered_objects_have_no_owner_references() =>
         Assert.All(
             Objects(Desired(new EtcdStorage.Persistent(Size("1Gi"), null)), voter: true),
             item => Assert.Null(item.Object.Metadata.OwnerReferences)

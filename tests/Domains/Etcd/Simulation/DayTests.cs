@@ -35,7 +35,7 @@ public sealed class DayTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_day_ends_as_git_says(string name)
+    public void Scripted_scenario_converges_to_the_state_in_Git(string name)
     {
         var begun = TimeProvider.System.GetTimestamp();
         var broken = DayScript.Parse(File.ReadAllText(Path.Combine(Folder, $"{name}.txt"))).Live();

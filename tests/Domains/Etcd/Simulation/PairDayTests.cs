@@ -66,7 +66,7 @@ public sealed class PairDayTests
 
     [Theory]
     [MemberData(nameof(Pairs))]
-    public void Two_features_can_be_combined(string name, string usual, string under, string asked)
+    public void Every_pair_of_features_converges_when_combined(string name, string usual, string under, string asked)
     {
         TestContext.Current.TestOutputHelper?.WriteLine(name);
         foreach (var moment in Moments)

@@ -14,7 +14,7 @@ public sealed class RandomDayTests(ITestOutputHelper output)
     private const int Shown = 8;
 
     [Fact]
-    public void Whatever_is_committed_can_be_taken_back()
+    public void Random_commits_can_always_be_reverted()
     {
         var first = TestSeed.Choose();
         var documents = EtcdDocuments.Generator();

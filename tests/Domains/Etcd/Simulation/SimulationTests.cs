@@ -15,7 +15,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Theory]
     [InlineData(2)]
     [InlineData(2000, Traits = [Tier.Trait, Tier.Storm])]
-    public void No_acknowledged_write_is_lost_whatever_the_operator_is_told(int runs)
+    public void No_acknowledged_write_is_lost_under_random_commits_and_faults(int runs)
     {
         var seed = TestSeed.Choose();
         output.WriteLine($"runs: {runs}");
@@ -48,7 +48,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Tier(Tier.Test)]
     [InlineData(1)]
     [InlineData(500, Traits = [Tier.Trait, Tier.Storm])]
-    public void Clusters_go_back_a_release_and_on_again_whatever_goes_wrong(int runs)
+    public void Downgrades_and_upgrades_are_safe_under_random_faults(int runs)
     {
         var seed = TestSeed.Choose();
         var run = 0;
@@ -69,7 +69,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     /// <summary>What a seed has found can be looked at again only if that holds, whatever else the machine does.</summary>
     [Fact]
-    public void A_seed_makes_the_same_run_each_time()
+    public void Same_seed_produces_the_same_run()
     {
         const int Short = Disturbed / 4;
         Assert.Equal(SimulationRun.Of(seed: 5, Short, Settling), SimulationRun.Of(seed: 5, Short, Settling));
@@ -79,7 +79,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Theory]
     [Tier(Tier.Storm)]
     [MemberData(nameof(Names))]
-    public void A_flaw_is_caught(string flaw)
+    public void Faulty_operator_is_detected(string flaw)
     {
         const int Runs = 150;
         for (var run = 1; run <= Runs; run++)

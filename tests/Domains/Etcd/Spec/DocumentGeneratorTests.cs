@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 public sealed class DocumentGeneratorTests
 {
     [Fact]
-    public void A_seed_always_gives_the_same_document()
+    public void Same_seed_generates_the_same_manifest()
     {
         Assert.Equal(Documents(), Documents());
         Assert.Distinct(Documents().Skip(1));
@@ -20,7 +20,7 @@ public sealed class DocumentGeneratorTests
     }
 
     [Fact]
-    public void A_document_that_breaks_a_property_is_reported_with_nothing_that_it_does_not_need()
+    public void Failing_manifest_is_shrunk_to_a_minimal_example()
     {
         var failure = Assert.ThrowsAny<XunitException>(() =>
             Property.Holds(
@@ -53,7 +53,7 @@ public sealed class DocumentGeneratorTests
     }
 
     [Fact]
-    public void An_exception_breaks_a_property() =>
+    public void Exception_fails_the_property_check() =>
         Assert.Contains(
             "thrown by the test",
             Assert

@@ -8,15 +8,15 @@ public sealed class EtcdClusterReferenceTests
 {
     /// <summary>With UPDATE_DOCS=1 it writes the page instead.</summary>
     [Fact]
-    public void The_documentation_says_what_the_code_does() =>
+    public void Reference_page_matches_the_generated_text() =>
         GeneratedPage.Matches(EtcdClusterReference.Write(), "docs", "reference", "etcd-cluster.md");
 
     [Fact]
-    public void The_definition_has_the_fields_of_the_table() =>
+    public void CRD_matches_the_field_table() =>
         GeneratedPage.Matches(EtcdClusterDefinition.Write(), "deploy", "definitions.yaml");
 
     [Fact]
-    public void Numbers_are_bounded_as_documents_are()
+    public void Numeric_ranges_in_the_CRD_match_the_field_table()
     {
         var options = EtcdClusterReference.Definition["options"]!["properties"]!;
         var fields = EtcdFieldTable.Table.GetFields("EtcdOptions");
@@ -38,7 +38,7 @@ public sealed class EtcdClusterReferenceTests
 
     /// <summary>A line that lacks one of these would fail, or word half a finding, only when a document gets it wrong.</summary>
     [Fact]
-    public void Each_own_field_has_what_its_findings_need()
+    public void Every_field_has_the_metadata_that_validation_messages_need()
     {
         var types = EtcdFieldTable.Table.Names.Where(name => !FieldTable.Kubernetes.Has(name));
         Assert.All(

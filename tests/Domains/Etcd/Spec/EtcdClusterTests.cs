@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 public sealed class EtcdClusterTests
 {
     [Fact]
-    public void Every_field_is_read()
+    public void Every_field_is_parsed()
     {
         var state = Documents.Read(Documents.File("clusters/orders.yaml", "# about orders\n" + Documents.Valid));
 
@@ -29,7 +29,7 @@ public sealed class EtcdClusterTests
     }
 
     [Fact]
-    public void What_may_be_left_out_has_its_default()
+    public void Omitted_fields_get_their_defaults()
     {
         var text = Documents.Minimal("orders");
         var document = Assert.Single(Documents.Read(text[..text.IndexOf("  resources", StringComparison.Ordinal)]).Documents);
@@ -50,7 +50,7 @@ public sealed class EtcdClusterTests
     [InlineData("orders-user.billing", true)]
     [InlineData("orders-tls-members", false)]
     [InlineData("orders-members", false)]
-    public void Certificates_come_from_Secrets_of_somebody_else(string secret, bool isRefused)
+    public void External_certificate_Secret_cannot_use_a_reserved_name(string secret, bool isRefused)
     {
         var certificates = $"certificates: {{memberSecret: members, clientSecret: {secret}}}\n    overlap: 7d";
 
@@ -71,7 +71,7 @@ public sealed class EtcdClusterTests
     [InlineData(5, false)]
     [InlineData(6, true)]
     [InlineData(7, false)]
-    public void Sizes_1_to_7_are_taken_and_even_ones_warned_of(int size, bool warned)
+    public void Sizes_1_to_7_are_accepted_with_warnings_for_one_member_and_even_sizes(int size, bool warned)
     {
         var state = Documents.Read(Documents.Minimal("orders").Replace("size: 3", $"size: {size}", StringComparison.Ordinal));
 
@@ -84,7 +84,7 @@ public sealed class EtcdClusterTests
     }
 
     [Fact]
-    public void A_name_of_40_characters_fits_and_of_41_does_not()
+    public void Name_is_limited_to_40_characters()
     {
         Assert.Single(Documents.Read(Documents.Minimal(new string('a', 40))).Documents);
         Assert.Empty(Documents.Read(Documents.Minimal(new string('a', 41))).Documents);

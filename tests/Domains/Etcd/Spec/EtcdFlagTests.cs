@@ -53,7 +53,7 @@ public sealed partial class EtcdFlagTests
     [InlineData("3.6.14", "feature-gates: 'LeaseCheckpointPersist=true,LeaseCheckpoint=true'", null)]
     [InlineData("3.6.14", "feature-gates: 'AllAlpha=true,LeaseCheckpointPersist=true'", null)]
     [InlineData("3.5.33", "enable-v2: true, v2-deprecation: write-only", "combined with v2-deprecation: write-only")]
-    public void What_a_release_does_not_start_with_is_an_error(string release, string flags, string? said)
+    public void Flag_or_value_unsupported_by_the_release_is_an_error(string release, string flags, string? said)
     {
         var errors = Errors(release, flags);
 
@@ -68,7 +68,7 @@ public sealed partial class EtcdFlagTests
     }
 
     [Fact]
-    public void Each_pair_that_a_release_does_not_take_is_an_error()
+    public void Each_pair_of_duplicate_flags_is_an_error()
     {
         const string Flags =
             "experimental-watch-progress-notify-interval: 5s, watch-progress-notify-interval: 5s, "
@@ -80,12 +80,12 @@ public sealed partial class EtcdFlagTests
     [Theory]
     [InlineData("TLS_AES_128_GCM_SHA256,TLS_FOO", 1)]
     [InlineData("TLS_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305", 0)]
-    public void A_cipher_suite_that_is_not_known_is_warned_of(string suites, int warnings) =>
+    public void Unknown_cipher_suite_is_a_warning(string suites, int warnings) =>
         Assert.Equal(warnings, Errors("3.5.33", $"cipher-suites: '{suites}'", FindingSeverity.Warning).Length);
 
     /// <summary>Whoever does as told is not told off for it.</summary>
     [Theory, MemberData(nameof(Releases))]
-    public void No_advice_is_refused_in_its_turn(string release)
+    public void Suggested_replacement_flags_pass_validation(string release)
     {
         var advised = 0;
         foreach (var flag in EtcdFlags.Names.Where(flag => EtcdOwnedFlags.Instead(flag) is null))

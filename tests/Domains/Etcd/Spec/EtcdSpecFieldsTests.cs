@@ -42,7 +42,7 @@ public sealed class EtcdSpecFieldsTests
               importFrom: {endpoint: "https://old:2379", clientSecret: old}
             """
     )]
-    public void It_reads_back_as_the_same_spec(string document)
+    public void Spec_round_trips_through_manifest_fields(string document)
     {
         var spec = Documents.SpecOf(document);
 

@@ -11,7 +11,7 @@ public sealed class EtcdSpecJsonTests
     [InlineData(Documents.Valid)]
     [InlineData(Ephemeral)]
     [InlineData(Tuned)]
-    public void A_spec_comes_back_as_it_was(string document)
+    public void Spec_round_trips_through_JSON(string document)
     {
         var spec = Documents.SpecOf(document);
         var json = JsonSerializer.Serialize(spec);
@@ -24,7 +24,7 @@ public sealed class EtcdSpecJsonTests
     }
 
     [Fact]
-    public void Every_field_is_in_it()
+    public void Serialized_spec_contains_every_field()
     {
         var json = JsonSerializer.Serialize(Documents.SpecOf(Documents.Valid));
         Assert.Equal(
@@ -51,14 +51,14 @@ public sealed class EtcdSpecJsonTests
     [InlineData("cpu: 500m", "cpu: 501m")]
     [InlineData("limits: {cpu: 2", "limits: {cpu: 3")]
     [InlineData("suspend: false", "suspend: true")]
-    public void A_changed_field_is_another_spec(string from, string to)
+    public void Specs_with_a_different_field_are_not_equal(string from, string to)
     {
         Assert.Contains(from, Documents.Valid, StringComparison.Ordinal);
         Assert.NotEqual(Documents.SpecOf(Documents.Valid), Documents.SpecOf(Documents.Valid.Replace(from, to, StringComparison.Ordinal)));
     }
 
     [Fact]
-    public void The_same_said_differently_is_the_same_spec()
+    public void Equivalent_notations_produce_equal_specs()
     {
         var same = Documents
             .Valid.Replace("size: 8Gi", "size: 8192Mi", StringComparison.Ordinal)
@@ -69,7 +69,7 @@ public sealed class EtcdSpecJsonTests
 
     /// <summary>As a release without options and settings of pods wrote it.</summary>
     [Fact]
-    public void A_record_of_an_earlier_release_says_the_same()
+    public void Spec_stored_by_an_earlier_release_equals_the_parsed_manifest()
     {
         const string Earlier = """
             {"Size":1,"Version":"3.4.23","ImageRepository":"gcr.io/etcd-development/etcd","Storage":{"$type":"ephemeral"},

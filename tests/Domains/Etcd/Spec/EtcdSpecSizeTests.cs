@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 public sealed class EtcdSpecSizeTests
 {
     [Fact]
-    public void The_longest_document_has_room_in_every_part_of_a_record()
+    public void Largest_allowed_spec_fits_in_every_part_of_the_record()
     {
         // Quotes and letters beyond ASCII take the most room.
         var longest = new AcceptedSpec("commit", "path", 1, "blob", Documents.SpecOf(WithAnnotation(27_000)));
@@ -25,7 +25,7 @@ public sealed class EtcdSpecSizeTests
     }
 
     [Fact]
-    public void A_longer_one_is_refused_and_says_what_to_shorten()
+    public void Oversized_spec_is_rejected_with_the_field_to_shorten()
     {
         var finding = Assert.Single(Documents.Read(WithAnnotation(29_000)).Findings);
 

@@ -9,7 +9,7 @@ public sealed class EtcdVersionTests
     [InlineData("3.5.16", 3, 5, 16)]
     [InlineData("v3.4.23", 3, 4, 23)]
     [InlineData("0.0.0", 0, 0, 0)]
-    public void A_release_is_three_numbers(string text, int major, int minor, int patch)
+    public void Version_is_parsed_as_major_minor_and_patch(string text, int major, int minor, int patch)
     {
         Assert.True(EtcdVersion.TryParse(text, out var version));
         Assert.Equal(new(major, minor, patch), version);
@@ -26,10 +26,10 @@ public sealed class EtcdVersionTests
     [InlineData("3.5.999999")]
     [InlineData("")]
     [InlineData(null)]
-    public void Anything_else_is_not(string? text) => Assert.False(EtcdVersion.TryParse(text, out _));
+    public void Malformed_version_is_rejected(string? text) => Assert.False(EtcdVersion.TryParse(text, out _));
 
     [Fact]
-    public void Order_is_by_number_not_by_letter()
+    public void Versions_are_ordered_numerically()
     {
         Assert.True(new EtcdVersion(3, 5, 9) < new EtcdVersion(3, 5, 16));
         Assert.True(new EtcdVersion(3, 10, 0) > new EtcdVersion(3, 9, 99));
@@ -40,7 +40,7 @@ public sealed class EtcdVersionTests
     [InlineData("3.5.16 3.5.33 3.6.14", "3.5.16 3.5.33 3.6.14")]
     [InlineData("3.4.23 3.5.30 3.7.1", "3.7.1")]
     [InlineData("3.4.23 3.5.16 3.5.30", "3.4.23 3.5.16 3.5.30")]
-    public void Only_releases_that_lead_to_the_newest_are_run(string there, string run)
+    public void Test_version_chain_includes_only_releases_that_can_upgrade_to_the_newest(string there, string run)
     {
         Assert.Equal(run, string.Join(' ', EtcdRoles.Chain(there.Split(' '))));
         Assert.All(

@@ -23,12 +23,12 @@ public sealed class FormerRecordTests
     [InlineData("0  3 * * * ", "0  3 * * * ", null)]
     [InlineData("0\t3 * * * Europe/Berlin", "0\t3 * * *", "Europe/Berlin")]
     [InlineData("0 3 * * * Europe/Berlin", "0 3 * * *", "Europe/Berlin")]
-    public void A_schedule_is_that_of_the_document(string written, string schedule, string? zone) =>
+    public void Stored_schedule_is_parsed_into_an_expression_and_a_time_zone(string written, string schedule, string? zone) =>
         Assert.Equal(new EtcdSchedule(schedule, zone), JsonSerializer.Deserialize<EtcdSchedule>(JsonSerializer.Serialize(written)));
 
     /// <summary>A zone that this image does not have keeps the rest of the record readable.</summary>
     [Fact]
-    public void An_unknown_time_zone_counts_as_UTC()
+    public void Unknown_time_zone_falls_back_to_UTC()
     {
         var schedule = JsonSerializer.Deserialize<EtcdSchedule>("\"0 3 * * * Nowhere/Land\"")!;
 
@@ -37,7 +37,7 @@ public sealed class FormerRecordTests
     }
 
     [Fact]
-    public void Names_of_certificates_are_those_that_certificates_have()
+    public void Stored_certificate_names_are_normalized_and_invalid_ones_dropped()
     {
         var label = new string('a', 70);
         var former = JsonSerializer.Deserialize<EtcdTls>(
@@ -58,7 +58,7 @@ public sealed class FormerRecordTests
     [InlineData("ClusterDomain", "10.0.0.1", "10.0.0.1", null)]
     [InlineData("ClusterDomain", LongLabel, "cluster.local", "use cluster.local instead")]
     [InlineData("ClusterDomain", LongDomain, LongDomain, "domain is too long")]
-    public void What_the_former_release_took_is_still_taken(string field, string written, string? means, string? warning)
+    public void TLS_names_accepted_by_the_previous_release_are_still_accepted(string field, string written, string? means, string? warning)
     {
         var isDomain = field == nameof(EtcdTls.ClusterDomain);
         var tls = isDomain ? $"clusterDomain: \"{written}\"" : $"subjectAltNames: [\"{written}\"]";
@@ -81,7 +81,7 @@ public sealed class FormerRecordTests
     [InlineData("0 3 * * 0", "2026-12-27T03:00Z")]
     [InlineData("0 3 1 * *", "2027-01-01T03:00Z")]
     [InlineData("0 3 30 2 1", "2027-02-01T03:00Z")]
-    public void Two_kinds_of_days_are_either(string schedule, string next) =>
+    public void Schedule_matches_either_the_day_of_month_or_the_day_of_week(string schedule, string next) =>
         Assert.Equal(
             DateTimeOffset.Parse(next, System.Globalization.CultureInfo.InvariantCulture),
             Documents

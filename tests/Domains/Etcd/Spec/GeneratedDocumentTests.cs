@@ -29,7 +29,7 @@ public sealed partial class GeneratedDocumentTests
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void What_is_written_to_the_record_is_read_back_equal(int count) =>
+    public void Accepted_spec_round_trips_through_the_record(int count) =>
         Property.Holds(
             Generator,
             count,
@@ -44,7 +44,7 @@ public sealed partial class GeneratedDocumentTests
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void From_the_record_the_same_objects_are_rendered_as_from_git(int count) =>
+    public void Record_and_Git_manifest_render_the_same_objects(int count) =>
         Property.Holds(
             Generator,
             count,
@@ -59,7 +59,7 @@ public sealed partial class GeneratedDocumentTests
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void The_order_of_fields_says_nothing(int count) =>
+    public void Field_order_does_not_affect_the_rendered_objects(int count) =>
         Property.Holds(
             Generator,
             count,
@@ -90,7 +90,7 @@ public sealed partial class GeneratedDocumentTests
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void A_certificate_has_the_names_that_were_asked_for(int count) =>
+    public void Issued_certificate_contains_exactly_the_requested_names(int count) =>
         Property.Holds(
             Generator,
             count,
@@ -109,7 +109,7 @@ public sealed partial class GeneratedDocumentTests
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void A_valid_document_can_be_carried_out(int count) =>
+    public void Valid_manifest_is_planned_without_an_exception(int count) =>
         Property.Holds(
             Generator,
             count / 4,
@@ -124,7 +124,7 @@ public sealed partial class GeneratedDocumentTests
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void Kubernetes_takes_the_names_of_all_objects_and_their_labels(int count) =>
+    public void Object_names_and_label_values_are_valid_in_Kubernetes(int count) =>
         Property.Holds(
             Generator,
             count,
@@ -143,7 +143,7 @@ public sealed partial class GeneratedDocumentTests
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
-    public void Two_clusters_have_no_object_in_common(int count)
+    public void Different_clusters_never_share_an_object_name(int count)
     {
         var owners = new Dictionary<string, string>(StringComparer.Ordinal);
         Property.Holds(

@@ -11,7 +11,7 @@ public sealed class KeyRangeTests
     [InlineData("", @"\x00", @"\x00")]
     [InlineData("a\\b", @"a\x5cb", @"a\x5cc")]
     [InlineData("/ä", @"/\xc3\xa4", @"/\xc3\xa5")]
-    public void A_prefix_ends_before_the_next_one(string prefix, string key, string end)
+    public void Prefix_range_ends_at_the_next_prefix(string prefix, string key, string end)
     {
         var range = KeyRange.Below(prefix);
 
@@ -20,7 +20,7 @@ public sealed class KeyRangeTests
     }
 
     [Fact]
-    public void A_last_byte_that_cannot_grow_is_left_out()
+    public void Prefix_ending_in_0xff_is_recognized_from_its_range()
     {
         var range = new KeyRange(@"a\xff", "b");
 
@@ -28,7 +28,7 @@ public sealed class KeyRangeTests
     }
 
     [Fact]
-    public void Neither_one_key_nor_a_few_are_a_prefix()
+    public void Single_key_and_arbitrary_range_are_not_prefixes()
     {
         Assert.Equal((null, "/a"), (KeyRange.FromKey("/a").Prefix, KeyRange.FromKey("/a").Display));
         Assert.Equal((null, "a to c"), (KeyRange.Between("a", "c").Prefix, KeyRange.Between("a", "c").Display));

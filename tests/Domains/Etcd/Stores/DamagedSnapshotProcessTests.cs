@@ -19,7 +19,7 @@ public sealed class DamagedSnapshotProcessTests(ITestOutputHelper output) : IDis
     [InlineData(Binaries.Old, 200, Traits = [Tier.Trait, Tier.Long])]
     [InlineData(Binaries.Newest, 5)]
     [InlineData(Binaries.Newest, 200, Traits = [Tier.Trait, Tier.Long])]
-    public async Task A_changed_byte_or_a_missing_end_is_noticed_wherever_it_is(string role, int places)
+    public async Task Restore_fails_for_a_flipped_bit_or_truncation_at_any_position(string role, int places)
     {
         var version = Binaries.Etcd(role);
         var snapshot = Path.Combine(_folder, "snapshot.db");

@@ -40,7 +40,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     [InlineData(0)]
     [InlineData(70_000)]
     [InlineData(40_000_000)] // in parts
-    public async Task What_is_stored_comes_back_as_it_was(int length)
+    public async Task Uploaded_snapshot_is_downloaded_unchanged(int length)
     {
         var content = RandomNumberGenerator.GetBytes(length);
         using var store = Open();
@@ -54,7 +54,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_newest_are_kept_and_nothing_of_others_is_touched()
+    public async Task Pruning_keeps_the_newest_snapshots_and_ignores_unrelated_objects()
     {
         using var store = Open();
         await PutAsync(store, [1], "foreign.db", folder: "shop/orders-2/life-1");
@@ -79,7 +79,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Of_a_hundred_nights_stay_the_newest_and_one_of_each_week_and_month()
+    public async Task Retention_keeps_daily_weekly_and_monthly_snapshots()
     {
         using var store = Open();
         for (var night = 0; night < 100; night++)
@@ -96,7 +96,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_clock_that_was_ahead_costs_no_snapshot_that_is_taken_once_it_is_right()
+    public async Task Snapshots_with_future_timestamps_do_not_displace_newer_uploads()
     {
         using var ahead = Open(time: new FakeTimeProvider(_time.GetUtcNow().AddYears(1)));
         for (var night = 0; night < 3; night++)
@@ -117,7 +117,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
 
     /// <summary>It is the newest by what is true, whatever its name says.</summary>
     [Fact]
-    public async Task A_clock_that_is_behind_costs_no_snapshot_that_was_just_taken()
+    public async Task Snapshot_uploaded_with_a_slow_clock_is_not_pruned()
     {
         using var store = Open();
         for (var night = 0; night < 3; night++)
@@ -136,7 +136,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
 
     /// <summary>Of one that was stored in parts no store says a hash.</summary>
     [Fact]
-    public async Task One_that_has_changed_in_the_store_is_noticed()
+    public async Task Modified_snapshot_fails_the_checksum_on_download()
     {
         using var store = Open();
         var content = new byte[20_000_000];
@@ -150,7 +150,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_store_with_an_authority_of_its_own_is_trusted_by_that_alone()
+    public async Task Store_with_a_private_CA_is_trusted_only_with_that_CA()
     {
         var now = TimeProvider.System.GetUtcNow();
         var own = CertificateAuthority.Create("own", now);
@@ -178,7 +178,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     [InlineData("refused")]
     [InlineData("cut while it sends")]
     [InlineData("cut while it reads")]
-    public async Task What_fails_once_is_done_again(string fault)
+    public async Task Transient_request_failure_is_retried(string fault)
     {
         var disturbed = new HashSet<string>();
         var content = RandomNumberGenerator.GetBytes(40_000_000);
@@ -230,7 +230,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_cannot_be_read_back_is_not_kept()
+    public async Task Upload_that_cannot_be_read_back_is_deleted()
     {
         await using var server = await ObjectServer.StartAsync(
             new(Path.Combine(_root, "store"), "me", "secret")
@@ -254,7 +254,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     [Theory]
     [InlineData("backups", "wrong", "Check the Secret")]
     [InlineData("nowhere", "secret", "Create the bucket")]
-    public async Task A_store_that_refuses_is_quoted_with_what_to_do(string bucket, string secret, string advice)
+    public async Task Rejected_request_is_reported_with_the_bucket_and_a_fix(string bucket, string secret, string advice)
     {
         using var store = Open(bucket, secret);
 
@@ -267,7 +267,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     /// <summary>A pod that takes a backup is made for the data of a small cluster as well as for that of a large one.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task A_gigabyte_takes_no_more_memory_than_a_part_of_it()
+    public async Task Transferring_a_gigabyte_uses_at_most_64_MiB_of_extra_memory()
     {
         var path = Path.Combine(_root, "large.db");
         await using (var file = File.Create(path))

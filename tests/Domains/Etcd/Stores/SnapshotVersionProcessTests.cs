@@ -25,7 +25,7 @@ public sealed class SnapshotVersionProcessTests : IDisposable
     [Tier(Tier.Long)]
     [InlineData(Binaries.Old)]
     [InlineData(Binaries.Newest)]
-    public async Task An_older_release_is_not_given_a_snapshot_of_a_newer_one(string role)
+    public async Task Snapshot_from_a_newer_minor_version_is_rejected(string role)
     {
         Assert.True(EtcdVersion.TryParse(Binaries.Etcd(role), out var version));
         await using var etcd = Assert.Single(await EtcdProcess.StartClusterAsync($"{version}", 1, Token));
@@ -56,7 +56,7 @@ public sealed class SnapshotVersionProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_no_snapshot_or_a_part_of_one_says_nothing()
+    public async Task Empty_or_invalid_snapshot_file_has_no_version()
     {
         Assert.Null(CheckSnapshotCommand.VersionOf(_file));
         await File.WriteAllBytesAsync(_file, new byte[100_000], Token);

@@ -22,7 +22,7 @@ public sealed class BadNeighbourTests
     [InlineData("relabelings: [{sourceLabels: [a], action: labeldrop, regex: b}]", "labeldrop")]
     [InlineData("scrapeTimeout: 5m", "timeout")]
     [InlineData("proxyFromEnvironment: true, proxyUrl: \"http://proxy\"", "proxyUrl")]
-    public async Task A_bad_monitor_is_left_out_alone_and_named(string fault, string why)
+    public async Task Invalid_monitor_is_skipped_and_reported_without_affecting_others(string fault, string why)
     {
         foreach (var version in (string[])["v3.5.3", "v2.53.3", Newer])
         {
@@ -45,7 +45,7 @@ public sealed class BadNeighbourTests
     [InlineData("relabelings: [{sourceLabels: [a], regex: \"*a\", action: keep}]")]
     [InlineData("scrapeTimeout: 5m")]
     [InlineData("proxyFromEnvironment: true, proxyUrl: \"http://proxy\"")]
-    public async Task A_monitor_with_a_slip_stays_as_it_was_last_at_work(string slip)
+    public async Task Invalid_monitor_keeps_its_last_known_good_version(string slip)
     {
         var neighbour = Monitor("good", "interval: 30s");
         var before = await RenderAsync("v3.5.3", Monitor("bad", "interval: 20s") + neighbour);
@@ -67,7 +67,7 @@ public sealed class BadNeighbourTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_rule_that_outgrows_a_ConfigMap_stays_as_it_was_last_at_work()
+    public async Task Rule_exceeding_the_ConfigMap_size_limit_keeps_its_last_known_good_version()
     {
         var before = await RenderAsync("v3.5.3", Rule("monitoring", "pay", "vector(1)"));
         var after = await RenderAsync(
@@ -83,7 +83,7 @@ public sealed class BadNeighbourTests
     /// <summary>Where the memory of its container is used up, it has judged nothing.</summary>
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_promtool_that_was_killed_has_refused_nothing()
+    public async Task Killed_promtool_yields_an_unknown_result_instead_of_a_rejection()
     {
         var token = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("promtool-test-").FullName;
@@ -105,7 +105,7 @@ public sealed class BadNeighbourTests
     [InlineData("2.49.0", "2.50.0", "kumaSDConfigs: [{server: \"http://kuma\", clientID: a}]", "kumaSDConfigs.clientID")]
     [InlineData("2.51.0", "2.52.0", "linodeSDConfigs: [{region: us-east}]", "linodeSDConfigs.region")]
     [InlineData("2.40.0", "2.41.0", "relabelings: [{sourceLabels: [a], targetLabel: b, action: KeepEqual}]", "relabelings[0].action")]
-    public async Task A_monitor_with_a_field_of_a_later_release_is_left_out_alone(string release, string next, string field, string named)
+    public async Task ScrapeConfig_with_a_field_of_a_later_release_is_skipped_alone(string release, string next, string field, string named)
     {
         var objects =
             $$"""
@@ -133,7 +133,7 @@ public sealed class BadNeighbourTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task An_older_promtool_refuses_nothing_that_it_does_not_know_and_says_so_once()
+    public async Task Older_promtool_does_not_reject_unknown_functions_and_adds_one_note()
     {
         var rendered = await RenderAsync(
             Newer,
@@ -153,7 +153,7 @@ public sealed class BadNeighbourTests
     [Theory]
     [InlineData("", false)]
     [InlineData("enableFeatures: [promql-experimental-functions]", true)]
-    public async Task Experimental_functions_are_known_where_the_Prometheus_has_them(string features, bool isIn)
+    public async Task Experimental_functions_are_accepted_only_if_the_feature_is_enabled(string features, bool isIn)
     {
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "deviation", "mad_over_time(up[5m])"), features);
 
@@ -162,7 +162,7 @@ public sealed class BadNeighbourTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Rules_whose_names_come_to_the_same_are_both_there()
+    public async Task Rules_with_colliding_file_names_get_distinct_files()
     {
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "a-b", "vector(1)") + Rule("monitoring-a", "b", "vector(2)"));
 
@@ -172,7 +172,7 @@ public sealed class BadNeighbourTests
     }
 
     [Fact]
-    public async Task A_rule_with_a_slip_stays_as_it_was_last_at_work()
+    public async Task Invalid_rule_keeps_its_last_known_good_version()
     {
         var good = await RenderAsync("v3.5.3", Rule("monitoring", "pay", "vector(1)"));
         var slip = Rule("monitoring", "pay", "vector(1") + Rule("monitoring", "new", "vector(2");
@@ -197,7 +197,7 @@ public sealed class BadNeighbourTests
 
     /// <summary>Otherwise whoever has a slip in a rule decides on what it reads.</summary>
     [Fact]
-    public async Task What_stays_as_it_was_is_kept_to_its_namespace_as_all_else()
+    public async Task Enforced_namespace_label_also_applies_to_a_last_known_good_rule()
     {
         const string enforced = "enforcedNamespaceLabel: namespace";
         var before = await RenderAsync("v3.5.3", Rule("monitoring", "pay", "sum(up)"));
@@ -209,7 +209,7 @@ public sealed class BadNeighbourTests
     }
 
     [Fact]
-    public async Task A_rule_that_cannot_be_read_any_more_stays_also_for_an_operator_that_was_started_anew()
+    public async Task Unparsable_rule_stays_active_after_an_operator_restart()
     {
         var good = await RenderAsync("v3.5.3", Rule("monitoring", "pay", "vector(1)"));
         var after = await RenderAsync("v3.5.3", "", atWork: good.Files, broken: [new("prometheusrule", "monitoring", "pay")]);
@@ -223,7 +223,7 @@ public sealed class BadNeighbourTests
 
     /// <summary>200,000 parentheses keep promtool for minutes.</summary>
     [Fact]
-    public async Task A_rule_that_takes_for_ever_to_read_is_left_out_alone()
+    public async Task Rule_that_exceeds_the_promtool_resource_limits_is_skipped_alone()
     {
         var deep = $"{new string('(', 200_000)}1{new string(')', 200_000)}";
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "deep", deep) + Rule("monitoring", "pay", "vector(1)"));
@@ -236,7 +236,7 @@ public sealed class BadNeighbourTests
     [Theory]
     [InlineData("v3.5.3")]
     [InlineData("v2.42.0")]
-    public async Task A_monitor_with_large_certificates_keeps_nobody_elses_out(string version)
+    public async Task Monitor_with_oversized_certificates_does_not_displace_other_monitors(string version)
     {
         var authorities = new Authorities
         {

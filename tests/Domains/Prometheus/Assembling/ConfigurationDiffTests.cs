@@ -32,7 +32,7 @@ public sealed class ConfigurationDiffTests
         """;
 
     [Fact]
-    public void Each_part_that_changes_is_shown_with_what_is_around_it()
+    public void Diff_shows_each_changed_job_with_context_lines()
     {
         var after = Before
             .Replace("scrape_interval: 30s\n  metrics_path", "scrape_interval: 10s\n  metrics_path", StringComparison.Ordinal)
@@ -54,7 +54,7 @@ public sealed class ConfigurationDiffTests
     }
 
     [Fact]
-    public void Nothing_secret_is_shown_whatever_changes()
+    public void Diff_never_reveals_secrets()
     {
         var after = Before
             .Replace("old-password", "new-password", StringComparison.Ordinal)
@@ -75,7 +75,7 @@ public sealed class ConfigurationDiffTests
     }
 
     [Fact]
-    public void Where_only_a_secret_changes_or_one_cannot_be_read_nothing_is_shown()
+    public void Diff_is_empty_if_only_a_secret_changes_or_the_configuration_is_unparsable()
     {
         Assert.Empty(
             ConfigurationDiff.Between(
@@ -87,7 +87,7 @@ public sealed class ConfigurationDiffTests
     }
 
     [Fact]
-    public void A_rule_is_shown_as_it_was_and_as_it_becomes()
+    public void Diff_shows_changed_added_and_removed_rule_files()
     {
         const string rules = """
             groups:
@@ -124,7 +124,7 @@ public sealed class ConfigurationDiffTests
     }
 
     [Fact]
-    public void Words_about_a_configuration_are_told_without_what_is_secret_in_it()
+    public void Secrets_from_the_configuration_are_masked_in_messages()
     {
         Assert.Equal(
             "cannot unmarshal !!str `(secret)` of (secret) into, see https://(secret)@far",
@@ -134,7 +134,7 @@ public sealed class ConfigurationDiffTests
     }
 
     [Fact]
-    public void A_line_of_theirs_cannot_end_the_block()
+    public void Backticks_in_a_diff_cannot_close_the_Markdown_code_block()
     {
         var text = PlanMarkdown.Write(Plan(new TextDiff("job ```", ["+a: \"````\"", "+b: 1"])));
 
@@ -142,7 +142,7 @@ public sealed class ConfigurationDiffTests
     }
 
     [Fact]
-    public void What_nobody_would_read_is_counted_and_named()
+    public void Long_diff_is_truncated_with_a_summary_of_the_omitted_content()
     {
         var text = PlanText.Write(
             Plan(new TextDiff("job a", [.. Enumerable.Range(0, 200).Select(line => $"+{line}")]), new TextDiff("job b", ["+b"]))

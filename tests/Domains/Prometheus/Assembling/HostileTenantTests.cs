@@ -43,7 +43,7 @@ public sealed class HostileTenantTests(ITestOutputHelper output)
     [Theory]
     [InlineData(12, 20261221)]
     [InlineData(200, 20261222)]
-    public async Task The_good_team_s_jobs_stay_as_they_are(int monitors, int seed)
+    public async Task Hostile_monitors_do_not_change_the_jobs_of_another_tenant(int monitors, int seed)
     {
         var random = new Random(seed);
         var tried = Enumerable.Range(0, monitors).Select(_ => Tricks[random.Next(Tricks.Length)]).ToArray();

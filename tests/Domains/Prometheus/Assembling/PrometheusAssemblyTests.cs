@@ -48,7 +48,7 @@ public sealed class PrometheusAssemblyTests
     };
 
     [Fact]
-    public async Task Values_stand_in_the_configuration_and_certificates_beside_it_in_one_Secret()
+    public async Task Secret_values_are_inlined_and_certificates_share_the_configuration_Secret()
     {
         var desired = Desired(Monitors);
         var rendered = await RenderAsync(desired, All);
@@ -79,7 +79,7 @@ public sealed class PrometheusAssemblyTests
     }
 
     [Fact]
-    public async Task Values_that_are_needed_only_together_are_all_read()
+    public async Task All_OAuth2_and_SigV4_credential_references_are_resolved()
     {
         const string monitor = """
             apiVersion: monitoring.coreos.com/v1
@@ -120,7 +120,7 @@ public sealed class PrometheusAssemblyTests
     }
 
     [Fact]
-    public async Task Another_certificate_is_another_configuration()
+    public async Task Changed_TLS_key_changes_the_configuration_digest()
     {
         var before = await RenderAsync(Desired(Monitors), All);
         var after = await RenderAsync(
@@ -138,7 +138,7 @@ public sealed class PrometheusAssemblyTests
         "Secret monitoring/credentials, key user is missing; Secret monitoring/credentials, key password is missing"
     )]
     [InlineData("client", "Secret monitoring/client, key tls.crt is missing; Secret monitoring/client, key tls.key is missing")]
-    public async Task A_monitor_whose_Secret_is_missing_is_left_out_alone(string secret, string reason)
+    public async Task Monitor_with_a_missing_Secret_is_skipped_without_affecting_others(string secret, string reason)
     {
         var rendered = await RenderAsync(Desired(Monitors), All.With(new(IsSecret: true, "monitoring", secret), null));
 
@@ -151,7 +151,7 @@ public sealed class PrometheusAssemblyTests
 
     /// <summary>Whoever replaces a Secret may delete it first, and each alert would begin its <c>for</c> again.</summary>
     [Fact]
-    public async Task A_monitor_whose_Secret_goes_stays_as_it_was_for_some_minutes()
+    public async Task Monitor_with_a_deleted_Secret_stays_active_for_a_grace_period()
     {
         var time = new FakeTimeProvider();
         var secret = new ReferencedObject(IsSecret: true, "monitoring", "credentials");
@@ -195,7 +195,7 @@ public sealed class PrometheusAssemblyTests
     }
 
     [Fact]
-    public async Task A_monitor_whose_Secret_may_not_be_read_any_more_stays_as_it_was()
+    public async Task Monitor_stays_active_when_access_to_its_Secret_is_revoked()
     {
         var time = new FakeTimeProvider();
         var objects = new Changing(All);
@@ -225,7 +225,7 @@ public sealed class PrometheusAssemblyTests
     }
 
     [Fact]
-    public async Task What_may_not_be_read_leaves_its_monitor_out_and_nothing_else()
+    public async Task Monitor_with_a_forbidden_Secret_is_skipped_without_affecting_others()
     {
         var rendered = await RenderAsync(Desired(Monitors), new Locked(All, "client"));
 
@@ -238,7 +238,7 @@ public sealed class PrometheusAssemblyTests
     }
 
     [Fact]
-    public async Task What_the_Prometheus_itself_names_and_is_missing_refuses_the_whole()
+    public async Task Missing_Secret_in_the_Prometheus_spec_rejects_the_whole_configuration()
     {
         var rendered = await RenderAsync(
             Desired(Monitors, "remoteWrite: [{url: \"https://far\", authorization: {credentials: {name: far, key: token}}}]"),
@@ -250,7 +250,7 @@ public sealed class PrometheusAssemblyTests
     }
 
     [Fact]
-    public async Task Jobs_in_Prometheus_own_words_come_from_a_Secret_and_may_be_missing_where_they_are_optional()
+    public async Task Additional_scrape_configs_come_from_a_Secret_that_may_be_optional()
     {
         var key = new ReferencedObject(IsSecret: true, "monitoring", "more");
         var there = await RenderAsync(
@@ -269,7 +269,7 @@ public sealed class PrometheusAssemblyTests
     }
 
     [Fact]
-    public async Task A_shard_that_is_only_kept_scrapes_nothing_and_answers_for_the_same_rules()
+    public async Task Retained_shard_has_rule_files_but_no_scrape_jobs()
     {
         var rendered = await RenderAsync(Desired(Monitors), All, shards: 2);
 

@@ -10,7 +10,7 @@ public sealed class PromtoolPartsTests
     [InlineData(20, 1_000_000, 3)]
     [InlineData(2, 20_000_000, 2)]
     [InlineData(0, 0, 0)]
-    public void Files_are_divided_by_their_number_and_their_length(int count, int length, int parts)
+    public void Files_are_batched_by_count_and_size(int count, int length, int parts)
     {
         string[] texts = [.. Enumerable.Range(0, count).Select(index => new string((char)('a' + (index % 26)), length))];
 

@@ -43,7 +43,7 @@ public sealed class SelectionCandidatesTests
         """;
 
     [Fact]
-    public async Task Both_are_selected_from_and_git_has_the_last_word()
+    public async Task Resources_are_selected_from_Git_and_the_cluster_and_Git_takes_precedence()
     {
         var rendered = await RenderAsync(Cluster(watches: true));
 
@@ -75,7 +75,7 @@ public sealed class SelectionCandidatesTests
 
     /// <summary>The values of Secrets that a monitor names go to whoever selects it.</summary>
     [Fact]
-    public async Task Nothing_is_selected_of_namespaces_that_the_repository_may_not_use()
+    public async Task Resources_in_namespaces_that_the_repository_may_not_use_are_ignored()
     {
         var rendered = await RenderAsync(Cluster(watches: true), policy: new() { Namespaces = ["monitoring"] });
 
@@ -84,7 +84,7 @@ public sealed class SelectionCandidatesTests
     }
 
     [Fact]
-    public async Task Errors_are_told_of_namespaces_that_are_selected_from()
+    public async Task Errors_in_unselected_namespaces_are_not_reported()
     {
         var rendered = await RenderAsync(Cluster(watches: true, ofShop: "monitoring"));
 
@@ -92,7 +92,7 @@ public sealed class SelectionCandidatesTests
     }
 
     [Fact]
-    public async Task A_Prometheus_may_keep_to_git()
+    public async Task Git_only_annotation_excludes_cluster_resources()
     {
         var rendered = await RenderAsync(Cluster(watches: true), "gitops-operator.dev/objects-from: Git");
 
@@ -101,7 +101,7 @@ public sealed class SelectionCandidatesTests
     }
 
     [Fact]
-    public async Task What_is_asked_for_and_not_configured_is_told()
+    public async Task Requesting_cluster_resources_that_the_operator_does_not_watch_adds_a_note()
     {
         var rendered = await RenderAsync(Cluster(watches: false), "gitops-operator.dev/objects-from: GitAndCluster");
 

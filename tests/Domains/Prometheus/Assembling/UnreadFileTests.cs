@@ -53,7 +53,7 @@ public sealed class UnreadFileTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task It_stays_in_this_life_of_the_operator_and_in_the_next(string kind, string damage)
+    public async Task Resource_in_a_damaged_file_stays_active_before_and_after_an_operator_restart(string kind, string damage)
     {
         var files = Parts.Keys.ToDictionary(one => $"{one}.yaml", one => Encoding.UTF8.GetBytes(Part(one, "shop")));
         files["neighbour.yaml"] = Encoding.UTF8.GetBytes(Part(kind, "neighbour"));
@@ -85,7 +85,7 @@ public sealed class UnreadFileTests
     [Theory]
     [InlineData("ServiceMonitor")]
     [InlineData("PrometheusRule")]
-    public async Task Resources_after_a_cut_inside_a_manifest_are_kept(string kind)
+    public async Task Resources_after_the_truncation_point_of_a_file_are_kept(string kind)
     {
         var text = $"{Part(kind, "first")}\n---\n{Part(kind, "second")}\n---\n{Part(kind, "third")}";
         var files = new Dictionary<string, byte[]>
@@ -108,7 +108,7 @@ public sealed class UnreadFileTests
     }
 
     [Fact]
-    public async Task A_file_that_is_renamed_and_damaged_at_once_keeps_what_it_had()
+    public async Task File_renamed_and_damaged_in_one_commit_keeps_its_resources()
     {
         var files = new Dictionary<string, byte[]> { ["a.yaml"] = Encoding.UTF8.GetBytes(Part("PrometheusRule", "shop")) };
         var atWork = await RenderAsync(Read(files), null);
@@ -117,7 +117,7 @@ public sealed class UnreadFileTests
     }
 
     [Fact]
-    public async Task Targets_of_a_kept_monitor_are_divided_among_the_shards_of_now()
+    public async Task Last_known_good_monitor_follows_the_current_shard_count()
     {
         var files = new Dictionary<string, byte[]> { ["a.yaml"] = Encoding.UTF8.GetBytes(Part("ServiceMonitor", "shop")) };
         var atWork = await RenderAsync(Read(files), null);

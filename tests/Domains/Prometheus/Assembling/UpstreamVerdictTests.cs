@@ -43,7 +43,7 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
     private static readonly string? Folder = CaseFolder.Find("select-0.93", "SELECT_DIR");
 
     [Fact]
-    public async Task Each_object_is_judged_as_prometheus_operator_does()
+    public async Task Resources_are_accepted_or_rejected_as_prometheus_operator_does()
     {
         Assert.SkipWhen(
             Folder is null,

@@ -22,7 +22,7 @@ public sealed class BindingWriterTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_status_is_written_once_and_a_definition_without_one_is_told_once(bool hasStatus)
+    public async Task Status_is_written_once_and_a_CRD_without_status_is_logged_once(bool hasStatus)
     {
         await using var api = await ApiServer.StartAsync(new ApiServerOptions(), Token);
         using var connection = ApiConnection.Open(api.ClientConfiguration(), MaxAge, TimeProvider.System);

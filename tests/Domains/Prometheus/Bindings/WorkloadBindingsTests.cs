@@ -14,7 +14,7 @@ public sealed class WorkloadBindingsTests
     private static readonly SelectedObject Selected = new("ServiceMonitor shop/web", "in the cluster", IsIn: true, "selected");
 
     [Fact]
-    public void It_is_said_as_prometheus_operator_says_it()
+    public void Binding_matches_the_prometheus_operator_format()
     {
         var bindings = WorkloadBindings.Next(null, Main, Selected, 3, Then);
 
@@ -33,7 +33,7 @@ public sealed class WorkloadBindingsTests
     }
 
     [Fact]
-    public void What_is_said_already_is_not_written_again()
+    public void Unchanged_binding_is_not_rewritten()
     {
         var status = Status(WorkloadBindings.Next(null, Main, Selected, 3, Then)!);
 
@@ -42,7 +42,7 @@ public sealed class WorkloadBindingsTests
     }
 
     [Fact]
-    public void A_fault_is_told_with_its_reason_and_since_when()
+    public void Rejected_resource_gets_a_condition_with_reason_and_transition_time()
     {
         var status = Status(WorkloadBindings.Next(null, Main, Selected, 3, Then)!);
 
@@ -72,7 +72,7 @@ public sealed class WorkloadBindingsTests
     }
 
     [Fact]
-    public void One_that_selects_it_no_more_is_taken_out_and_the_others_stay()
+    public void Deselection_removes_only_the_binding_of_that_Prometheus()
     {
         var both = WorkloadBindings.Next(Status(WorkloadBindings.Next(null, Main, Selected, 1, Then)!), Other, Selected, 1, Then)!;
 

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Kubelets;
 public sealed class KubeletAddressTests
 {
     [Fact]
-    public void Inside_the_cluster_goes_before_outside_and_a_node_without_an_address_is_named()
+    public void Internal_IP_is_preferred_and_nodes_without_an_address_are_listed()
     {
         var (addresses, without) = KubeletAddress.FromNodes([
             Node("c", "True", ("ExternalIP", "198.51.100.3"), ("Hostname", "c")),
@@ -22,7 +22,7 @@ public sealed class KubeletAddressTests
 
     /// <summary>A machine that was made anew under another name, whose old object nobody has deleted.</summary>
     [Fact]
-    public void Of_two_nodes_with_one_address_the_one_that_reports_has_it_and_a_silent_one_alone_stays()
+    public void Unresponsive_node_is_dropped_only_if_a_reporting_node_shares_its_address()
     {
         var (addresses, _) = KubeletAddress.FromNodes([
             Node("a", "Unknown", ("InternalIP", "10.0.0.1")),
@@ -34,7 +34,7 @@ public sealed class KubeletAddressTests
     }
 
     [Fact]
-    public void A_node_stays_in_its_slice_and_a_slice_holds_no_more_than_it_may()
+    public void Nodes_keep_their_EndpointSlice_and_slices_respect_the_size_limit()
     {
         var service = KubeletRendering.Service(new("kube-system", "kubelet"));
         var addresses = Enumerable.Range(0, 1100).Select(index => Address(index)).Append(new("fd00::1", "six", "uid")).ToArray();

@@ -14,7 +14,7 @@ public sealed class KubeletServiceTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_the_other_operator_has_left_is_replaced_and_what_it_still_writes_is_left_to_it()
+    public async Task Kubelet_Service_is_taken_over_only_after_the_other_operator_stops_writing()
     {
         await using var api = await ApiServer.StartAsync(new ApiServerOptions(), Token);
         using var client = new Kubernetes(api.ClientConfiguration());

@@ -13,7 +13,7 @@ public sealed class BusyPrometheusTests
     [Theory]
     [InlineData(4, 3, true)]
     [InlineData(6, 0, false)]
-    public async Task It_may_take_longer_for_everything_but_whether_it_is_ready(int first, int each, bool isKnown)
+    public async Task Only_the_readiness_request_has_a_short_timeout(int first, int each, bool isKnown)
     {
         var token = TestContext.Current.CancellationToken;
         var time = new FakeTimeProvider();

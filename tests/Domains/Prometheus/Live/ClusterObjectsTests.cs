@@ -19,7 +19,7 @@ public sealed class ClusterObjectsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Monitors_of_the_cluster_are_read_as_documents_of_git_are()
+    public async Task Cluster_monitors_are_parsed_like_Git_manifests_and_watched_while_in_use()
     {
         await using var api = await ScriptedApi.StartAsync();
         var changes = 0;

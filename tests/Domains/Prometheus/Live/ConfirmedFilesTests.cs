@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 public sealed class ConfirmedFilesTests
 {
     [Fact]
-    public void What_the_first_release_has_written_is_read()
+    public void Secret_format_of_the_first_release_is_still_readable()
     {
         var stored =
             """

@@ -8,12 +8,12 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 public sealed class DigestsTests
 {
     [Fact]
-    public void A_digest_is_that_of_the_parts_with_their_lengths() =>
+    public void Digest_hashes_each_part_with_a_length_prefix() =>
         Assert.Equal(Whole("5:first\n0:\n6:second\n"), Digests.Combine(["first", "", "second"]));
 
     /// <summary>A letter of two chars stands at every place near the end of what is read at once.</summary>
     [Fact]
-    public void A_long_text_is_read_as_one() =>
+    public void Digest_handles_surrogate_pairs_at_buffer_boundaries() =>
         Assert.All(
             Enumerable.Range(4090, 10),
             before =>

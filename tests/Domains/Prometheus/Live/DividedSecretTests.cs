@@ -12,7 +12,7 @@ public sealed class DividedSecretTests
     private readonly Dictionary<string, V1Secret> _cluster = [];
 
     [Fact]
-    public void What_fits_is_one_Secret_as_ever()
+    public void Small_content_is_stored_in_one_Secret()
     {
         var content = Content(500_000);
 
@@ -23,7 +23,7 @@ public sealed class DividedSecretTests
     }
 
     [Fact]
-    public void What_does_not_fit_lies_in_several_and_is_read_whole()
+    public void Large_content_is_split_across_Secrets_and_reassembled()
     {
         var content = Content(3_500_000);
 
@@ -37,7 +37,7 @@ public sealed class DividedSecretTests
 
     /// <summary>The operator may end at any moment: until the last write what was kept before is what is read.</summary>
     [Fact]
-    public void An_interrupted_write_leaves_the_content_before()
+    public void Interrupted_write_leaves_the_previous_content_readable()
     {
         var before = Content(2_500_000);
         Write(before);
@@ -50,7 +50,7 @@ public sealed class DividedSecretTests
     }
 
     [Fact]
-    public void The_same_content_is_written_once_and_again_where_some_of_it_is_gone()
+    public void Unchanged_parts_are_rewritten_only_if_a_part_is_missing()
     {
         var content = Content(2_500_000);
         Write(content);
@@ -65,7 +65,7 @@ public sealed class DividedSecretTests
     }
 
     [Fact]
-    public void What_has_become_small_is_one_Secret_again()
+    public void Shrunken_content_is_stored_in_one_Secret_again()
     {
         Write(Content(2_500_000));
         var content = Content(1_000);

@@ -6,7 +6,7 @@ public sealed class NodeSetTests
 {
     /// <summary>As that of a node exporter, which nearly every cluster has.</summary>
     [Fact]
-    public void A_DaemonSet_of_somebody_else_of_which_only_metadata_is_known_can_be_looked_at()
+    public void DaemonSet_with_only_metadata_can_be_converted()
     {
         var set = NodeSet.AsStatefulSet(new V1DaemonSet { Metadata = new() { Name = "node-exporter" } });
 
@@ -16,7 +16,7 @@ public sealed class NodeSetTests
 
     /// <summary>Pods have no owner between the set of prometheus-operator and ours, and names of both kinds may end with digits.</summary>
     [Fact]
-    public void A_pod_whose_set_is_gone_is_still_known_as_one_of_a_node_or_of_a_StatefulSet()
+    public void Orphaned_DaemonSet_pod_is_distinguished_from_a_StatefulSet_pod()
     {
         var labels = new Dictionary<string, string> { ["statefulset.kubernetes.io/pod-name"] = "prom-agent-edge-0" };
 

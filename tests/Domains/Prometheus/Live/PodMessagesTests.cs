@@ -35,7 +35,7 @@ public sealed class PodMessagesTests
         "invalid command-line arguments. See the start of the log for the reason (kubectl logs --previous)"
     )]
     [InlineData("2026/12/21 14:59:15 killed", "killed")]
-    public void Of_what_a_process_says_at_its_end_the_first_error_counts_without_its_time(string words, string expected) =>
+    public void First_error_is_extracted_from_the_termination_message_without_its_timestamp(string words, string expected) =>
         Assert.Equal(expected, PodMessages.ErrorIn(words));
 
     private const string WhenAllIsWell =
@@ -52,7 +52,7 @@ public sealed class PodMessagesTests
             + "level=error msg=\"Listen error\" err=\"in use\"",
         false
     )]
-    public void Only_an_Alertmanager_that_ended_because_of_its_configuration_has_refused_it(string words, bool isRefusal) =>
+    public void Alertmanager_exit_is_a_rejection_only_if_the_configuration_caused_it(string words, bool isRefusal) =>
         Assert.Equal(
             isRefusal,
             PodMessages.ConfigurationError(
@@ -72,7 +72,7 @@ public sealed class PodMessagesTests
     [InlineData(137, WhenAllIsWell, null)]
     [InlineData(137, Newer, null)]
     [InlineData(1, WhenAllIsWell + "time=2026-12-21T14:59:20.1Z level=ERROR msg=\"Unable to start web listener\" err=\"in use\"", null)]
-    public void Only_who_ended_because_of_its_configuration_has_refused_it(int exitCode, string words, string? expected) =>
+    public void Process_exit_is_a_rejection_only_if_the_configuration_caused_it(int exitCode, string words, string? expected) =>
         Assert.Equal(
             expected,
             PodMessages.ConfigurationError(
@@ -87,7 +87,7 @@ public sealed class PodMessagesTests
         );
 
     [Fact]
-    public void Pauses_between_two_attempts_are_no_news()
+    public void Not_ready_reason_stays_stable_across_backoff_cycles()
     {
         var end = new V1ContainerStateTerminated { ExitCode = 1, Message = Newer };
         string?[] crashing =
@@ -135,7 +135,7 @@ public sealed class PodMessagesTests
     [Theory]
     [InlineData("https://user:swordfish@example.org/write", "remote_write: [{url: 'https://user:swordfish@example.org/write'}]")]
     [InlineData("swordfish", "scrape_configs: [{basic_auth: {password: swordfish}}]")]
-    public void A_long_text_is_cut_off_so_that_no_piece_of_a_secret_shows(string quoted, string configuration)
+    public void Truncated_message_never_exposes_part_of_a_secret(string quoted, string configuration)
     {
         for (var before = 200; before < 320; before++)
         {

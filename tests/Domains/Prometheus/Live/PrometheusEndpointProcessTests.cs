@@ -29,7 +29,7 @@ public sealed class PrometheusEndpointProcessTests
     [Theory]
     [Tier(Tier.Test)]
     [MemberData(nameof(TieredVersions))]
-    public async Task It_says_what_it_runs_what_it_scrapes_and_why_it_refuses_a_file(string version)
+    public async Task Real_Prometheus_reports_its_configuration_targets_and_reload_errors(string version)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("prometheus-test-").FullName;
@@ -113,7 +113,7 @@ public sealed class PrometheusEndpointProcessTests
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public async Task An_agent_says_what_it_runs_and_what_it_scrapes(string version)
+    public async Task Real_agent_reports_its_configuration_and_targets(string version)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("prometheus-test-").FullName;
@@ -191,7 +191,7 @@ public sealed class PrometheusEndpointProcessTests
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public async Task It_says_how_old_its_history_is_and_how_large_its_blocks_are(string version)
+    public async Task Real_Prometheus_reports_the_age_and_size_of_its_history(string version)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("prometheus-test-").FullName;

@@ -34,7 +34,7 @@ public sealed class ReloadTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
-    public async Task A_refusal_that_takes_minutes_is_heard_and_asked_for_once()
+    public async Task Slow_reload_is_requested_once_and_its_rejection_is_recorded()
     {
         var answer = new TaskCompletionSource<string?>();
         _server.Answer = answer.Task;
@@ -53,7 +53,7 @@ public sealed class ReloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_late_refusal_is_not_taken_for_that_of_newer_files()
+    public async Task Late_rejection_is_not_attributed_to_newer_files()
     {
         var answer = new TaskCompletionSource<string?>();
         _server.Answer = answer.Task;
@@ -73,7 +73,7 @@ public sealed class ReloadTests : IAsyncLifetime
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public async Task The_next_files_are_blamed_only_once_the_kubelet_must_have_brought_them(int ordinal)
+    public async Task Repeated_error_is_attributed_to_new_files_only_after_the_kubelet_sync_delay(int ordinal)
     {
         await ReloadAsync(0, "bad");
 
@@ -88,7 +88,7 @@ public sealed class ReloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_refusal_counts_at_once_in_other_words_and_after_a_reload_that_succeeded()
+    public async Task Rejection_counts_immediately_if_the_error_differs_or_follows_a_success()
     {
         await ReloadAsync(0, "bad");
         _server.Answer = Task.FromResult<string?>("no such file");

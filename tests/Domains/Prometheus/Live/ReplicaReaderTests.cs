@@ -18,7 +18,7 @@ public sealed class ReplicaReaderTests
     [InlineData(false, true, null, false, Availability.Down, null)]
     [InlineData(true, true, "ReadinessGatesNotReady", true, Availability.Serving, null)]
     [InlineData(true, true, null, false, Availability.Down, null)]
-    public async Task A_pod_that_is_not_ready_does_its_work_all_the_same(
+    public async Task Replica_in_an_unready_pod_counts_as_serving_if_its_process_responds(
         bool isReady,
         bool isSidecarReady,
         string? gate,

@@ -11,7 +11,7 @@ public sealed class ShardSetsTests
     [Theory]
     [InlineData("shards: 1", new[] { 0 })]
     [InlineData("shards: 2", new[] { 0, 1 })]
-    public void The_set_of_another_Prometheus_counts_only_where_its_name_is_needed(string shards, int[] indexes)
+    public void StatefulSet_of_another_Prometheus_is_included_only_if_a_shard_needs_its_name(string shards, int[] indexes)
     {
         var desired = PrometheusScene.Desired(shards);
         var upstream = new V1OwnerReference
@@ -28,7 +28,7 @@ public sealed class ShardSetsTests
     }
 
     [Fact]
-    public void Shards_that_were_removed_and_sets_of_nobody_known_are_seen()
+    public void StatefulSets_of_removed_shards_and_unknown_owners_are_included()
     {
         var desired = PrometheusScene.Desired("shards: 1");
 

@@ -13,7 +13,7 @@ public sealed class ShownFilesTests(ITestOutputHelper output)
     private static readonly JsonElement Configuration = Json(new { yaml = new string('x', 1 << 20) });
 
     [Fact]
-    public void Only_what_a_rule_file_says_makes_a_difference()
+    public void Digest_changes_with_rules_and_configuration_but_not_with_evaluation_time()
     {
         var digest = ReportedFilesDigest.DigestOf(Configuration, Groups("up == 0", "2026-01-01"));
 

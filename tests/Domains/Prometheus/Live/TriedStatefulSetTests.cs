@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 public sealed class TriedStatefulSetTests
 {
     [Fact]
-    public async Task What_is_tried_is_judged_and_not_made()
+    public async Task Dry_run_validates_a_StatefulSet_without_creating_it()
     {
         var token = TestContext.Current.CancellationToken;
         var desired = Desired();

@@ -23,7 +23,7 @@ public sealed class WebTlsProcessTests
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public async Task A_reload_is_confirmed_over_HTTPS_by_who_knows_the_certificate_also_when_it_is_renewed_without_a_restart(
+    public async Task Reload_is_confirmed_over_HTTPS_before_and_after_certificate_renewal(
         string version
     )
     {

@@ -9,7 +9,7 @@ public sealed class DisruptionBudgetTests
     [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
-    public async Task Each_shard_with_several_replicas_has_one(int replicas, bool hasBudget)
+    public async Task Each_shard_with_multiple_replicas_has_a_disruption_budget(int replicas, bool hasBudget)
     {
         var live = await RunningAsync(Desired($"shards: 2\nreplicas: {replicas}"));
 
@@ -17,7 +17,7 @@ public sealed class DisruptionBudgetTests
     }
 
     [Fact]
-    public void It_covers_the_pods_of_its_own_shard_alone()
+    public void Disruption_budget_selects_only_the_pods_of_its_shard()
     {
         var desired = Desired("shards: 2");
 

@@ -14,7 +14,7 @@ public sealed class EditedFilesTests
     [Theory]
     [InlineData("Secret/prometheus-main")]
     [InlineData("ConfigMap/prometheus-main-rulefiles-0")]
-    public async Task Files_that_are_put_back_are_loaded_by_every_replica_whatever_it_says_it_runs(string target)
+    public async Task Reverting_edited_files_reloads_every_replica(string target)
     {
         var desired = Desired("replicas: 2\nruleSelector: {}");
         var edited = new DriftFact(target, "data", DriftClass.Drift, "written", "edited", null, Reverts: true, "reverted");
@@ -30,7 +30,7 @@ public sealed class EditedFilesTests
 
     /// <summary>The edit was undone, and the objects are as they were written: only the process tells of it.</summary>
     [Fact]
-    public async Task A_replica_that_shows_something_else_than_it_did_of_the_same_files_has_them_written_again()
+    public async Task Files_are_republished_if_a_replica_has_loaded_an_edit_that_was_later_undone()
     {
         var desired = Desired("replicas: 2\nruleSelector: {}");
         var running = (await RunningAsync(desired)).With(0, 0, Showing("as written")).With(0, 1, Showing("as written"));
@@ -54,7 +54,7 @@ public sealed class EditedFilesTests
     }
 
     [Fact]
-    public async Task What_is_written_again_differs_by_a_line_with_its_generation()
+    public async Task Republished_files_differ_only_by_a_generation_line()
     {
         var desired = Desired("ruleSelector: {}");
         var files = (await Nothing(desired).SeenByAsync(desired)).Rendered.Files!;

@@ -23,7 +23,7 @@ public sealed class FilesFirstTests
     [InlineData("storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 2Gi}}}}}")]
     [InlineData("shards: 2")]
     [InlineData("shards: 2\nexternalUrl: https://prometheus.example")]
-    public async Task Every_replica_has_loaded_the_monitors_of_a_commit_before_anything_is_done_to_a_pod(string change)
+    public async Task Monitors_are_loaded_on_all_replicas_before_any_pod_change(string change)
     {
         var desired = Desired($"{change}\n{Selecting}");
         var live = await (await RunningAsync(Desired())).SeenByAsync(desired);
@@ -39,7 +39,7 @@ public sealed class FilesFirstTests
 
     /// <summary>Such as a Secret of its remote write that is gone.</summary>
     [Fact]
-    public async Task What_is_wrong_with_the_Prometheus_itself_keeps_nobodys_rules_out()
+    public async Task Error_in_the_Prometheus_spec_does_not_block_rule_changes()
     {
         const string rules = "ruleSelector: {}";
         const string far = "remoteWrite: [{url: \"https://far/write\", authorization: {credentials: {name: gone, key: token}}}]";
@@ -58,7 +58,7 @@ public sealed class FilesFirstTests
     [Theory]
     [InlineData("remoteWrite: [{url: \"https://far/write\", authorization: {credentials: {name: own, key: value}}}]", "hidden", null)]
     [InlineData("additionalScrapeConfigs: {name: own, key: value}", "- job_name: hidden", "job_name: [")]
-    public async Task A_Secret_of_the_Prometheus_that_is_gone_or_wrong_keeps_nobodys_monitors_out(string own, string value, string? later)
+    public async Task Missing_or_invalid_Prometheus_Secret_does_not_block_monitor_changes(string own, string value, string? later)
     {
         var desired = Desired($"{own}\n{Selecting}");
         var before = desired with { Document = desired.Document with { Objects = [] } };
@@ -83,7 +83,7 @@ public sealed class FilesFirstTests
 
     /// <summary>The next one is refused, as by an admission policy, or somebody has deleted it.</summary>
     [Fact]
-    public async Task Replicas_without_a_StatefulSet_load_new_files_too()
+    public async Task Replicas_without_a_StatefulSet_still_load_new_files()
     {
         var desired = Desired(Selecting);
         var live = await RunningAsync(Desired());
@@ -132,7 +132,7 @@ public sealed class FilesFirstTests
 
     /// <summary>From this release on the configuration says how long history is kept, and what goes by that is lost.</summary>
     [Fact]
-    public async Task A_shorter_retention_is_not_loaded_before_it_is_approved()
+    public async Task Shorter_retention_is_not_loaded_before_approval()
     {
         const string newer = "version: v3.11.0";
         var desired = Desired($"{newer}\nretention: 5d\n{Selecting}");
@@ -149,7 +149,7 @@ public sealed class FilesFirstTests
     [Theory]
     [InlineData("version: v3.11.0\nretention: 5d")]
     [InlineData("version: v3.5.3")]
-    public async Task An_approval_is_needed_also_while_no_process_says_what_it_keeps(string change)
+    public async Task Retention_change_needs_approval_even_if_no_replica_responds(string change)
     {
         var desired = Desired($"{change}\n{Selecting}");
         var live = await RunningAsync(Desired("version: v3.11.0"));
@@ -164,7 +164,7 @@ public sealed class FilesFirstTests
 
     /// <summary>It has no flag for that, and would delete all but 15 days as soon as it starts.</summary>
     [Fact]
-    public async Task A_release_that_reads_its_retention_from_its_files_is_never_given_files_without()
+    public async Task Release_that_reads_retention_from_its_configuration_never_gets_files_without_it()
     {
         var changed = Desired("version: v3.11.0");
         var running = Settled(await RunningAsync(Desired()));
@@ -188,7 +188,7 @@ public sealed class FilesFirstTests
     [Theory]
     [InlineData("")]
     [InlineData("updateStrategy: {type: OnDelete}")]
-    public async Task An_upgrade_that_leaves_a_replica_without_files_to_start_on_is_a_blocker_with_a_way_back(string strategy)
+    public async Task Upgrade_that_leaves_a_replica_without_valid_files_is_blocked_and_revertible(string strategy)
     {
         var changed = Desired("version: v3.11.0");
         var live = Settled(await RunningAsync(Desired()));
@@ -230,7 +230,7 @@ public sealed class FilesFirstTests
     }
 
     [Fact]
-    public async Task A_replica_that_waits_for_its_restart_loads_new_files_too()
+    public async Task Replica_awaiting_its_restart_still_loads_new_files()
     {
         var changed = Desired("image: registry.example/prometheus:missing");
         var live = await Settled(await RunningAsync(Desired())).SeenByAsync(changed);
@@ -250,7 +250,7 @@ public sealed class FilesFirstTests
 
     /// <summary>It would refuse what only the release knows that cannot start.</summary>
     [Fact]
-    public async Task A_replica_that_is_left_of_an_older_release_gets_files_that_it_knows_until_a_newer_one_starts()
+    public async Task Old_replica_gets_compatible_files_until_a_replica_of_the_new_release_starts()
     {
         const string newer = "version: v3.5.3\nscrapeClasses: [{name: a, default: true, fallbackScrapeProtocol: PrometheusText0.0.4}]";
         var changed = Desired(newer);
@@ -277,7 +277,7 @@ public sealed class FilesFirstTests
 
     /// <summary>One replica is down for weeks, and then a commit is refused.</summary>
     [Fact]
-    public async Task What_is_refused_is_taken_back_to_what_every_replica_that_answers_had_loaded()
+    public async Task Rollback_restores_the_files_that_all_responding_replicas_had_loaded()
     {
         var down = (await RunningAsync(Desired())).With(0, 1, replica => replica.Silent() with { Running = false });
         var selecting = Desired(Selecting);
@@ -299,7 +299,7 @@ public sealed class FilesFirstTests
     [InlineData("shards: 2", 1, true)]
     [InlineData("shards: 2", 0, true)]
     [InlineData("shards: 1", 0, false)]
-    public async Task A_shard_in_which_nobody_serves_holds_up_nothing_that_another_has_loaded(string shards, int down, bool isKept)
+    public async Task Unavailable_shard_does_not_block_confirmation_by_another_active_shard(string shards, int down, bool isKept)
     {
         var before = Desired($"{shards}\nreplicas: 1");
         var (live, _) = Walk(before, await (await RunningAsync(Desired("shards: 2\nreplicas: 1"))).SeenByAsync(before));
@@ -316,7 +316,7 @@ public sealed class FilesFirstTests
     [InlineData(new[] { 0, 1 }, new int[0])]
     [InlineData(new[] { 0 }, new[] { 0 })]
     [InlineData(new[] { 1 }, new[] { 1 })]
-    public async Task Replicas_that_are_ready_and_do_not_answer_are_not_taken_for_down(int[] silent, int[] restarted)
+    public async Task Ready_but_unreachable_replicas_are_not_treated_as_down(int[] silent, int[] restarted)
     {
         var changed = Desired("externalUrl: https://prometheus.example");
         var live = await Settled(await RunningAsync(Desired())).SeenByAsync(changed);

@@ -18,7 +18,7 @@ public sealed class PrometheusAgentTests
     private const string OnEachNode = "mode: DaemonSet";
 
     [Fact]
-    public async Task Agents_of_removed_shards_end_once_the_others_have_their_targets_and_come_back_with_their_shard()
+    public async Task Agent_shards_are_scaled_to_zero_after_target_handover_and_can_be_restored()
     {
         var (end, steps) = Walk(One, await (await RunningAsync(Three)).SeenByAsync(One));
 
@@ -36,7 +36,7 @@ public sealed class PrometheusAgentTests
     }
 
     [Fact]
-    public async Task Agents_that_leave_are_not_restarted_for_another_version_first()
+    public async Task Agents_of_removed_shards_are_not_restarted_for_a_version_change()
     {
         var older = Agents("shards: 3\nversion: v2.53.3");
         var (end, steps) = Walk(One, await (await RunningAsync(older)).SeenByAsync(One));
@@ -47,7 +47,7 @@ public sealed class PrometheusAgentTests
     }
 
     [Fact]
-    public async Task Nobody_waits_for_the_agent_of_a_node_that_is_silent_and_it_gets_what_it_has_missed()
+    public async Task Agent_on_an_unresponsive_node_is_skipped_and_updated_when_the_node_returns()
     {
         var before = Agents(OnEachNode);
         var after = Agents($"{OnEachNode}\nlogLevel: debug\nexternalLabels: {{site: north}}");
@@ -69,7 +69,7 @@ public sealed class PrometheusAgentTests
 
     /// <summary>The plan is made after each step, so it must not take long either.</summary>
     [Fact]
-    public async Task A_plan_for_agents_on_thousands_of_nodes_counts_them_all()
+    public async Task Plan_counts_the_restarts_of_thousands_of_DaemonSet_agents()
     {
         var before = Agents(OnEachNode);
         var after = Agents($"{OnEachNode}\nlogLevel: debug");
@@ -85,7 +85,7 @@ public sealed class PrometheusAgentTests
 
     /// <summary>The autoscaler has added a node since the review.</summary>
     [Fact]
-    public async Task One_more_node_than_at_the_review_holds_nothing_back()
+    public async Task Node_added_after_the_review_does_not_hold_back_the_change()
     {
         var before = Agents(OnEachNode);
         var after = Agents($"{OnEachNode}\nlogLevel: debug");
@@ -98,7 +98,7 @@ public sealed class PrometheusAgentTests
     }
 
     [Fact]
-    public async Task Fewer_agents_older_ones_and_other_volumes_need_no_approval_since_they_keep_nothing()
+    public async Task Agent_scale_down_downgrade_and_storage_change_need_no_approval()
     {
         var fewer = Agents("replicas: 1\nversion: v3.4.0\nstorage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}");
         var live = await (await RunningAsync(One)).SeenByAsync(fewer);
@@ -110,7 +110,7 @@ public sealed class PrometheusAgentTests
     }
 
     [Fact]
-    public async Task A_configuration_names_its_digest_without_rule_files_and_so_does_what_is_written_again()
+    public async Task Agent_configuration_carries_its_digest_and_generation_without_rule_files()
     {
         var files = (await RunningAsync(Three)).Confirmed!;
         var text = files.Shards[0].Text;

@@ -24,7 +24,7 @@ public sealed partial class PrometheusApprovalTests
     [InlineData(NoVolumes, NoVolumes + "\nreplicas: 1", "data on prometheus-main-1, because the replicas have no persistent volumes")]
     [InlineData(NoVolumes, "", "moving to persistent volumes deletes the data on prometheus-main-0, prometheus-main-1")]
     [InlineData("", "version: v2.53.3", "2.53.3 may be unable to read the data written by version 3.5.3")]
-    public async Task Nothing_is_changed_until_it_is_approved_and_then_all_of_it_is(string before, string after, string loss)
+    public async Task Destructive_change_is_blocked_until_approved_and_then_completes(string before, string after, string loss)
     {
         var live = await (await RunningAsync(Desired(before))).SeenByAsync(Desired(after));
 
@@ -66,7 +66,7 @@ public sealed partial class PrometheusApprovalTests
     [InlineData("retention: 5d", 4, 3600, "prometheus-main-0 stores 4 d of data (3.5 GiB) and would not lose any data")]
     [InlineData("retentionSize: 1GB", 12, 3600, "prometheus-main-0 stores 12 d of data (3.5 GiB) and would lose about 2.5 GiB")]
     [InlineData("retentionSize: 1GB", 12, 20, "prometheus-main-0 stores 12 d of data (20 MiB) and would not lose any data")]
-    public async Task What_goes_is_told_in_days_and_bytes_of_each_replica(string after, int days, long mebibytes, string told)
+    public async Task Blocker_reports_the_data_loss_per_replica_in_days_and_bytes(string after, int days, long mebibytes, string told)
     {
         var live = await (await RunningAsync(Desired(""))).SeenByAsync(Desired(after));
         live = live with
@@ -110,7 +110,7 @@ public sealed partial class PrometheusApprovalTests
     [InlineData("", "version: v3.6.0")]
     [InlineData("", "version: v3.5.1")]
     [InlineData("", "externalUrl: https://prometheus.example")]
-    public async Task What_loses_nothing_needs_no_approval(string before, string after)
+    public async Task Change_without_data_loss_needs_no_approval(string before, string after)
     {
         var (end, steps) = Walk(Desired(after), await (await RunningAsync(Desired(before))).SeenByAsync(Desired(after)));
 
@@ -119,7 +119,7 @@ public sealed partial class PrometheusApprovalTests
     }
 
     [Fact]
-    public async Task An_approval_holds_until_the_change_is_through_wherever_it_is_interrupted()
+    public async Task Approval_stays_valid_at_every_step_of_the_change()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired("retention: 5d"));
         var approved = Desired("retention: 5d", DigestIn(PrometheusPlanner.Next(Desired("retention: 5d"), live)));
@@ -137,7 +137,7 @@ public sealed partial class PrometheusApprovalTests
     }
 
     [Fact]
-    public async Task An_approval_counts_once()
+    public async Task Approval_cannot_be_reused()
     {
         var shrink = Desired("retention: 5d");
         var live = await (await RunningAsync(Desired())).SeenByAsync(shrink);
@@ -154,7 +154,7 @@ public sealed partial class PrometheusApprovalTests
     }
 
     [Fact]
-    public async Task An_approval_is_for_these_effects_on_this_very_thing()
+    public async Task Approval_digest_depends_only_on_the_losses_and_the_StatefulSet_identity()
     {
         var live = await RunningAsync(Desired());
         async Task<string> Of(string spec, PrometheusLive world) =>
@@ -170,7 +170,7 @@ public sealed partial class PrometheusApprovalTests
     }
 
     [Fact]
-    public async Task What_goes_further_while_an_approval_is_in_force_needs_another()
+    public async Task Larger_loss_during_an_approved_change_needs_a_new_approval()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired("retention: 5d"));
         var digest = DigestIn(PrometheusPlanner.Next(Desired("retention: 5d"), live));
@@ -190,7 +190,7 @@ public sealed partial class PrometheusApprovalTests
     }
 
     [Fact]
-    public async Task Where_no_process_answers_the_flags_it_is_started_with_say_what_is_kept()
+    public async Task Retention_is_read_from_the_flags_if_no_process_responds()
     {
         var live = (await RunningAsync(Desired())).With(0, 0, replica => replica.Silent()).With(0, 1, replica => replica.Silent());
         live = live with
@@ -211,7 +211,7 @@ public sealed partial class PrometheusApprovalTests
     [InlineData("retention: 5d", "from 15d to 5d deletes")]
     [InlineData("version: v2.53.3", "2.53.3 may be unable to read the data written by version 3.5.3")]
     [InlineData("retention: 30d", null)]
-    public async Task What_was_kept_is_known_also_where_the_StatefulSet_and_all_pods_are_gone(string after, string? loss)
+    public async Task Retention_is_remembered_after_the_StatefulSet_and_all_pods_are_deleted(string after, string? loss)
     {
         var live = await RunningAsync(Desired());
         live = live with { Shards = [.. live.Shards.Select(shard => shard with { Set = null, Replicas = [], Claims = [] })] };

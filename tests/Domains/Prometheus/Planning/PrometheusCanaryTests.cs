@@ -12,7 +12,7 @@ public sealed class PrometheusCanaryTests
     private static readonly PrometheusDesired Desired = Desired("version: v3.6.0");
 
     [Fact]
-    public async Task It_is_waited_for_until_it_has_scraped_what_the_other_has()
+    public async Task Rollout_waits_until_the_canary_scrapes_as_many_targets_as_the_old_replica()
     {
         var waits = Assert.IsType<Decision<ServerStep>.Progress>(
             PrometheusPlanner.Next(Desired, await HalfWayAsync(new(10, 10), new(4, 4)))
@@ -25,7 +25,7 @@ public sealed class PrometheusCanaryTests
     }
 
     [Fact]
-    public async Task Where_it_cannot_scrape_what_the_other_can_no_further_replica_is_restarted()
+    public async Task Rollout_is_blocked_if_the_canary_has_fewer_healthy_targets()
     {
         var blocked = Assert.IsType<Decision<ServerStep>.Blocked>(
             PrometheusPlanner.Next(Desired, await HalfWayAsync(new(10, 10), new(10, 8)))
@@ -40,7 +40,7 @@ public sealed class PrometheusCanaryTests
     }
 
     [Fact]
-    public async Task Where_it_fails_to_evaluate_a_rule_no_further_replica_is_restarted()
+    public async Task Rollout_is_blocked_if_the_canary_has_a_failing_rule()
     {
         var live = (await HalfWayAsync(new(10, 10), new(10, 10))).With(
             0,
@@ -55,7 +55,7 @@ public sealed class PrometheusCanaryTests
     [InlineData(10, 10)]
     [InlineData(10, 9)]
     [InlineData(0, 0)]
-    public async Task Where_it_does_as_well_the_next_follows(int had, int up) =>
+    public async Task Rollout_continues_if_the_canary_is_about_as_healthy_as_the_old_replica(int had, int up) =>
         Assert.Equal(
             0,
             Assert
@@ -68,7 +68,7 @@ public sealed class PrometheusCanaryTests
         );
 
     [Fact]
-    public async Task What_ran_before_is_not_judged_on_the_way_back_to_it()
+    public async Task Rollback_to_the_previous_version_skips_the_canary_check()
     {
         const string old = "version: v3.5.3";
         var live = await (await HalfWayAsync(new(10, 4), new(10, 10))).SeenByAsync(Desired(old));

@@ -14,7 +14,7 @@ public sealed class PrometheusDefaultVersionTests
     private const string NoVersion = "version: null";
 
     [Fact]
-    public void A_new_one_gets_the_newest_that_is_tested()
+    public void New_Prometheus_gets_the_default_version()
     {
         var desired = Desired(NoVersion);
 
@@ -24,7 +24,7 @@ public sealed class PrometheusDefaultVersionTests
     [Theory]
     [InlineData("v3.17.0")]
     [InlineData("v2.53.3")]
-    public async Task What_runs_stays(string version)
+    public async Task Running_version_is_kept_if_the_manifest_omits_the_version(string version)
     {
         var live = await RunningAsync(Desired($"version: {version}"));
         var desired = Desired(NoVersion).For(live);
@@ -46,7 +46,7 @@ public sealed class PrometheusDefaultVersionTests
     [InlineData("v3.5.9", false)]
     [InlineData("v3.17.0", false)]
     [InlineData("v3.17.0", true)]
-    public async Task A_commit_that_adds_a_version_is_reverted_while_its_first_pod_is_missing(string version, bool isAgent)
+    public async Task Reverting_an_added_version_mid_rollout_restores_the_previous_version(string version, bool isAgent)
     {
         var before = isAgent ? Agents(NoVersion) : Desired(NoVersion);
         var changed = isAgent ? Agents($"version: {version}") : Desired($"version: {version}");

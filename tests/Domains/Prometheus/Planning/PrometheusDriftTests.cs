@@ -24,7 +24,7 @@ public sealed class PrometheusDriftTests
     );
 
     [Fact]
-    public async Task What_was_changed_is_put_back_once()
+    public async Task Manually_scaled_StatefulSet_is_reverted_in_one_step()
     {
         var (end, steps) = Walk(Desired(), AfterScaling(await RunningAsync(Desired()), 5));
 
@@ -33,7 +33,7 @@ public sealed class PrometheusDriftTests
     }
 
     [Fact]
-    public async Task In_mode_report_it_is_said_and_left_and_what_git_asks_is_carried_out_all_the_same()
+    public async Task Report_mode_leaves_drift_in_place_but_applies_Git_changes()
     {
         var reporting = Reporting(Desired());
         var live = await RunningAsync(Desired()) with { Drifts = [Scaled] };
@@ -53,7 +53,7 @@ public sealed class PrometheusDriftTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task In_mode_report_files_that_were_never_confirmed_are_taken_back(int stepsDone)
+    public async Task Report_mode_still_rolls_back_unconfirmed_files(int stepsDone)
     {
         var before = Reporting(Desired());
         var faster = Reporting(Desired("scrapeInterval: 10s"));
@@ -72,7 +72,7 @@ public sealed class PrometheusDriftTests
     }
 
     [Fact]
-    public async Task In_mode_report_an_approval_counts_once()
+    public async Task Report_mode_still_consumes_an_approval()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired("retention: 5d"));
         var approved = Reporting(Desired("retention: 5d", PrometheusPlanner.Next(Desired("retention: 5d"), live).Blocker!.Approval!));
@@ -85,7 +85,7 @@ public sealed class PrometheusDriftTests
 
     /// <summary>An earlier version of the operator has rendered it, or a neighbour in the namespace.</summary>
     [Fact]
-    public async Task In_mode_report_another_form_of_the_shared_Service_stops_nothing()
+    public async Task Report_mode_is_not_blocked_by_another_rendering_of_the_shared_Service()
     {
         var desired = Reporting(Desired("portName: http-web"));
         var live = await RunningAsync(desired) with { ServiceHash = PrometheusRendering.ServiceHash(Desired(), there: null) };
@@ -98,7 +98,7 @@ public sealed class PrometheusDriftTests
     }
 
     [Fact]
-    public async Task Putting_back_what_would_lose_history_waits_for_an_approval()
+    public async Task Reverting_drift_that_would_lose_history_requires_approval()
     {
         var desired = Desired("storage: {emptyDir: {}}");
         var live = await RunningAsync(desired);
@@ -110,7 +110,7 @@ public sealed class PrometheusDriftTests
     }
 
     [Fact]
-    public async Task A_configuration_whose_Secret_was_deleted_is_written_and_loaded_again()
+    public async Task Deleted_configuration_Secret_is_republished_and_reloaded()
     {
         var live = await RunningAsync(Desired());
 

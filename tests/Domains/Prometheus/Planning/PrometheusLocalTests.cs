@@ -12,7 +12,7 @@ public sealed class PrometheusLocalTests
     private const string Local = "listenLocal: true";
 
     [Fact]
-    public async Task Nobody_tells_them_to_reload_and_nobody_says_that_they_did()
+    public async Task ListenLocal_replicas_get_no_reload_request_and_are_reported_as_unverified()
     {
         var before = Desired(Local);
         var after = Desired($"{Local}\nserviceMonitorSelector: {{}}");
@@ -35,7 +35,7 @@ public sealed class PrometheusLocalTests
     [InlineData(10, -60, null)]
     [InlineData(200, -60, "new")]
     [InlineData(10, 5, "new")]
-    public void Files_count_as_loaded_when_the_pod_has_had_the_time(int ago, int madeAfter, string? digest)
+    public void Files_are_assumed_loaded_once_the_pod_has_had_time_to_reload(int ago, int madeAfter, string? digest)
     {
         var now = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
         var written = now.UtcDateTime.AddSeconds(-ago);

@@ -16,7 +16,7 @@ public sealed class PrometheusReviewedTests
     private static readonly PrometheusDesired Desired = Desired("externalUrl: https://prometheus.example");
 
     [Fact]
-    public async Task A_change_that_is_as_good_as_it_was_reviewed_is_carried_out()
+    public async Task Change_that_matches_its_reviewed_plan_is_applied()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
 
@@ -28,7 +28,7 @@ public sealed class PrometheusReviewedTests
     }
 
     [Fact]
-    public async Task A_change_that_has_become_worse_is_held_back_without_a_pull_request_and_goes_on_when_it_is_over()
+    public async Task Change_worse_than_reviewed_is_held_until_it_matches_the_reviewed_plan_again()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
         var reviewed = ReviewedOn(live) with { Reviewed = ReviewedOn(live).Reviewed! with { Restart = 1 } };
@@ -51,7 +51,7 @@ public sealed class PrometheusReviewedTests
     }
 
     [Fact]
-    public async Task A_commit_to_the_document_ends_the_hold_and_one_to_a_monitor_does_not()
+    public async Task Hold_is_released_by_a_commit_to_the_Prometheus_but_not_to_a_monitor()
     {
         var selecting = Desired("externalUrl: https://prometheus.example\nserviceMonitorSelector: {}");
         var (live, _) = Walk(
@@ -72,7 +72,7 @@ public sealed class PrometheusReviewedTests
     }
 
     [Fact]
-    public async Task A_hold_that_an_earlier_release_has_written_down_stays()
+    public async Task Hold_recorded_by_an_earlier_release_stays_in_force()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
         var change = $"{PrometheusRendering.DesiredHash(Desired)}/{live.Rendered.Files!.Digest}";
@@ -84,7 +84,7 @@ public sealed class PrometheusReviewedTests
     }
 
     [Fact]
-    public async Task Another_document_is_judged_by_itself()
+    public async Task Hold_for_a_different_change_is_cleared()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
         live = live with { Held = new("another change", ReviewedOn(live).Reviewed! with { Restart = 0 }) };
@@ -96,7 +96,7 @@ public sealed class PrometheusReviewedTests
     }
 
     [Fact]
-    public async Task What_has_begun_is_finished()
+    public async Task Change_in_progress_continues_even_if_it_is_worse_than_reviewed()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
         var worse = ReviewedOn(live) with { Reviewed = ReviewedOn(live).Reviewed! with { Restart = 0 } };

@@ -17,7 +17,7 @@ public sealed class PrometheusRolloutTests
     };
 
     [Fact]
-    public async Task A_newer_version_of_the_operator_restarts_nothing()
+    public async Task Operator_upgrade_restarts_no_replica()
     {
         var (_, steps) = Walk(Desired(), await RunningAsync(Desired()), hashes: Newer);
 
@@ -25,7 +25,7 @@ public sealed class PrometheusRolloutTests
     }
 
     [Fact]
-    public async Task A_paused_one_is_left_as_it_is_whatever_else_its_document_says()
+    public async Task Paused_Prometheus_is_not_changed()
     {
         var paused = Desired("paused: true\nexternalUrl: https://prometheus.example");
         var live = await (await RunningAsync(Desired())).SeenByAsync(paused);
@@ -36,7 +36,7 @@ public sealed class PrometheusRolloutTests
     }
 
     [Fact]
-    public async Task Who_wants_to_delete_pods_himself_is_waited_for()
+    public async Task OnDelete_strategy_waits_for_manual_pod_deletion()
     {
         var changed = Desired("externalUrl: https://prometheus.example\nupdateStrategy: {type: OnDelete}");
 
@@ -48,7 +48,7 @@ public sealed class PrometheusRolloutTests
     }
 
     [Fact]
-    public async Task A_newer_version_of_the_operator_rolls_where_the_document_says_so()
+    public async Task Operator_upgrade_restarts_replicas_if_the_rollout_policy_is_Always()
     {
         var plain = Desired();
         var always = plain with
@@ -65,7 +65,7 @@ public sealed class PrometheusRolloutTests
     }
 
     [Fact]
-    public async Task A_restart_that_somebody_asks_for_is_of_each_replica_once()
+    public async Task Requested_restart_restarts_each_replica_once()
     {
         var live = await RunningAsync(Desired());
         var asked = live.With(0, 0, replica => replica with { IsRestartDue = true })
@@ -79,7 +79,7 @@ public sealed class PrometheusRolloutTests
     }
 
     [Fact]
-    public async Task The_next_change_of_the_document_brings_the_new_rendering_with_it()
+    public async Task Next_manifest_change_applies_the_rendering_of_the_upgraded_operator()
     {
         var changed = Desired("externalUrl: https://prometheus.example");
 
@@ -90,7 +90,7 @@ public sealed class PrometheusRolloutTests
     }
 
     [Fact]
-    public async Task A_change_of_the_configuration_alone_restarts_nothing_now_or_with_the_next_version()
+    public async Task Configuration_change_causes_no_restart_even_after_an_operator_upgrade()
     {
         var changed = Desired("scrapeInterval: 45s");
 
@@ -105,7 +105,7 @@ public sealed class PrometheusRolloutTests
     [InlineData("version: v3.5.4")]
     [InlineData("image: registry.example/prometheus:patched")]
     [InlineData("enableFeatures: [promql-experimental-functions]")]
-    public async Task A_first_configuration_that_is_refused_is_tried_by_another_version_image_or_argument(string mended)
+    public async Task Rejected_initial_configuration_is_retried_with_a_new_version_image_or_argument(string mended)
     {
         var first = Desired("replicas: 1");
         var refused = (await RunningAsync(first) with { Confirmed = null, Reached = null }).With(
@@ -123,7 +123,7 @@ public sealed class PrometheusRolloutTests
     }
 
     [Fact]
-    public async Task What_one_version_has_refused_is_published_for_another()
+    public async Task Configuration_rejected_by_one_version_is_republished_for_another()
     {
         var refused = Desired("scrapeInterval: 45s");
         var seen = await (await RunningAsync(Desired())).SeenByAsync(refused);
@@ -139,7 +139,7 @@ public sealed class PrometheusRolloutTests
     }
 
     [Fact]
-    public async Task Where_no_replica_serves_none_waits_for_another()
+    public async Task Restarts_do_not_wait_for_each_other_if_no_replica_is_serving()
     {
         var mended = Desired("externalUrl: https://prometheus.example");
         var live = await (await RunningAsync(Desired())).SeenByAsync(mended);

@@ -16,7 +16,7 @@ public sealed class PrometheusShardTests
     private static readonly PrometheusDesired Three = Desired("replicas: 1\nserviceMonitorSelector: {}\nshards: 3");
 
     [Fact]
-    public async Task New_shards_have_found_their_targets_before_the_first_lets_go_of_them()
+    public async Task New_shards_are_created_before_the_first_shard_drops_their_targets()
     {
         var (end, steps) = Walk(Three, await (await RunningAsync(One)).SeenByAsync(Three));
 
@@ -29,7 +29,7 @@ public sealed class PrometheusShardTests
     }
 
     [Fact]
-    public async Task The_remaining_shard_takes_targets_over_before_the_others_let_go()
+    public async Task Remaining_shard_discovers_its_targets_before_removed_shards_drop_them()
     {
         var live = await (await RunningAsync(Three)).SeenByAsync(One);
         var (end, steps) = Walk(One, live);
@@ -48,7 +48,7 @@ public sealed class PrometheusShardTests
     }
 
     [Fact]
-    public async Task Shards_that_were_kept_take_targets_over_again_before_the_first_lets_go()
+    public async Task Restored_shards_reload_before_the_first_shard_drops_their_targets()
     {
         var (kept, _) = Walk(One, await (await RunningAsync(Three)).SeenByAsync(One));
         var (end, steps) = Walk(Three, await kept.SeenByAsync(Three));
@@ -60,7 +60,7 @@ public sealed class PrometheusShardTests
 
     /// <summary>The pod of the second shard may wait for a node for as long as it likes.</summary>
     [Fact]
-    public async Task The_first_shard_keeps_all_zones_until_the_others_have_found_their_targets()
+    public async Task First_shard_keeps_all_zones_until_the_other_shards_discover_their_targets()
     {
         var zoned = Desired($"replicas: 1\nserviceMonitorSelector: {{}}\nshards: 2\n{ByZone}");
         var running = await RunningAsync(One);
@@ -78,7 +78,7 @@ public sealed class PrometheusShardTests
     [InlineData(ByZone, "", true)]
     [InlineData(ByZone, "shardingStrategy: {mode: Topology, topology: {values: [south, north]}}", true)]
     [InlineData(ByZone, $"{ByZone}\nscrapeInterval: 10s", false)]
-    public async Task A_plan_warns_of_gaps_where_shards_get_other_zones(string before, string after, bool warns)
+    public async Task Plan_warns_of_scrape_gaps_if_shards_change_zones(string before, string after, bool warns)
     {
         const string two = "replicas: 1\nserviceMonitorSelector: {}\nshards: 2";
         var desired = Desired($"{two}\n{after}");
@@ -91,7 +91,7 @@ public sealed class PrometheusShardTests
     private static bool IsAboutGaps(string warning) => warning.Contains("are not scraped", StringComparison.Ordinal);
 
     [Fact]
-    public async Task A_plan_shows_the_lines_of_the_configuration_that_change()
+    public async Task Plan_includes_the_configuration_diff()
     {
         var faster = Desired("replicas: 1\nserviceMonitorSelector: {}\nscrapeInterval: 10s");
         var plan = PrometheusForecast.Unfold(faster, await (await RunningAsync(One)).SeenByAsync(faster));

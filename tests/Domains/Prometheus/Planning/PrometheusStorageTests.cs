@@ -13,7 +13,7 @@ public sealed class PrometheusStorageTests
     private const string Larger = "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 2Gi}}}}}";
 
     [Fact]
-    public async Task A_larger_volume_is_asked_of_every_claim_and_the_StatefulSet_made_anew_around_its_pods()
+    public async Task Expansion_grows_every_PVC_and_recreates_the_StatefulSet_without_restarts()
     {
         var live = await RunningAsync(Desired());
         Assert.Equal(2, live.Shards[0].Claims.Length);
@@ -40,7 +40,7 @@ public sealed class PrometheusStorageTests
     [InlineData(Larger)]
     [InlineData("serviceName: other")]
     [InlineData("storage: {volumeClaimTemplate: {metadata: {labels: {a: b}}, spec: {resources: {requests: {storage: 1Gi}}}}}")]
-    public async Task The_StatefulSet_of_a_removed_shard_is_made_anew_too(string change)
+    public async Task Immutable_field_change_also_recreates_the_StatefulSet_of_a_removed_shard(string change)
     {
         var (kept, _) = Walk(Desired(), await (await RunningAsync(Desired("shards: 2"))).SeenByAsync(Desired()));
 
@@ -52,7 +52,7 @@ public sealed class PrometheusStorageTests
     }
 
     [Fact]
-    public async Task A_mistyped_class_has_a_way_out()
+    public async Task Blocked_storage_class_change_has_a_working_remediation()
     {
         var desired = Desired("storage: {volumeClaimTemplate: {spec: {storageClassName: fast, resources: {requests: {storage: 1Gi}}}}}");
         var live = await (await RunningAsync(Desired())).SeenByAsync(desired);
@@ -70,7 +70,7 @@ public sealed class PrometheusStorageTests
     [Theory]
     [InlineData("storage: {emptyDir: {}}", RiskClass.Data)]
     [InlineData("", RiskClass.Availability)]
-    public async Task A_plan_says_that_a_restart_without_a_volume_loses_the_history(string storage, RiskClass risk)
+    public async Task Plan_rates_a_restart_without_a_volume_as_data_loss(string storage, RiskClass risk)
     {
         var desired = Desired($"{storage}\nlogLevel: debug");
 
@@ -82,7 +82,7 @@ public sealed class PrometheusStorageTests
 
     /// <summary>Such as 10Ti for 1Ti, which the provider refuses.</summary>
     [Fact]
-    public async Task A_size_that_no_volume_has_reached_is_waited_for_and_can_be_taken_back()
+    public async Task Failed_volume_expansion_is_reported_and_can_be_reverted()
     {
         var (end, _) = Walk(Desired(Larger), await (await RunningAsync(Desired())).SeenByAsync(Desired(Larger)));
         Assert.True(Quantity.TryParse("1Gi", out var before));
@@ -111,7 +111,7 @@ public sealed class PrometheusStorageTests
     }
 
     [Fact]
-    public async Task Growing_goes_on_wherever_it_was_interrupted()
+    public async Task Volume_expansion_resumes_after_an_interruption_at_any_step()
     {
         var desired = Desired(Larger);
         var model = new PrometheusModel(desired, Hashes);
@@ -136,7 +136,7 @@ public sealed class PrometheusStorageTests
     [InlineData("storage: {volumeClaimTemplate: {spec: {storageClassName: fast, resources: {requests: {storage: 1Gi}}}}}", "class fast")]
     [InlineData("storage: {volumeClaimTemplate: {metadata: {name: data}, spec: {resources: {requests: {storage: 1Gi}}}}}", "named data")]
     [InlineData("storage: {emptyDir: {}}", "no PVCs")]
-    public async Task What_would_be_another_volume_is_refused_and_nothing_of_the_commit_is_done(string storage, string why)
+    public async Task Storage_change_that_needs_new_volumes_rejects_the_whole_change(string storage, string why)
     {
         var changed = Desired($"{storage}\nexternalUrl: https://prometheus.example");
         var live = await (await RunningAsync(Desired())).SeenByAsync(changed);
@@ -149,7 +149,7 @@ public sealed class PrometheusStorageTests
 
     /// <summary>Kubernetes' controller makes no pod beyond the first one whose volumes are others than the StatefulSet's.</summary>
     [Fact]
-    public async Task First_volumes_come_replica_by_replica_from_the_lowest()
+    public async Task Volumes_are_added_one_replica_at_a_time_from_the_lowest_ordinal()
     {
         var before = await RunningAsync(Desired("storage: {emptyDir: {}}"));
         var asking = await before.SeenByAsync(Desired());
@@ -163,7 +163,7 @@ public sealed class PrometheusStorageTests
     }
 
     [Fact]
-    public async Task A_claim_that_somebody_has_enlarged_further_stays_as_it_is()
+    public async Task PVC_that_was_manually_expanded_further_is_left_unchanged()
     {
         var live = await RunningAsync(Desired());
         Assert.True(Quantity.TryParse("3Gi", out var grown));
@@ -180,7 +180,7 @@ public sealed class PrometheusStorageTests
     }
 
     [Fact]
-    public async Task Another_service_name_makes_the_StatefulSet_anew_and_restarts_the_pods_one_by_one()
+    public async Task Service_name_change_recreates_the_StatefulSet_and_restarts_each_pod()
     {
         var desired = Desired("serviceName: other");
         var (_, steps) = Walk(desired, await (await RunningAsync(Desired())).SeenByAsync(desired));

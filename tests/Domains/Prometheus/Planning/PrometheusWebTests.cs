@@ -16,7 +16,7 @@ public sealed class PrometheusWebTests
         "web: {tlsConfig: {cert: {secret: {name: shop-tls, key: tls.crt}}, keySecret: {name: shop-tls, key: tls.key}}}";
 
     [Fact]
-    public async Task The_replicas_are_restarted_one_after_the_other_and_who_asks_them_is_told_to_follow()
+    public async Task Enabling_TLS_rolls_the_replicas_and_warns_that_clients_must_use_HTTPS()
     {
         var before = Desired();
         var after = Desired(Encrypted);
@@ -33,7 +33,7 @@ public sealed class PrometheusWebTests
     [InlineData("", "http://10.1.2.3:9090/", null)]
     [InlineData("routePrefix: /shop/", "http://10.1.2.3:9090/shop/", null)]
     [InlineData(Encrypted, "https://10.1.2.3:9090/", "/etc/prometheus/web_config/secret/shop-tls-cert/tls.crt")]
-    public void A_pod_is_asked_as_it_was_started_whatever_git_says_by_now(string spec, string root, string? certificate) =>
+    public void Server_address_and_certificate_are_derived_from_the_pod_spec(string spec, string root, string? certificate) =>
         Assert.Equal(
             new ServerAddress(new(root), certificate),
             PrometheusServer.Container.AddressOf(PodOf(Desired(spec)))! with
@@ -47,7 +47,7 @@ public sealed class PrometheusWebTests
     [InlineData("/etc/prometheus/secrets/shop-tls/tls.crt", true)]
     [InlineData("/etc/prometheus/configmaps/shop-tls/tls.crt", false)]
     [InlineData("/run/certificates/tls.crt", null)]
-    public void What_is_behind_a_certificate_is_told_by_its_path(string path, bool? isSecret) =>
+    public void Certificate_source_is_derived_from_its_mount_path(string path, bool? isSecret) =>
         Assert.Equal(
             isSecret is { } secret ? new MountedEntry(secret, "shop-tls", "tls.crt") : null,
             MountedEntry.FindCertificateEntry(path)

@@ -23,7 +23,7 @@ public sealed class RefusedPartTests
     [InlineData("monitor-b", "rule-a rule-b monitor-a monitor-b monitor-c")]
     [InlineData("rule-a monitor-c", "rule-a rule-b rule-c monitor-a monitor-b monitor-c")]
     [InlineData("rule-c", "rule-c")]
-    public async Task Only_who_is_refused_stays_as_it_was(string bad, string changed)
+    public async Task Only_resources_rejected_by_a_replica_keep_their_last_known_good_version(string bad, string changed)
     {
         var before = Team(Usual, "", "");
         var live = await FollowAsync(before, Nothing(before));
@@ -44,7 +44,7 @@ public sealed class RefusedPartTests
 
     /// <summary>A change of the Prometheus itself comes in the same commit, and is not to blame.</summary>
     [Fact]
-    public async Task The_document_itself_is_tried_before_the_parts()
+    public async Task Prometheus_spec_change_is_applied_when_a_rule_in_the_same_commit_is_rejected()
     {
         var before = Team(Usual, "", "");
         var live = await FollowAsync(before, Nothing(before));
@@ -61,7 +61,7 @@ public sealed class RefusedPartTests
     [InlineData($"externalLabels: {{a: {Refused}}}", "rule-b monitor-a")]
     [InlineData($"enforcedNamespaceLabel: {Refused}", "")]
     [InlineData($"enforcedNamespaceLabel: {Refused}", "monitor-a")]
-    public async Task A_refused_field_of_the_Prometheus_keeps_nobodys_change_back(string own, string bad)
+    public async Task Rejected_Prometheus_field_does_not_block_rule_and_monitor_changes(string own, string bad)
     {
         const string first = "rule-a rule-b monitor-a monitor-b";
         const string later = $"{first} rule-c monitor-c";
@@ -86,7 +86,7 @@ public sealed class RefusedPartTests
 
     /// <summary>As when a Helm release is renamed.</summary>
     [Fact]
-    public async Task A_refused_field_drops_nothing_whose_labels_change_with_the_selectors()
+    public async Task Resources_survive_a_label_and_selector_change_while_a_field_is_rejected()
     {
         var before = Team(Usual, "", "", release: "a");
         var live = await FollowAsync(before, Nothing(before));
@@ -97,7 +97,7 @@ public sealed class RefusedPartTests
     }
 
     [Fact]
-    public async Task Restrictions_come_with_new_selectors_while_another_field_is_refused()
+    public async Task Namespace_enforcement_is_applied_with_new_selectors_while_a_field_is_rejected()
     {
         var before = Team(Usual, "", "", release: "a");
         var live = await FollowAsync(before, Nothing(before));
@@ -109,7 +109,7 @@ public sealed class RefusedPartTests
     }
 
     [Fact]
-    public async Task A_wider_selector_brings_in_all_but_the_refused_monitor()
+    public async Task Wider_selector_adds_all_monitors_except_the_rejected_one()
     {
         var before = Team(Usual, "", "", release: "a");
         before = before with { Document = before.Document with { Objects = Team(Usual, "", "").Document.Objects } };
@@ -124,7 +124,7 @@ public sealed class RefusedPartTests
 
     /// <summary>The refused monitor has another job with each of the two documents.</summary>
     [Fact]
-    public async Task A_refused_monitor_keeps_no_change_of_the_Prometheus_back()
+    public async Task Rejected_monitor_does_not_block_a_Prometheus_spec_change()
     {
         var before = Team(Usual, "", "");
         var live = await FollowAsync(before, Nothing(before));
@@ -137,7 +137,7 @@ public sealed class RefusedPartTests
 
     /// <summary>What was at work is refused as well by now, and nothing that has changed can be held back.</summary>
     [Fact]
-    public async Task A_refused_fallback_is_not_tried_for_ever()
+    public async Task Rejected_fallback_is_not_retried_indefinitely()
     {
         var before = Team(Usual, "", "");
         var live = await FollowAsync(before, Nothing(before));
@@ -151,7 +151,7 @@ public sealed class RefusedPartTests
     }
 
     [Fact]
-    public async Task A_new_Prometheus_starts_without_what_it_refuses()
+    public async Task New_Prometheus_starts_without_the_monitor_that_it_rejects()
     {
         var desired = Team(Usual, "monitor-b", "monitor-a monitor-b");
 

@@ -20,14 +20,14 @@ public sealed class ShardRetentionTests
     [InlineData("shardRetentionPolicy: {whenScaled: Retain}\nretention: 5d", 5)]
     [InlineData("shardRetentionPolicy: {whenScaled: Retain}\nretention: \"\"\nretentionSize: 5GB", null)]
     [InlineData(Retain, 3)]
-    public void Pods_are_kept_as_long_as_prometheus_operator_would_or_for_ever_where_nothing_is_said(string policy, int? days) =>
+    public void Retention_period_follows_prometheus_operator_and_is_unlimited_by_default(string policy, int? days) =>
         Assert.Equal(
             days is { } some ? TimeSpan.FromDays(some) : null,
             ShardRetention.FromSpec(Desired($"{Selecting}\n{policy}").Spec).Period
         );
 
     [Fact]
-    public async Task Pods_of_a_removed_shard_end_after_all_others_have_its_targets_and_volumes_stay()
+    public async Task Removed_shard_loses_its_pods_after_target_handover_and_keeps_its_volumes()
     {
         var live = await RunningAsync(Desired($"{Selecting}\nshards: 2"));
         var desired = Desired($"{Selecting}\nshards: 1\n{Delete}");
@@ -43,7 +43,7 @@ public sealed class ShardRetentionTests
     }
 
     [Fact]
-    public async Task They_answer_queries_until_the_time_is_over_and_come_back_with_the_shard()
+    public async Task Retained_shard_runs_until_its_period_expires_and_can_be_restored()
     {
         var live = await RunningAsync(Desired($"{Selecting}\nshards: 2"));
         var desired = Desired($"{Selecting}\nshards: 1\n{Retain}");
@@ -63,7 +63,7 @@ public sealed class ShardRetentionTests
     }
 
     [Fact]
-    public void Since_when_a_shard_is_removed_outlives_the_operator()
+    public void Shard_removal_times_round_trip_through_serialization()
     {
         var moment = new DateTimeOffset(2026, 8, 1, 10, 0, 0, TimeSpan.Zero);
         var read = ShardRetention.Read(ShardRetention.Write(ShardRetention.Read("1=2026-08-01T10:00:00Z 12=2026-08-02T10:00:00Z what")));

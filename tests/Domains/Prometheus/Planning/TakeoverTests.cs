@@ -15,7 +15,7 @@ public sealed class TakeoverTests
     [Theory]
     [InlineData(OtherOperatorState.Managed, "patch prometheus main")]
     [InlineData(OtherOperatorState.Unknown, "permission to get prometheuses")]
-    public async Task Nothing_is_done_while_the_other_operator_may_act(OtherOperatorState hold, string remediation)
+    public async Task Takeover_is_blocked_while_the_other_operator_is_active(OtherOperatorState hold, string remediation)
     {
         var live = await MadeByOtherAsync(Desired(), hold);
 
@@ -26,7 +26,7 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    public async Task Its_pods_are_taken_as_they_run_and_restarted_one_by_one()
+    public async Task Takeover_adopts_running_pods_and_restarts_them_one_at_a_time()
     {
         var (end, steps) = Walk(Desired(), await MadeByOtherAsync(Desired(), OtherOperatorState.Released));
 
@@ -51,7 +51,7 @@ public sealed class TakeoverTests
     [InlineData("", "pods")]
     [InlineData("mode: DaemonSet", "pods")]
     [InlineData("storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}", "pods and volumes")]
-    public async Task Agents_go_over_in_the_same_way(string spec, string taken)
+    public async Task Agents_are_taken_over_once_the_other_operator_is_paused(string spec, string taken)
     {
         var agents = Agents(spec);
         var live = await MadeByOtherAsync(agents, OtherOperatorState.Managed);
@@ -73,7 +73,7 @@ public sealed class TakeoverTests
     [Theory]
     [InlineData(OtherOperatorState.Managed, "other-operator-active")]
     [InlineData(OtherOperatorState.Released, "other-mode")]
-    public async Task Agents_that_run_in_another_mode_get_none_beside_them(OtherOperatorState hold, string rule)
+    public async Task Existing_agents_in_another_mode_block_the_creation_of_duplicates(OtherOperatorState hold, string rule)
     {
         var agents = Agents("mode: DaemonSet");
         var live = await Nothing(agents).SeenByAsync(agents) with
@@ -91,7 +91,7 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    public async Task It_goes_on_wherever_it_was_interrupted()
+    public async Task Takeover_resumes_after_an_interruption_at_any_step()
     {
         var model = new PrometheusModel(Desired(), Hashes);
         var live = await MadeByOtherAsync(Desired(), OtherOperatorState.Released);
@@ -108,7 +108,7 @@ public sealed class TakeoverTests
 
     /// <summary>Whoever reads the pull request knows what will come before anybody pauses anything.</summary>
     [Fact]
-    public async Task The_plan_tells_what_comes_once_it_is_released()
+    public async Task Plan_shows_the_takeover_before_the_other_operator_is_paused()
     {
         var plan = PrometheusForecast.Unfold(Desired(), await MadeByOtherAsync(Desired(), OtherOperatorState.Managed));
 
@@ -122,7 +122,7 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    public async Task History_that_the_document_would_drop_is_asked_about_before_anything_is_taken()
+    public async Task Shorter_retention_requires_approval_before_the_takeover()
     {
         var shorter = Desired("retention: 1d");
 
@@ -134,7 +134,7 @@ public sealed class TakeoverTests
 
     /// <summary>As behind the NetworkPolicy of kube-prometheus: both replicas would seem to be down, and be restarted at once.</summary>
     [Fact]
-    public async Task Pods_that_serve_and_cannot_be_asked_are_not_taken()
+    public async Task Takeover_is_blocked_if_a_serving_pod_is_unreachable()
     {
         var live = await MadeByOtherAsync(Desired(), OtherOperatorState.Released);
 
@@ -145,7 +145,7 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    public async Task Other_volumes_than_it_has_are_refused()
+    public async Task Takeover_with_a_different_volume_claim_template_is_rejected()
     {
         var other = Desired("storage: {volumeClaimTemplate: {metadata: {name: data}, spec: {resources: {requests: {storage: 1Gi}}}}}");
 
@@ -157,7 +157,7 @@ public sealed class TakeoverTests
 
     /// <summary>Taken for silent, both would be restarted at once.</summary>
     [Fact]
-    public void A_pod_of_its_making_that_serves_over_TLS_serves_by_the_kubelets_word()
+    public void Upstream_pod_with_TLS_counts_as_serving_based_on_its_readiness()
     {
         var pod = new V1Pod
         {
@@ -210,7 +210,7 @@ public sealed class TakeoverTests
 
     /// <summary>Its pods read their files until they are restarted, and it finds them again should it come back.</summary>
     [Fact]
-    public void Files_have_names_beside_those_of_prometheus_operator_and_rules_the_same_folder()
+    public void Files_get_names_distinct_from_upstream_but_keep_the_rule_folder()
     {
         var own = new PrometheusNames(Desired().Cluster);
         var apart = own with { FilesApart = true };

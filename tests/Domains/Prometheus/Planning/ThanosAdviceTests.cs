@@ -11,7 +11,7 @@ public sealed class ThanosAdviceTests
     private const string Uploading = "thanos: {objectStorageConfig: {name: bucket, key: bucket.yaml}}";
 
     [Fact]
-    public async Task Whoever_begins_to_upload_is_told_that_nothing_is_compacted_and_each_replica_is_restarted()
+    public async Task Enabling_uploads_warns_about_compaction_and_restarts_each_replica()
     {
         var before = Desired();
         var after = Desired(Uploading);
@@ -25,7 +25,7 @@ public sealed class ThanosAdviceTests
     [Theory]
     [InlineData("", "volumes and is deleted after 15d")]
     [InlineData("storage: {emptyDir: {}}", "lost when they restart")]
-    public async Task Whoever_ends_uploading_is_told_what_is_nowhere_else(string spec, string words)
+    public async Task Disabling_uploads_warns_about_data_that_is_not_uploaded(string spec, string words)
     {
         var live = Uploads(await RunningAsync(Desired(spec)));
 
@@ -36,7 +36,7 @@ public sealed class ThanosAdviceTests
     [Theory]
     [InlineData("retention: 5h", "at least 6h")]
     [InlineData("replicaExternalLabelName: \"\"", "remove spec.replicaExternalLabelName")]
-    public async Task Settings_that_lose_or_damage_what_is_uploaded_are_told(string spec, string words)
+    public async Task Settings_that_lose_or_damage_uploaded_data_produce_warnings(string spec, string words)
     {
         var live = Uploads(await RunningAsync(Desired()));
 

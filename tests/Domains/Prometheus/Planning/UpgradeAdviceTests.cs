@@ -34,7 +34,7 @@ public sealed class UpgradeAdviceTests
         """;
 
     [Fact]
-    public async Task Each_thing_that_means_something_else_is_named_with_its_place()
+    public async Task Upgrade_to_Prometheus_3_lists_each_breaking_change_with_its_location()
     {
         string[] expected =
         [
@@ -60,11 +60,11 @@ public sealed class UpgradeAdviceTests
     [Theory]
     [InlineData("v2.53.3", "v2.55.1")]
     [InlineData("v3.0.0", "v3.5.3")]
-    public async Task Within_a_major_version_nothing_is_said(string from, string to) => Assert.Empty(await AdviceAsync(from, to));
+    public async Task Upgrade_within_a_major_version_produces_no_advice(string from, string to) => Assert.Empty(await AdviceAsync(from, to));
 
     /// <summary>One bound of several in a regular expression is overlooked as easily.</summary>
     [Fact]
-    public async Task A_whole_bound_among_others_in_a_regular_expression_is_found()
+    public async Task Integer_bucket_bound_in_a_regex_alternation_is_detected()
     {
         var text = Documents.Replace("le=\\\"1\\\"", "le=~\\\"0.1|1\\\"", StringComparison.Ordinal);
 
@@ -78,7 +78,7 @@ public sealed class UpgradeAdviceTests
     [InlineData("v2.53.3", "v3.9.0", 1)]
     [InlineData("v3.5.3", "v3.8.0", 0)]
     [InlineData("v3.9.0", "v3.9.1", 0)]
-    public async Task Native_histograms_do_not_end_unsaid(string from, string to, int times)
+    public async Task Obsolete_native_histograms_feature_flag_is_reported(string from, string to, int times)
     {
         var text = Documents.Replace("exemplar-storage", "native-histograms", StringComparison.Ordinal);
 
@@ -89,7 +89,7 @@ public sealed class UpgradeAdviceTests
     }
 
     [Fact]
-    public async Task From_the_last_of_version_2_there_is_a_way_back() =>
+    public async Task Upgrade_from_Prometheus_2_55_needs_no_intermediate_version() =>
         Assert.DoesNotContain(await AdviceAsync("v2.55.1", "v3.5.3"), line => line.Contains("2.55 first", StringComparison.Ordinal));
 
     private static async Task<ImmutableArray<string>> AdviceAsync(string from, string to, string documents = Documents)

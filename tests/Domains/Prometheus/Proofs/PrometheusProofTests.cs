@@ -53,7 +53,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
     [InlineData("AB")]
     [InlineData("ABC", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("ABR", Traits = [Tier.Trait, Tier.Long])]
-    public async Task In_every_world_that_can_be_reached_each_step_is_safe_and_each_way_ends(string desired)
+    public async Task Model_check_finds_no_unsafe_step_and_every_path_terminates(string desired)
     {
         var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live));
 
@@ -80,7 +80,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
     [InlineData(nameof(ServerMutants.TakesSilentForDown), "ac", "one-restart-at-a-time")]
     [InlineData(nameof(ServerMutants.TakesUnreadyForDown), "ac", "one-restart-at-a-time")]
     [InlineData(nameof(ServerMutants.HasFilesWaitForPods), "aq", "files-wait-for-no-pod")]
-    public async Task A_wrong_planner_is_caught(string mutant, string desired, string property)
+    public async Task Model_check_catches_each_mutated_planner(string mutant, string desired, string property)
     {
         var explorer = await ExploreAsync(
             desired,

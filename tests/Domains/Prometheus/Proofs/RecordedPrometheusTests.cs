@@ -15,7 +15,7 @@ public sealed class RecordedPrometheusTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_went_as_the_model_says_is_known()
+    public async Task Recorded_run_that_follows_the_model_has_no_disagreements()
     {
         var run = await KeptAsync(await PassesAsync(_ => false));
 
@@ -28,7 +28,7 @@ public sealed class RecordedPrometheusTests
     [InlineData("Publish", "0 configuration is '")]
     [InlineData("Confirm", "confirmed is '")]
     [InlineData("Begin", "reached, which was '")]
-    public async Task A_step_that_nobody_decided_is_named(string leftOut, string named)
+    public async Task Recorded_run_with_an_unexplained_step_reports_a_disagreement(string leftOut, string named)
     {
         var run = await KeptAsync(await PassesAsync(step => step.GetType().Name == leftOut));
 

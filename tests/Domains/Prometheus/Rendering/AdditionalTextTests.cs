@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 public sealed class AdditionalTextTests
 {
     [Fact]
-    public void Jobs_written_by_hand_keep_their_values_and_get_the_rules_of_sharding()
+    public void Additional_jobs_keep_their_values_and_get_sharding_rules()
     {
         var rendered = Render("- job_name: \"010\"\n  scrape_timeout: 5s\n  honor_labels: true\n  sample_limit: 10\n", shards: 2);
         var (job, rules) = Split(rendered.Text!);
@@ -16,7 +16,7 @@ public sealed class AdditionalTextTests
     }
 
     [Fact]
-    public void A_job_that_shards_by_itself_is_left_alone()
+    public void Job_with_its_own_hashmod_rule_is_left_unchanged()
     {
         const string Job =
             "- job_name: own\n  relabel_configs:\n  - source_labels:\n    - __address__\n    modulus: 3\n    action: hashmod\n";
@@ -29,7 +29,7 @@ public sealed class AdditionalTextTests
     [InlineData("- {a: [}")]
     [InlineData("- ? [a]\n  : b")]
     [InlineData("- a: *nowhere")]
-    public void What_is_no_list_of_jobs_is_refused_and_never_shown(string text)
+    public void Malformed_job_list_is_rejected_without_revealing_its_content(string text)
     {
         var result = Render("# password\n" + text, shards: 1);
         Assert.Null(result.Configuration);
@@ -37,7 +37,7 @@ public sealed class AdditionalTextTests
     }
 
     [Fact]
-    public void Aliases_cannot_make_a_small_text_a_huge_configuration()
+    public void YAML_alias_bomb_is_rejected()
     {
         var levels = string.Concat(
             Enumerable.Range(1, 9).Select(level => $"  l{level}: &l{level} [{string.Join(", ", Enumerable.Repeat($"*l{level - 1}", 9))}]\n")

@@ -33,7 +33,7 @@ public sealed class ConfigWriterTests
     [InlineData("a\nb: c")]
     [InlineData("a\t\"\\")]
     [InlineData("ü\u2028\u0085")]
-    public void Text_that_could_be_read_as_something_else_is_quoted_and_read_back_as_it_was(string text)
+    public void Ambiguous_strings_are_quoted_and_round_trip(string text)
     {
         var written = ConfigWriter.Write(
             new()
@@ -62,10 +62,10 @@ public sealed class ConfigWriterTests
     [InlineData("/etc/prometheus/certs/0_default_tls_ca")]
     [InlineData("https://shop.example:8443/a?b=c")]
     [InlineData("30s")]
-    public void Plain_text_is_written_plainly(string text) => Assert.Equal($"key: {text}\n", ConfigWriter.Write(new() { { "key", text } }));
+    public void Plain_strings_are_not_quoted(string text) => Assert.Equal($"key: {text}\n", ConfigWriter.Write(new() { { "key", text } }));
 
     [Fact]
-    public void Numbers_and_booleans_are_no_text() =>
+    public void Numbers_and_booleans_are_not_quoted() =>
         Assert.Equal(
             "a: 5\nb: true\nc: 0.5\nd: \"5\"\ne: {}\nf: []\n",
             ConfigWriter.Write(

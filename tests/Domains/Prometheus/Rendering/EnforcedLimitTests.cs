@@ -13,7 +13,7 @@ public sealed class EnforcedLimitTests
     [InlineData("0B", "10MB")]
     [InlineData("99999999999EB", "10MB")]
     [InlineData("900KB", "900KB")]
-    public async Task No_way_of_writing_a_size_gets_a_monitor_beyond_the_limit(string own, string expected)
+    public async Task Enforced_body_size_limit_holds_for_every_size_notation(string own, string expected)
     {
         var desired = Of(
             (

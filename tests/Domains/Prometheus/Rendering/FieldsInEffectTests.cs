@@ -51,7 +51,7 @@ public sealed class FieldsInEffectTests
     [InlineData("Probe")]
     [InlineData("PrometheusRule")]
     [InlineData("ScrapeConfig")]
-    public async Task Every_field_changes_what_is_rendered_or_is_told_of(string kind)
+    public async Task Every_field_affects_the_rendered_output_or_produces_a_finding(string kind)
     {
         var silent = new List<string>();
         var count = 0;

@@ -38,12 +38,12 @@ public sealed class HostileExpressionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Trait, Tier.Storm])]
-    public void An_expression_is_scoped_in_a_time_that_its_length_explains(bool thorough) =>
+    public void Hostile_expression_is_scoped_in_time_proportional_to_its_length(bool thorough) =>
         HostileText.Read(text => ScopedExpression.Rewrite(text, "namespace", "shop"), Pieces, thorough, thorough ? 1_000_000 : 100_000);
 
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Trait, Tier.Long])]
-    public void So_is_a_duration(bool thorough) =>
+    public void Hostile_duration_is_parsed_in_time_proportional_to_its_length(bool thorough) =>
         HostileText.Read(text => _ = PrometheusDuration.TryParse(text, out _), ["1", "0", "m", "s", "ms", "y", "é", " "], thorough);
 }

@@ -30,7 +30,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     private const int Many = 900;
 
     [Fact]
-    public async Task Each_job_is_in_one_file_and_stays_there_when_others_come()
+    public async Task Each_job_stays_in_the_same_file_when_more_jobs_are_added()
     {
         var files = await FilesAsync(Desired(Many));
         var more = await FilesAsync(Desired(Many + 50), files);
@@ -54,7 +54,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
 
     /// <summary>By a name of its own, since what is remembered is of a Prometheus.</summary>
     [Fact]
-    public async Task Only_the_file_of_a_changed_monitor_is_put_together_again()
+    public async Task Only_the_job_file_of_a_changed_monitor_is_rebuilt()
     {
         var document = Desired(Many, name: "remembered").Document;
         using var promtool = new PromtoolCheck("none");
@@ -71,7 +71,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task What_is_kept_of_thousands_fits_into_a_Secret()
+    public async Task Confirmed_files_for_thousands_of_monitors_fit_in_one_Secret()
     {
         var desired = Desired(4000);
         var files = await FilesAsync(desired);
@@ -86,7 +86,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Releases_that_cannot_read_several_files_are_warned_and_then_refused()
+    public async Task Release_without_job_files_gets_a_warning_near_the_limit_and_an_error_above_it()
     {
         var near = await RenderAsync(Desired(450, "2.42.0"), null);
         Assert.NotNull(near.Files);
@@ -97,7 +97,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Pods_are_restarted_once_to_have_a_place_for_them()
+    public async Task Pods_restart_only_once_to_mount_the_job_Secrets()
     {
         var running = await PrometheusScene.RunningAsync(Desired(Few));
 
@@ -112,7 +112,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_new_monitor_is_loaded_before_a_further_shard_has_a_pod()
+    public async Task New_monitor_is_loaded_before_an_added_shard_has_pods()
     {
         var running = await PrometheusScene.RunningAsync(Desired(Many));
         var desired = Desired(Many + 1, more: "shards: 2");
@@ -132,7 +132,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     [Theory]
     [InlineData("ruleSelector: {}")]
     [InlineData("ruleSelector: {}, shards: 2")]
-    public async Task A_new_rule_is_loaded_before_pods_have_room_for_the_jobs(string more)
+    public async Task New_rule_is_loaded_before_pods_restart_to_mount_the_job_Secrets(string more)
     {
         const string rule = """
             apiVersion: monitoring.coreos.com/v1
@@ -164,7 +164,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     /// <summary>A real process, which finds the files, then does not find them: that is no error to it, and does not pass unseen.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public async Task What_a_process_has_read_of_them_is_told_and_so_is_that_it_has_found_none()
+    public async Task Real_Prometheus_reports_loaded_job_files_and_missing_ones_are_detected()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var desired = Desired(Many);

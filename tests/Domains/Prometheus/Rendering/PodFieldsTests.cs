@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 public sealed class PodFieldsTests
 {
     [Fact]
-    public void A_container_of_another_name_runs_beside_Prometheus()
+    public void Container_with_another_name_is_added_as_a_sidecar()
     {
         var containers = Pod("containers: [{name: proxy, image: \"example.org/proxy:1\", args: [--upstream=127.0.0.1:9090]}]").Containers;
 
@@ -19,7 +19,7 @@ public sealed class PodFieldsTests
 
     /// <summary>Many documents give the reloader more memory, and Kubernetes refuses a container without an image.</summary>
     [Fact]
-    public void A_change_of_a_container_that_only_prometheus_operator_has_is_left_out()
+    public void Overrides_for_the_config_reloader_containers_are_dropped()
     {
         var pod = Pod(
             "containers: [{name: config-reloader, resources: {limits: {memory: 50Mi}}}]\ninitContainers: [{name: init-config-reloader}]"
@@ -30,7 +30,7 @@ public sealed class PodFieldsTests
     }
 
     [Fact]
-    public void A_container_that_is_called_prometheus_is_laid_over_the_rendered_one()
+    public void Container_named_prometheus_is_merged_into_the_rendered_container()
     {
         var plain = Assert.Single(Pod("").Containers);
 
@@ -60,7 +60,7 @@ public sealed class PodFieldsTests
     }
 
     [Fact]
-    public void Flags_of_the_web_server_and_of_alerts_are_on_the_command_line()
+    public void Web_alert_and_storage_fields_are_rendered_as_flags()
     {
         var arguments = Pod(
             """
@@ -92,7 +92,7 @@ public sealed class PodFieldsTests
     }
 
     [Fact]
-    public void Settings_of_the_pod_are_Kubernetes_own()
+    public void Pod_settings_are_passed_through_to_the_pod_spec()
     {
         var pod = Pod(
             """
@@ -114,18 +114,18 @@ public sealed class PodFieldsTests
     [InlineData("tsdb: {chunkEncoding: {floats: Xor2}}\nversion: v3.13.0", "--enable-feature=xor2-encoding", true)]
     [InlineData("query: {maxSamples: 0}", "--query.max-samples", false)]
     [InlineData("query: {maxSamples: 5}", "--query.max-samples=5", true)]
-    public void An_argument_is_given_where_a_field_needs_it(string spec, string start, bool isGiven) =>
+    public void Flag_is_set_only_if_a_field_requires_it(string spec, string start, bool isGiven) =>
         Assert.Equal(isGiven, Pod(spec).Containers[0].Args.Any(argument => argument.StartsWith(start, StringComparison.Ordinal)));
 
     [Theory]
     [InlineData("hostNetwork: true", "ClusterFirstWithHostNet")]
     [InlineData("hostNetwork: true\ndnsPolicy: Default", "Default")]
     [InlineData("hostNetwork: false", null)]
-    public void A_pod_in_its_nodes_network_finds_names_of_the_cluster(string spec, string? policy) =>
+    public void Host_network_pod_gets_a_DNS_policy_that_resolves_cluster_names(string spec, string? policy) =>
         Assert.Equal(policy, Pod(spec).DnsPolicy);
 
     [Fact]
-    public void Secrets_and_ConfigMaps_of_any_name_have_a_volume_that_Kubernetes_takes()
+    public void Secrets_and_ConfigMaps_of_any_name_get_valid_volume_names()
     {
         var longest = string.Join('.', Enumerable.Repeat(new string('a', 50), 4));
         var pod = Pod($"secrets: [client, ca.example.com, ca-example-com, {longest}, client]\nconfigMaps: [ca.example.com]");
@@ -147,7 +147,7 @@ public sealed class PodFieldsTests
     [InlineData("scrapeFailureLogFile: failures.log\nversion: v2.53.3", false)]
     [InlineData("queryLogFile: /prometheus/query.log", false)]
     [InlineData("queryLogFile: query.log\nvolumes: [{name: a, emptyDir: {}}]\nvolumeMounts: [{name: a, mountPath: /var/log}]", false)]
-    public void Logs_without_a_folder_have_a_volume(string spec, bool hasVolume)
+    public void Log_file_without_a_directory_gets_an_emptyDir_volume(string spec, bool hasVolume)
     {
         var pod = Pod(spec);
 
@@ -162,7 +162,7 @@ public sealed class PodFieldsTests
     [Theory]
     [InlineData("OnResource", false)]
     [InlineData("OnShard", true)]
-    public void Pods_are_spread_among_those_of_the_same_Prometheus(string among, bool byShard)
+    public void Topology_spread_selects_pods_of_the_same_Prometheus_or_shard(string among, bool byShard)
     {
         var constraint = Assert.Single(
             Pod(
@@ -176,7 +176,7 @@ public sealed class PodFieldsTests
     }
 
     [Fact]
-    public void The_port_of_a_sidecar_stays_on_the_Service_that_a_namespace_shares()
+    public void Shared_Service_keeps_the_Thanos_sidecar_port()
     {
         var plain = Desired();
         var uploading = Desired("thanos: {}");
@@ -191,7 +191,7 @@ public sealed class PodFieldsTests
 
     /// <summary>An upgrade of the operator changes it for nobody else, and two Prometheus do not take turns in changing it.</summary>
     [Fact]
-    public void The_shared_Service_names_the_port_by_its_number_only_where_pods_call_it_otherwise()
+    public void Shared_Service_uses_a_numeric_target_port_only_if_a_pod_renames_the_port()
     {
         var plain = Desired();
         var renamed = Desired("portName: http-web");

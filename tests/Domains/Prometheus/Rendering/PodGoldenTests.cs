@@ -26,7 +26,7 @@ public sealed class PodGoldenTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void A_StatefulSet_is_the_expected_one(string name)
+    public void StatefulSet_matches_the_golden_file(string name)
     {
         var desired = Of(("clusters/main.yaml", File.ReadAllText(Path.Combine(Folder, $"{name}.yaml"), Encoding.UTF8)));
         var rendered = KubernetesJson.Serialize(PrometheusRendering.StatefulSet(desired, 0, desired.Replicas));

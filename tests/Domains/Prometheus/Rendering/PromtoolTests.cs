@@ -33,11 +33,11 @@ public sealed partial class PromtoolTests(ITestOutputHelper output)
     ];
 
     [Fact]
-    public Task Promtool_accepts_our_own_cases() => AcceptsAsync([.. OwnCase.Names.Select(name => (name, OwnCase.Read(name)))]);
+    public Task Promtool_accepts_the_configurations_rendered_from_project_cases() => AcceptsAsync([.. OwnCase.Names.Select(name => (name, OwnCase.Read(name)))]);
 
     [Fact]
     [Tier(Tier.Long)]
-    public Task Promtool_accepts_what_we_render_for_the_documents_of_upstream()
+    public Task Promtool_accepts_the_configurations_rendered_from_upstream_cases()
     {
         Assert.SkipWhen(
             UpstreamCase.Folder is null,

@@ -10,7 +10,7 @@ public sealed class RenderingGoldenTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Each_shard_reads_the_expected_file(string name)
+    public void Configuration_of_each_shard_matches_the_golden_file(string name)
     {
         var input = OwnCase.Read(name);
         var result = PrometheusConfiguration.Render(input);

@@ -15,7 +15,7 @@ public sealed class RuleDistributionTests
     private const int Half = PrometheusLimits.RuleMapBytes / 2;
 
     [Fact]
-    public void A_file_stays_where_it_is_while_others_come_grow_and_go()
+    public void Rule_file_stays_in_its_ConfigMap_when_other_files_change()
     {
         var first = Distribute(Files(("b", Half), ("c", Half / 2), ("d", Half), ("e", 10)), []);
         Assert.Equal(["b c e", "d"], Names(first));
@@ -37,7 +37,7 @@ public sealed class RuleDistributionTests
     }
 
     [Fact]
-    public void None_is_larger_than_Kubernetes_takes()
+    public void Rule_files_are_moved_to_keep_ConfigMaps_within_the_size_limit()
     {
         var first = Distribute(Files(("a", Half), ("b", Half / 2)), []);
 
@@ -48,7 +48,7 @@ public sealed class RuleDistributionTests
 
     /// <summary>Pods are restarted for a ConfigMap that they do not mount.</summary>
     [Fact]
-    public void Those_that_pods_mount_are_filled_before_there_is_another_one()
+    public void Mounted_ConfigMaps_are_filled_before_a_new_one_is_added()
     {
         var files = Files(("a", 2 * Half), ("b", 2 * Half), ("c", 2 * Half), ("d", Half), ("e", Half), ("f", Half), ("g", 2 * Half));
 
@@ -57,7 +57,7 @@ public sealed class RuleDistributionTests
 
     /// <summary>Pods mount more than there are; where that is not enough they are restarted once, for many more.</summary>
     [Fact]
-    public async Task Pods_are_restarted_once_for_the_fourth_and_not_for_the_fifth_nor_when_they_are_gone()
+    public async Task Pods_restart_only_when_rules_outgrow_the_mounted_ConfigMaps()
     {
         var few = Desired(1);
         var live = await PrometheusScene.RunningAsync(few);

@@ -36,7 +36,7 @@ public sealed class ScopedExpressionTests
     [InlineData("sum BY (job) (up) + SUM(up) Without # (\n (a, # )\n b) > BOOL 1")]
     [InlineData("sum_over_time(up[5m # ] '\n]) - up")]
     [InlineData("sum(by) + without and on(a) and")]
-    public async Task It_is_as_Prometheus_own_parser_has_it(string expression)
+    public async Task Namespace_matcher_is_injected_as_promtool_injects_it(string expression)
     {
         var expected = await PromqlAsync("label-matchers", "set", expression, "namespace", "team-a");
 
@@ -48,13 +48,13 @@ public sealed class ScopedExpressionTests
     [InlineData("a + fill(0) b", "a{n=\"x\"} + fill(0) b{n=\"x\"}")]
     [InlineData("a + on(c) FILL_LEFT (-1) fill_right(1) b", "a{n=\"x\"} + on(c) FILL_LEFT (-1) fill_right(1) b{n=\"x\"}")]
     [InlineData("fill - fill_left", "fill{n=\"x\"} - fill_left{n=\"x\"}")]
-    public void What_follows_a_value_for_missing_series_is_an_operand(string expression, string scoped) =>
+    public void Operand_after_a_fill_modifier_is_scoped(string expression, string scoped) =>
         Assert.Equal(scoped, ScopedExpression.Rewrite(expression, "n", "x"));
 
     [Theory]
     [InlineData("up{job=\"x\" ")]
     [InlineData("up{job=\"x\" # }")]
-    public async Task What_Prometheus_refuses_stays_refused(string expression)
+    public async Task Invalid_expression_stays_invalid_after_scoping(string expression)
     {
         var (exitCode, _, errors) = await RunAsync("format", ScopedExpression.Rewrite(expression, "n", "x"));
 
@@ -65,7 +65,7 @@ public sealed class ScopedExpressionTests
     [Theory]
     [InlineData("", "expr: sum(up{namespace=\"team-a\"})", "namespace: team-a")]
     [InlineData("excludedFromEnforcement: [{resource: prometheusrules, namespace: team-a}]", "expr: sum(up)", "namespace: team-b")]
-    public void Rules_and_what_they_yield_are_kept_to_their_namespace(string excluded, string expression, string label)
+    public void Rule_expressions_and_labels_are_restricted_to_their_namespace(string excluded, string expression, string label)
     {
         var rule = Planning.PrometheusScene.Of(
             (

@@ -14,7 +14,7 @@ public sealed class StablePodsTests
     [Theory]
     [InlineData("", "4ff73003489412f7", "89348b1fbbbaed0f")]
     [InlineData("storage: {emptyDir: {}}\nsecrets: [client]\nlogLevel: debug", "20e4eb164c8eab3d", "556fbb7b8ae25026")]
-    public void A_new_version_of_the_operator_renders_the_same_pods(string spec, string template, string statefulSet) =>
+    public void Pod_template_and_StatefulSet_hashes_match_the_released_values(string spec, string template, string statefulSet) =>
         Assert.Equal(
             (template, statefulSet),
             (PrometheusRendering.TemplateHash(Desired(spec), 0), PrometheusRendering.StatefulSetHash(Desired(spec), 0))
@@ -27,7 +27,7 @@ public sealed class StablePodsTests
     [Theory]
     [InlineData("Prometheus", "97fa9bf2d9e6f720")]
     [InlineData("Alertmanager", "5766c8c2961dec91")]
-    public void The_tables_of_fields_have_the_defaults_that_they_had(string domain, string digest)
+    public void Field_defaults_match_the_released_values(string domain, string digest)
     {
         var lines = File.ReadLines(Checkout.File("src", "Domains", domain, "Spec", "fields.txt"));
 

@@ -6,13 +6,13 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 public sealed class UpstreamRenderingTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Configurations_are_those_that_prometheus_operator_renders() => Compare(UpstreamCase.Folder);
+    public void Configurations_match_the_prometheus_operator_output() => Compare(UpstreamCase.Folder);
 
     /// <summary>
     /// Keys of a job stand in the order of the earlier one: that means the same, and another order would have every Prometheus reload.
     /// </summary>
     [Fact]
-    public void Configurations_say_what_those_of_a_later_one_say() => Compare(UpstreamCase.LaterFolder, inAnyOrder: true);
+    public void Configurations_match_a_later_prometheus_operator_except_for_key_order() => Compare(UpstreamCase.LaterFolder, inAnyOrder: true);
 
     private void Compare(string? folder, bool inAnyOrder = false)
     {
@@ -26,7 +26,7 @@ public sealed class UpstreamRenderingTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void What_prometheus_operator_refuses_is_refused()
+    public void Input_rejected_by_prometheus_operator_is_rejected()
     {
         foreach (var file in Cases(UpstreamCase.Folder, "errors/*.json"))
         {
@@ -38,7 +38,7 @@ public sealed class UpstreamRenderingTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Rendering_twice_gives_the_same_bytes() =>
+    public void Rendering_is_deterministic() =>
         Assert.All(
             Cases(UpstreamCase.Folder, "*.input.json"),
             file =>

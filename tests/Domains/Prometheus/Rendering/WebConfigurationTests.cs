@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 public sealed class WebConfigurationTests
 {
     [Fact]
-    public void All_of_web_TLS_and_HTTP_settings_stands_in_the_file_as_prometheus_operator_has_it()
+    public void Web_configuration_file_matches_the_prometheus_operator_format()
     {
         var web = PrometheusServer.Web(
             Desired(
@@ -56,7 +56,7 @@ public sealed class WebConfigurationTests
     [InlineData("")]
     [InlineData("web: {pageTitle: Shop}")]
     [InlineData("web: {tlsConfig: {}, httpConfig: {headers: {}}}")]
-    public void Who_asks_for_nothing_has_no_such_file(string spec) => Assert.Null(PrometheusServer.Web(Desired(spec).Spec));
+    public void Web_configuration_file_is_omitted_without_TLS_or_HTTP_settings(string spec) => Assert.Null(PrometheusServer.Web(Desired(spec).Spec));
 
     [Theory]
     [InlineData("keySecret: {name: a, key: k}", "spec.web.tlsConfig.keySecret", "without a certificate")]
@@ -79,7 +79,7 @@ public sealed class WebConfigurationTests
         "spec.web.tlsConfig.cipherSuites[0]",
         "this version of Prometheus"
     )]
-    public void What_would_keep_every_pod_from_being_ready_is_refused_with_the_way_out(string tls, string field, string words)
+    public void TLS_settings_that_would_keep_pods_unready_are_rejected_with_a_fix(string tls, string field, string words)
     {
         var finding = Assert.Single(Findings(tls));
         Assert.Equal((FindingSeverity.Error, field), (finding.Severity, finding.Field));
@@ -91,14 +91,14 @@ public sealed class WebConfigurationTests
     [InlineData("cert: {secret: {name: a, key: c}}, keySecret: {name: a, key: k}")]
     [InlineData("cert: {secret: {name: a, key: c}}, keyFile: /b")]
     [InlineData("certFile: /a, keyFile: /b, clientCAFile: /c, clientAuthType: VerifyClientCertIfGiven, minVersion: TLS13")]
-    public void What_works_is_taken(string tls) => Assert.Empty(Findings(tls));
+    public void Valid_TLS_settings_produce_no_findings(string tls) => Assert.Empty(Findings(tls));
 
     [Fact]
-    public void Who_answers_inside_the_pod_alone_does_so_in_plain_text() =>
+    public void ListenLocal_with_TLS_produces_a_finding() =>
         Assert.Equal("spec.listenLocal", Assert.Single(Findings("certFile: /a, keyFile: /b", "listenLocal: true")).Field);
 
     [Fact]
-    public void A_flag_that_the_fields_give_already_is_refused() =>
+    public void Additional_web_config_flag_conflicts_with_the_TLS_fields() =>
         Assert.Equal(
             "spec.additionalArgs[0].name",
             Assert.Single(Findings("certFile: /a, keyFile: /b", "additionalArgs: [{name: web.config.file, value: /a}]")).Field

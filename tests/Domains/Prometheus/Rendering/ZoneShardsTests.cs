@@ -11,7 +11,7 @@ public sealed class ZoneShardsTests
 {
     /// <summary>A target has one zone and one hash, so one shard has to have both.</summary>
     [Fact]
-    public void Each_part_of_each_zone_is_one_shard_s()
+    public void Each_zone_partition_maps_to_exactly_one_shard()
     {
         for (var zones = 1; zones <= 5; zones++)
         {
@@ -38,7 +38,7 @@ public sealed class ZoneShardsTests
     [InlineData(2, 1, "spec.shards to a multiple of 2")]
     [InlineData(2, 3, "spec.shards to a multiple of 2")]
     [InlineData(0, 1, "topology.values is empty")]
-    public void What_would_leave_targets_out_is_told(int zones, int shards, string? fault)
+    public void Zone_and_shard_counts_that_would_miss_targets_are_reported(int zones, int shards, string? fault)
     {
         var told = ZoneShards.FindError(Spec(zones, shards));
 
@@ -47,7 +47,7 @@ public sealed class ZoneShardsTests
     }
 
     [Fact]
-    public void A_shard_runs_in_its_zone_and_reads_it()
+    public void Shard_is_scheduled_in_its_zone_and_selects_the_targets_of_that_zone()
     {
         var desired = PrometheusScene.Desired(
             "shards: 4\nnodeSelector: {disk: fast}\nshardingStrategy: {mode: Topology, topology: {values: [north, south]}}"
@@ -68,7 +68,7 @@ public sealed class ZoneShardsTests
     [InlineData("""{"mode": "Topology", "topology": {"externalLabelName": ""}}""", "")]
     [InlineData("""{"mode": "Topology"}""", "")]
     [InlineData("""{"mode": "Address", "topology": {"values": ["north"]}}""", "")]
-    public void The_label_of_the_zone_depends_on_the_mode_and_not_on_the_zones(string strategy, string label) =>
+    public void Zone_external_label_depends_on_the_mode_and_not_on_the_zone_list(string strategy, string label) =>
         Assert.Equal(label, ZoneShards.GetExternalLabel(SpecNode.Parse($$"""{"shardingStrategy": {{strategy}} }""")));
 
     private static SpecNode Spec(int zones, int shards)

@@ -20,7 +20,7 @@ public sealed class SelectedPartsTests
     private static readonly PrometheusDesired Before = Desired(Monitor("api", "30s") + Monitor("web", "30s") + Rule("pay", "vector(1)"));
 
     [Fact]
-    public async Task Each_has_a_row_with_the_commit_that_brought_it()
+    public async Task Each_resource_has_a_row_with_the_commit_that_activated_it()
     {
         var live = await PrometheusScene.RunningAsync(Before);
 
@@ -35,7 +35,7 @@ public sealed class SelectedPartsTests
     }
 
     [Fact]
-    public async Task Only_what_has_changed_is_on_its_way()
+    public async Task Only_changed_resources_are_reported_as_not_loaded_yet()
     {
         var live = await PrometheusScene.RunningAsync(Before);
         var after = Desired(Monitor("api", "45s") + Monitor("web", "30s") + Rule("pay", "vector(2)") + Rule("other", "vector(3)", "else"));
@@ -53,7 +53,7 @@ public sealed class SelectedPartsTests
     }
 
     [Fact]
-    public async Task What_has_a_fault_is_told_by_the_conditions_with_file_and_line()
+    public async Task Invalid_resource_appears_in_the_conditions_with_file_and_line()
     {
         var live = await PrometheusScene.RunningAsync(Before);
         var fault = live.Rendered.Selection[0] with { Reason = "using the last known good version: a slip", Fault = "a slip" };
@@ -73,7 +73,7 @@ public sealed class SelectedPartsTests
     }
 
     [Fact]
-    public async Task Thousands_of_faults_make_no_endless_status()
+    public async Task Status_findings_are_capped_at_100()
     {
         var live = await PrometheusScene.RunningAsync(Before);
         live = live with { Rendered = live.Rendered with { Notes = [.. Enumerable.Range(0, 5000).Select(number => $"fault {number}")] } };

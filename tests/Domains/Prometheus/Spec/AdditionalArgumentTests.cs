@@ -26,7 +26,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("{name: web.page-title}", "version: v3.5.3", "has no value")]
     [InlineData("{name: storage.agent.path, value: /data}", "version: v3.5.3", "only in agent mode")]
     [InlineData("{name: --web.cors.origin, value: a}", "", "start with a dash")]
-    public void What_Prometheus_does_not_start_with_is_refused_where_it_stands(string argument, string field, string why)
+    public void Flag_that_prevents_startup_is_an_error_at_its_location(string argument, string field, string why)
     {
         var finding = Assert.Single(Findings(field, argument));
 
@@ -40,10 +40,10 @@ public sealed class AdditionalArgumentTests
     [InlineData("{name: web.enable-otlp-receiver}", "version: v3.5.3")]
     [InlineData("{name: brand.new, value: a}", "version: v3.99.0")]
     [InlineData("{name: enable-feature, value: extra-scrape-metrics}", "enableFeatures: [native-histograms]")]
-    public void What_it_takes_and_what_nobody_can_say_is_taken(string argument, string field) => Assert.Empty(Findings(field, argument));
+    public void Valid_flags_and_flags_of_unknown_releases_produce_no_findings(string argument, string field) => Assert.Empty(Findings(field, argument));
 
     [Fact]
-    public void A_flag_that_no_release_knows_is_a_warning_where_the_release_is_unknown()
+    public void Unknown_flag_is_a_warning_if_the_release_is_unknown()
     {
         var finding = Assert.Single(Findings("replicas: 1", "{name: web.enable-admin-apis}"));
 
@@ -58,7 +58,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("{name: http-grace-perod, value: 1m}", "", "mean http-grace-period?")]
     [InlineData("{name: shipper.upload-concurrency, value: '2'}", "version: v0.38.0", "added in 0.41")]
     [InlineData("{name: http-grace-period, value: 1m}", "logLevel: warn", null)]
-    public void What_the_sidecar_of_Thanos_does_not_start_with_is_told(string arguments, string field, string? why)
+    public void Flag_that_prevents_the_Thanos_sidecar_from_starting_is_reported(string arguments, string field, string? why)
     {
         var findings = Documents
             .Read(
@@ -85,7 +85,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("no-storage.agent.wal-compression", "spec.walCompression instead")]
     [InlineData("agent", "already sets")]
     [InlineData("storage.agent.retention.max-time, value: 1h", null)]
-    public void What_an_agent_does_not_start_with_is_refused_for_agents(string argument, string? why)
+    public void Flag_that_prevents_an_agent_from_starting_is_reported(string argument, string? why)
     {
         var findings = Documents
             .Read(
@@ -107,7 +107,7 @@ public sealed class AdditionalArgumentTests
     }
 
     [Fact]
-    public void The_same_flag_twice_is_told_at_the_second()
+    public void Duplicate_flag_is_reported_at_its_second_occurrence()
     {
         var finding = Assert.Single(Findings("", "{name: web.cors.origin, value: a}", "{name: web.cors.origin, value: b}"));
 
@@ -116,7 +116,7 @@ public sealed class AdditionalArgumentTests
 
     /// <summary>A flag that the operator gives and this rule does not know would get past it.</summary>
     [Fact]
-    public void Every_flag_that_the_operator_gives_is_known()
+    public void Validation_knows_every_flag_that_the_operator_sets()
     {
         const string Uploading = "thanos: {objectStorageConfigFile: /bucket}\ntsdb: {outOfOrderTimeWindow: 1h}";
         string[] documents =
@@ -149,7 +149,7 @@ public sealed class AdditionalArgumentTests
     }
 
     [Fact]
-    public void Every_flag_that_the_operator_gives_to_the_sidecar_is_known()
+    public void Validation_knows_every_sidecar_flag_that_the_operator_sets()
     {
         const string Tls =
             "grpcServerTlsConfig: {certFile: /a, keyFile: /b, caFile: /c, minVersion: TLS12, cipherSuites: [a, b], curves: [c, d]}";
@@ -178,7 +178,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("version: v3.9.0", ", version: v0.40.1", false)]
     [InlineData("version: v3.9.0\ndisableCompaction: true", "", false)]
     [InlineData("replicas: 1", "", false)]
-    public void A_flag_of_the_sidecar_is_refused_where_the_operator_gives_it(string spec, string thanos, bool isGiven)
+    public void Sidecar_flag_is_rejected_only_if_the_operator_also_sets_it(string spec, string thanos, bool isGiven)
     {
         const string Flag = "shipper.ignore-unequal-block-size";
         var document = $"{spec}\nthanos: {{objectStorageConfigFile: /bucket{thanos}}}";
@@ -191,7 +191,7 @@ public sealed class AdditionalArgumentTests
 
     /// <summary>It takes one cipher by each flag, and ends with "invalid cipher suite" where several are joined.</summary>
     [Fact]
-    public void The_sidecar_is_given_each_cipher_by_itself()
+    public void Sidecar_gets_one_flag_per_cipher_and_curve()
     {
         var arguments = SidecarOf("thanos: {grpcServerTlsConfig: {certFile: /a, keyFile: /b, cipherSuites: [a, b], curves: [c, d]}}").Args;
 
@@ -211,7 +211,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("2.53.3", "storage.tsdb.no-lockfile")]
     [InlineData("3.5.3", "web.enable-otlp-receiver")]
     [Tier(Tier.Test)]
-    public async Task The_table_of_flags_is_what_Prometheus_itself_says(string version, string except)
+    public async Task Flag_table_matches_the_real_Prometheus_binary(string version, string except)
     {
         var release = PrometheusVersion.Parse(version);
         var flags = PrometheusFlags

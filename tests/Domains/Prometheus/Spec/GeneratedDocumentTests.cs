@@ -37,7 +37,7 @@ public sealed class GeneratedDocumentTests
 
     [Theory]
     [MemberData(nameof(KindsAndCounts))]
-    public void Kubernetes_takes_every_object_and_makes_its_pods(string kind, int count) =>
+    public void Generated_manifest_renders_objects_within_Kubernetes_limits(string kind, int count) =>
         Property.Holds(
             Generator(kind),
             count,
@@ -50,7 +50,7 @@ public sealed class GeneratedDocumentTests
 
     [Theory]
     [MemberData(nameof(KindsAndCounts))]
-    public void The_order_of_fields_changes_nothing(string kind, int count)
+    public void Field_order_does_not_affect_rendering(string kind, int count)
     {
         var generator = Generator(kind);
         Property.Holds(
@@ -75,7 +75,7 @@ public sealed class GeneratedDocumentTests
     /// <summary>An operator that is started while git cannot be read goes by what Kubernetes holds of the document.</summary>
     [Theory]
     [MemberData(nameof(KindsAndCounts))]
-    public void What_was_followed_is_read_back_as_git_says_it(string kind, int count) =>
+    public void Manifest_stored_in_Kubernetes_renders_the_same_as_the_manifest_in_Git(string kind, int count) =>
         Property.Holds(
             Generator(kind),
             count / 3,

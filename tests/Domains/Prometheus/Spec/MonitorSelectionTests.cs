@@ -66,7 +66,7 @@ public sealed class MonitorSelectionTests
         false,
         "serviceMonitorSelector is not set, so no resources are selected. Set it to {}"
     )]
-    public void An_object_is_selected_as_upstream_selects_it_and_it_is_said_why(
+    public void Selection_follows_upstream_semantics_and_reports_its_reason(
         string selectors,
         string space,
         bool selected,
@@ -92,7 +92,7 @@ public sealed class MonitorSelectionTests
     [InlineData("port: web, bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token", false, "endpoints[1].bearerTokenFile")]
     [InlineData("port: web, tlsConfig: {caFile: /etc/ca.crt}", false, "endpoints[1].tlsConfig.caFile")]
     [InlineData("port: web, tlsConfig: {cert: {secret: {name: a, key: c}}, keySecret: {name: a, key: b}}", true, "")]
-    public void Where_it_is_denied_no_ServiceMonitor_has_Prometheus_read_files(string endpoint, bool selected, string named)
+    public void ServiceMonitor_that_reads_files_is_excluded_if_file_access_is_denied(string endpoint, bool selected, string named)
     {
         var prometheus = MonitoringDocumentTests.Valid(
             "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {serviceMonitorSelector: "
@@ -110,7 +110,7 @@ public sealed class MonitorSelectionTests
     }
 
     [Fact]
-    public void Where_the_labels_of_a_namespace_are_not_known_nothing_in_it_is_selected_by_them()
+    public void Namespace_label_selector_matches_nothing_if_labels_are_unavailable()
     {
         var prometheus = MonitoringDocumentTests.Valid(
             "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {ruleSelector: {}, "

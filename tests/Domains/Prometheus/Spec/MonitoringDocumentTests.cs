@@ -35,7 +35,7 @@ public sealed class MonitoringDocumentTests
     [InlineData("Git", null)]
     [InlineData("GitAndCluster", null)]
     [InlineData("Cluster", "invalid value \"Cluster\". Use Git or GitAndCluster")]
-    public void A_Prometheus_says_whether_it_selects_from_the_cluster_too(string from, string? finding)
+    public void ObjectsFrom_annotation_is_parsed_and_validated(string from, string? finding)
     {
         var state = Documents.Read(
             $"""
@@ -56,7 +56,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void Only_a_Prometheus_says_so() =>
+    public void ObjectsFrom_annotation_is_rejected_on_a_monitor() =>
         Assert.Contains(
             Documents
                 .Read(
@@ -71,7 +71,7 @@ public sealed class MonitoringDocumentTests
         );
 
     [Fact]
-    public void A_document_of_prometheus_operator_is_read_unchanged_and_gets_the_defaults_of_the_API_server()
+    public void Upstream_ServiceMonitor_is_parsed_with_the_API_server_defaults()
     {
         var document = Valid(Monitor);
         Assert.Equal(new ClusterKey("servicemonitor", "shop", "etcd.orders"), document.Key);
@@ -84,7 +84,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void A_Prometheus_gets_the_intervals_that_the_API_server_would_give_it()
+    public void Prometheus_gets_the_API_server_defaults_for_intervals_and_shards()
     {
         var spec = Valid(
             """
@@ -101,7 +101,7 @@ public sealed class MonitoringDocumentTests
     [InlineData("{serviceMonitorSelector: {}}", true)]
     [InlineData("{serviceMonitorSelector: {}, serviceAccountName: prometheus}", false)]
     [InlineData("{ruleSelector: {}}", false)]
-    public void A_Prometheus_that_is_to_find_targets_needs_an_account_that_may(string spec, bool isTold) =>
+    public void Target_discovery_without_a_service_account_produces_a_finding(string spec, bool isTold) =>
         Assert.Equal(
             isTold,
             Documents
@@ -110,7 +110,7 @@ public sealed class MonitoringDocumentTests
         );
 
     [Fact]
-    public void Every_kind_is_read()
+    public void PodMonitor_Probe_PrometheusRule_and_ScrapeConfig_are_parsed()
     {
         var state = Read(
             """
@@ -140,7 +140,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void A_field_that_upstream_knows_and_we_do_nothing_about_is_a_warning_with_its_place()
+    public void Unsupported_upstream_field_is_a_warning_with_its_location()
     {
         var state = Read(
             """
@@ -168,7 +168,7 @@ public sealed class MonitoringDocumentTests
     [Theory]
     [InlineData("reloadStrategy: ProcessSignal", "spec.reloadStrategy")]
     [InlineData("shardRetentionPolicy: {whenScaled: Delete}", "spec.shardRetentionPolicy")]
-    public void What_is_followed_in_part_is_told_where_it_is_not(string field, string path)
+    public void Unsupported_value_of_a_partly_supported_field_is_a_warning(string field, string path)
     {
         var state = Read($"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main}}\nspec:\n  {field}");
         var finding = Assert.Single(state.Findings);
@@ -177,7 +177,7 @@ public sealed class MonitoringDocumentTests
 
     [Theory]
     [InlineData("thanos: {grpcServerTlsConfig: {ca: {secret: {name: a, key: b}}}}", "spec.thanos.grpcServerTlsConfig.ca")]
-    public void A_Prometheus_is_not_made_without_what_was_to_protect_it_or_to_keep_its_data(string field, string path)
+    public void Unsupported_security_or_storage_field_is_an_error(string field, string path)
     {
         var state = Read($"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main}}\nspec:\n  {field}");
         var finding = Assert.Single(state.Findings);
@@ -188,14 +188,14 @@ public sealed class MonitoringDocumentTests
     [Theory]
     [InlineData("{}", "quay.io/thanos/thanos")]
     [InlineData("{image: \"example.org/thanos:1\"}", "example.org/thanos:1")]
-    public void The_image_of_a_sidecar_is_one_that_a_repository_may_be_denied(string thanos, string image) =>
+    public void Thanos_sidecar_image_is_listed_for_the_image_policy(string thanos, string image) =>
         Assert.Contains(
             ("spec.thanos.image", image),
             Valid($"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main}}\nspec: {{thanos: {thanos}}}").Images
         );
 
     [Fact]
-    public void A_sidecar_is_a_release_of_Thanos() =>
+    public void Invalid_Thanos_version_is_rejected() =>
         Assert.Equal(
             ("spec.thanos", "invalid Thanos version \"latest\". Specify a version such as v0.42.4"),
             Read("apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {thanos: {version: latest}}")
@@ -213,7 +213,7 @@ public sealed class MonitoringDocumentTests
     [InlineData(
         "remoteWrite: [{url: \"http://a\", basicAuth: {username: {name: a, key: b, optional: false}, password: {name: a, key: c}}}]"
     )]
-    public void A_value_that_asks_for_nothing_draws_no_finding(string field) =>
+    public void Empty_default_and_harmless_values_produce_no_findings(string field) =>
         Assert.Empty(Read($"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main}}\nspec:\n  {field}").Findings);
 
     [Theory]
@@ -223,7 +223,7 @@ public sealed class MonitoringDocumentTests
     [InlineData("query: {lookbackDelta: 5 min}", "spec.query.lookbackDelta", "a duration")]
     [InlineData("rules: {alert: {forGracePeriod: 1.5h}}", "spec.rules.alert.forGracePeriod", "a duration")]
     [InlineData("externalUrl: 192.0.2.1:9090", "spec.externalUrl", "a URL")]
-    public void A_value_with_which_it_does_not_work_is_an_error_that_says_what_to_give(string field, string path, string remedy)
+    public void Unusable_value_is_an_error_that_includes_a_fix(string field, string path, string remedy)
     {
         var finding = Assert.Single(
             Read($"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main}}\nspec:\n  {field}").Findings
@@ -247,7 +247,7 @@ public sealed class MonitoringDocumentTests
     )]
     [InlineData("  sampleLimit: 5000", "  jobLabel: on", "spec.jobLabel", "ambiguous-value", "unquoted value on")]
     [InlineData("  sampleLimit: 5000", "  targetLabels: app", "spec.targetLabels", "wrong-type", "\"app\". Specify a list")]
-    public void What_upstream_would_refuse_is_an_error_that_names_its_field(
+    public void Value_that_upstream_rejects_is_an_error_that_names_the_field(
         string line,
         string replacement,
         string field,
@@ -266,7 +266,7 @@ public sealed class MonitoringDocumentTests
     [InlineData("gitops_operator_digest", true)]
     [InlineData("gitops_operator_generation", true)]
     [InlineData("gitops", false)]
-    public void A_rule_may_not_have_the_labels_that_mark_files(string label, bool isRefused)
+    public void Rule_with_a_reserved_marker_label_is_rejected(string label, bool isRefused)
     {
         var state = Read(Rules($"{{record: a, expr: vector(1), labels: {{{label}: x}}}}", count: 1));
 
@@ -275,7 +275,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void Thousands_of_alerts_are_one_document()
+    public void PrometheusRule_with_thousands_of_alerts_is_accepted()
     {
         var state = Read(Rules("{alert: A, expr: up == 0, for: 5m, labels: {team: a}, annotations: {summary: down}}", count: 3000));
 
@@ -288,7 +288,7 @@ public sealed class MonitoringDocumentTests
         + $"spec:\n  groups:\n  - name: a\n    rules:\n{string.Concat(Enumerable.Repeat($"    - {rule}\n", count))}";
 
     [Fact]
-    public void The_example_of_agents_is_right_as_it_stands()
+    public void Agent_example_manifest_has_no_findings()
     {
         var state = Read(File.ReadAllText(Checkout.File("examples", "monitoring", "prometheus-agent.yaml")));
         Assert.Empty(state.Findings);
@@ -297,7 +297,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void A_required_field_that_is_missing_is_an_error()
+    public void Missing_required_field_is_an_error()
     {
         var state = Read("apiVersion: monitoring.coreos.com/v1\nkind: ServiceMonitor\nmetadata: {name: a}\nspec: {selector: {}}");
         Assert.Equal("spec.endpoints", Assert.Single(state.Findings).Field);
@@ -308,7 +308,7 @@ public sealed class MonitoringDocumentTests
     [InlineData("monitoring.coreos.com/v1", "ThanosRuler", "other-operator")]
     [InlineData("monitoring.coreos.com/v1", "PrometheusRules", "unknown-kind")]
     [InlineData("apps/v1", "Prometheus", null)]
-    public void Kinds_that_nobody_looks_after_are_left_alone_and_named_where_people_may_count_on_them(
+    public void Unmanaged_kinds_are_ignored_and_reported_where_users_may_expect_support(
         string apiVersion,
         string kind,
         string? told
@@ -320,7 +320,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void Another_version_of_a_known_kind_is_an_error()
+    public void Unknown_API_version_of_a_known_kind_is_an_error()
     {
         var state = Read("apiVersion: monitoring.coreos.com/v1\nkind: ScrapeConfig\nmetadata: {name: a}\nspec: {}");
         Assert.Contains(
@@ -331,7 +331,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void A_Prometheus_is_a_cluster_and_a_monitor_is_a_part_of_it()
+    public void Prometheus_is_read_as_a_cluster_with_the_monitor_as_its_resource()
     {
         const string prometheus =
             "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {serviceMonitorSelector: {}}";
@@ -346,7 +346,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void A_monitor_that_cannot_be_read_is_named_to_its_Prometheus_and_takes_nothing_else_along()
+    public void Invalid_monitor_is_listed_as_broken_without_invalidating_its_Prometheus()
     {
         const string prometheus =
             "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {serviceMonitorSelector: {}}";
@@ -357,7 +357,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void Every_type_of_a_field_stands_in_the_table()
+    public void Field_table_defines_every_referenced_type()
     {
         Assert.All(MonitoringKind.All, kind => Assert.True(MonitoringFieldTable.Table.Has($"{kind.Name}Spec")));
         var named = MonitoringFieldTable
@@ -376,7 +376,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void Fields_said_to_be_unsupported_are_fields()
+    public void Every_unsupported_field_path_exists_in_the_field_table()
     {
         // A slip in the list would turn a warning into silence.
         foreach (var kind in MonitoringKind.All.Cast<MonitoringKind>())
@@ -402,7 +402,7 @@ public sealed class MonitoringDocumentTests
     }
 
     [Fact]
-    public void The_reference_names_every_field_without_effect()
+    public void Migration_guide_lists_every_unsupported_field()
     {
         var page = File.ReadAllText(GoldenFolder.At("../docs/monitoring/migration.md"));
         Assert.All(

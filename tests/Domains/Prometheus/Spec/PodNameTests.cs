@@ -17,7 +17,7 @@ public sealed class PodNameTests
     [InlineData(34, 2, false)]
     [InlineData(33, 11, false)]
     [InlineData(32, 11, true)]
-    public void A_name_leaves_room_for_the_shards(int length, int shards, bool fits)
+    public void Name_too_long_for_the_shard_suffix_is_reported(int length, int shards, bool fits)
     {
         var findings = Findings(new string('a', length), $"shards: {shards}");
 
@@ -75,12 +75,12 @@ public sealed class PodNameTests
     [InlineData("otlp: {promoteResourceAttributes: [a]}", "spec.otlp")]
     [InlineData("otlp: {promoteResourceAttributes: [a]}\n  enableOTLPReceiver: false", null)]
     [InlineData("scrapeFailureLogFile: /prometheus/failures.log", null)]
-    public void A_field_that_does_not_work_is_told(string field, string? expected) =>
+    public void Unusable_field_value_is_reported_at_its_field(string field, string? expected) =>
         Assert.Equal(expected, Findings("main", field).SingleOrDefault()?.Field);
 
     /// <summary>Their number grows with the rules, so that the document cannot be refused for them.</summary>
     [Fact]
-    public void Volumes_of_rules_have_names_that_Kubernetes_takes_and_are_found_again()
+    public void Rule_volume_names_stay_valid_for_long_names_and_are_recognized_in_the_pod()
     {
         var names = new PrometheusNames(new("prometheus", "monitoring", new string('a', 40)));
 
@@ -102,7 +102,7 @@ public sealed class PodNameTests
     [InlineData("main-shard-1", "Error 1 spec.shards", "main-shard-1")]
     [InlineData("main-shard-2", null, "main main-shard-2")]
     [InlineData("main-2", null, "main main-2")]
-    public void Two_Prometheus_have_no_object_in_common(string name, string? expected, string left)
+    public void Object_name_collision_between_two_Prometheus_manifests_is_reported(string name, string? expected, string left)
     {
         var state = Documents.Read(
             $$"""

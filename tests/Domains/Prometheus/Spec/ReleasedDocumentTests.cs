@@ -29,13 +29,13 @@ public sealed class ReleasedDocumentTests
     [InlineData("queryLogFile: query.log\ncontainers: [{name: tail, image: a, volumeMounts: [{name: query-log-file, mountPath: /logs}]}]")]
     [InlineData("containers: [{name: tail, image: a, volumeMounts: [{name: prometheus-main-rulefiles-3, mountPath: /rules}]}]")]
     [InlineData("containers: [{name: tail, image: a, volumeMounts: [{name: jobs, mountPath: /jobs}]}]")]
-    public void Is_taken(string spec) => Assert.Empty(Errors(("main", spec)));
+    public void Manifest_accepted_by_an_earlier_release_is_still_accepted(string spec) => Assert.Empty(Errors(("main", spec)));
 
     [Fact]
-    public void Long_names_are_taken_with_several_shards() => Assert.Empty(Errors(("monitoring-kube-prometheus-prometheus", "shards: 2")));
+    public void Long_name_with_multiple_shards_is_still_accepted() => Assert.Empty(Errors(("monitoring-kube-prometheus-prometheus", "shards: 2")));
 
     [Fact]
-    public void Names_are_taken_that_are_those_of_objects_only_after_a_take_over() =>
+    public void Names_that_collide_only_after_a_takeover_are_still_accepted() =>
         Assert.Empty(Errors(("main", "replicas: 1"), ("main-configuration", "replicas: 1")));
 
     private static IEnumerable<Finding> Errors(params (string Name, string Spec)[] documents) =>

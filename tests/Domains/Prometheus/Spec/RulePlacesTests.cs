@@ -36,7 +36,7 @@ public sealed class RulePlacesTests
     [InlineData(Binaries.Newest, "up = 1", "a")]
     [InlineData(Binaries.Newest, "up", "{{ open")]
     [InlineData(Binaries.Old, "up = 1", "a")]
-    public async Task A_bad_rule_is_reported_at_its_expression(string release, string expression, string label)
+    public async Task Invalid_rule_is_reported_at_the_location_of_its_expression(string release, string expression, string label)
     {
         var text = Documents.Replace("EXPRESSION", expression, StringComparison.Ordinal).Replace("LABEL", label, StringComparison.Ordinal);
         var rule = Assert.Single(PrometheusScene.Of(("rules.yaml", text)).Document.Objects);

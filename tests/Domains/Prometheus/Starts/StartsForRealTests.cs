@@ -94,7 +94,7 @@ public sealed class StartsForRealTests
 
     [Theory]
     [MemberData(nameof(Generated))]
-    public async Task A_generated_document_starts_and_records_a_sample(string release, int number)
+    public async Task Generated_manifest_starts_a_real_Prometheus_that_records_a_sample(string release, int number)
     {
         var version = Binaries.Prometheus(release);
 
@@ -129,7 +129,7 @@ public sealed class StartsForRealTests
     [Theory]
     [Tier(Tier.Long)]
     [MemberData(nameof(Cases))]
-    public async Task A_valid_document_starts_scrapes_and_evaluates(string release, string name)
+    public async Task Valid_manifest_starts_a_real_Prometheus_that_scrapes_and_evaluates_rules(string release, string name)
     {
         var version = Binaries.Prometheus(release);
         var desired = Of(

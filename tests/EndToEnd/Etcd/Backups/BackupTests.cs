@@ -9,7 +9,7 @@ public sealed partial class BackupTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task They_are_taken_by_the_schedule_and_each_is_verified()
+    public async Task Scheduled_backups_are_taken_and_verified()
     {
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
@@ -28,7 +28,7 @@ public sealed partial class BackupTests
 
     /// <summary>With its node a member is lost, too. That stops no backup, but the claim of the snapshots is there.</summary>
     [Fact]
-    public async Task Where_their_volume_is_lost_another_one_takes_its_place_once_that_is_approved()
+    public async Task Lost_backup_volume_is_replaced_after_approval()
     {
         const string Backup = "  backup: {schedule: \"* * * * *\"}";
         var version = Binaries.Etcd(Binaries.Newer);
@@ -54,7 +54,7 @@ public sealed partial class BackupTests
     }
 
     [Fact]
-    public async Task One_is_taken_wherever_the_operator_is_killed()
+    public async Task Backup_completes_after_a_crash_at_any_write()
     {
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);

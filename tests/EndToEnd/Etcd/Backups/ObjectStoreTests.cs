@@ -13,7 +13,7 @@ public sealed class ObjectStoreTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_backup_is_stored_and_a_cluster_begins_with_it(bool inPod)
+    public async Task Backup_in_object_storage_can_seed_a_new_cluster(bool inPod)
     {
         await using var run = await EtcdRun.StartAsync(Version, Token, inPod: inPod);
         await run.ApplyAsync(

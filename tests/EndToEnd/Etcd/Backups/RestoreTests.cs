@@ -11,7 +11,7 @@ public sealed partial class RestoreTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_cluster_goes_back_to_a_snapshot_and_another_one_begins_with_it()
+    public async Task Snapshot_restores_a_cluster_in_place_and_seeds_a_new_cluster()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.ResizeAsync(1, Token);
@@ -41,7 +41,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public async Task A_cluster_without_a_majority_goes_on_with_the_member_that_is_left_and_one_without_any_data_with_its_snapshot()
+    public async Task Cluster_recovers_from_the_surviving_member_or_from_a_snapshot_if_none_is_left()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.ResizeAsync(3, Token);
@@ -69,7 +69,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public async Task A_cluster_comes_back_wherever_the_operator_is_killed_and_never_empty()
+    public async Task Restore_completes_with_its_data_after_a_crash_at_any_write()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.ResizeAsync(1, Token);
@@ -91,7 +91,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public async Task A_cluster_without_a_majority_comes_back_wherever_the_operator_is_killed()
+    public async Task Quorum_recovery_completes_after_a_crash_at_any_write()
     {
         // Each of the many restarts waits for one grace period before it trusts that the quorum is lost.
         await using var run = await EtcdRun.StartAsync(Version, Token, grace: TimeSpan.FromSeconds(6));
@@ -113,7 +113,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
-    public async Task A_cluster_that_has_slept_comes_back_as_it_was()
+    public async Task Hibernated_cluster_resumes_with_the_same_members_and_data()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.ResizeAsync(3, Token);

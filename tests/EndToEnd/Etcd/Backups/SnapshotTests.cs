@@ -3,7 +3,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed class SnapshotTests
 {
     [Fact]
-    public async Task A_snapshot_by_hand_holds_what_was_written_and_its_pod_is_gone_again()
+    public async Task Manual_snapshot_contains_the_data_and_its_pod_is_cleaned_up()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var version = Binaries.Etcd(Binaries.Newer);

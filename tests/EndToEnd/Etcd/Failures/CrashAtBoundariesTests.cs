@@ -12,7 +12,7 @@ public sealed class CrashAtBoundariesTests
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public async Task A_change_comes_to_its_end_wherever_the_operator_is_killed(string change)
+    public async Task Change_completes_after_a_crash_at_any_write(string change)
     {
         var how = change is Replace or Encrypt ? ChangeUnderWay.All["idle"] : ChangeUnderWay.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);

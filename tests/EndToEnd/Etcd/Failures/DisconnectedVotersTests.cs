@@ -11,7 +11,7 @@ public sealed partial class DisconnectedVotersTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task One_of_them_is_restarted_and_then_the_cluster_grows()
+    public async Task Restart_of_one_disconnected_voter_lets_the_cluster_grow()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(3, Token);

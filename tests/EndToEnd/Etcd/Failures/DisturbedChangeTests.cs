@@ -17,7 +17,7 @@ public sealed class DisturbedChangeTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task What_was_begun_is_finished_once_the_member_is_back(string fault, string change, bool leader)
+    public async Task Change_completes_after_a_disrupted_member_recovers(string fault, string change, bool leader)
     {
         var how = ChangeUnderWay.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
@@ -59,7 +59,7 @@ public sealed class DisturbedChangeTests
     /// <summary>The leader is killed, and starts again; or a follower loses its data as well, and another member takes its place.</summary>
     [Theory]
     [MemberData(nameof(Losses))]
-    public async Task What_was_begun_is_finished_although_a_member_is_killed_or_loses_its_data(string fault, string change)
+    public async Task Change_completes_when_a_member_is_killed_or_loses_its_data(string fault, string change)
     {
         var how = ChangeUnderWay.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);

@@ -17,14 +17,14 @@ public sealed class FailedUpgradeTests
     [Theory]
     [InlineData(1, Mislabelled, "another-version-answers", "contains etcd 3.4.")]
     [InlineData(3, NowhereToBeFound, "version-does-not-start", "3.5.97")]
-    public Task A_version_that_does_not_start_reaches_no_member(int size, string version, string rule, string why) =>
+    public Task Version_that_fails_to_start_is_rolled_out_to_no_member(int size, string version, string rule, string why) =>
         StopsAsync(size, version, "", rule, why, reached: 0);
 
     /// <summary>What only a member can be wrong about stops at the first.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
-    public Task A_flag_that_etcd_does_not_take_reaches_one_member(int size) =>
+    public Task Invalid_flag_stops_the_rollout_at_the_first_member(int size) =>
         StopsAsync(size, Good, "  options: {extraFlags: {cipher-suites: NONE}}", "update-failed", "cipher suite", reached: 1);
 
     private static async Task StopsAsync(int size, string version, string further, string rule, string why, int reached)

@@ -8,7 +8,7 @@ public sealed class LateNameTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task New_members_whose_names_come_late_join_at_their_first_start()
+    public async Task Members_with_delayed_DNS_records_join_without_a_restart()
     {
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token, grace: TimeSpan.FromMinutes(5), nameDelay: TimeSpan.FromSeconds(2));

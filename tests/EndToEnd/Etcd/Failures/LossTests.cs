@@ -11,7 +11,7 @@ public sealed partial class LossTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_record_that_is_deleted_comes_back_and_a_lost_cluster_is_not_founded_again_unasked()
+    public async Task Deleted_record_is_rebuilt_and_a_lost_cluster_is_recreated_only_after_approval()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         await run.ResizeAsync(3, Token);

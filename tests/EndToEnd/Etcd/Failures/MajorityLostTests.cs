@@ -6,7 +6,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed class MajorityLostTests
 {
     [Fact]
-    public async Task Nothing_is_changed_while_a_majority_is_lost_and_all_goes_on_by_itself_once_it_is_back()
+    public async Task Operator_changes_nothing_during_quorum_loss_and_resumes_when_quorum_returns()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);

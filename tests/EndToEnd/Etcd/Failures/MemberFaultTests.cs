@@ -3,7 +3,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed class MemberFaultTests
 {
     [Fact]
-    public async Task A_killed_member_comes_back_as_itself()
+    public async Task Killed_member_rejoins_with_the_same_identity()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
@@ -28,7 +28,7 @@ public sealed class MemberFaultTests
     [InlineData(Binaries.Newer, 0)]
     [InlineData(Binaries.Old, 0)]
     [InlineData(Binaries.Newest, 0)]
-    public async Task A_wiped_member_is_replaced_by_one_with_a_new_index(string role, int index)
+    public async Task Wiped_member_is_replaced_by_a_member_with_a_new_index(string role, int index)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(role), cancellationToken);

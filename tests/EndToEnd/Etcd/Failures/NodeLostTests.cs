@@ -13,7 +13,7 @@ public sealed partial class NodeLostTests
     public static TheoryData<string> Changes => [.. ChangeUnderWay.All.Keys];
 
     [Fact]
-    public async Task Members_are_spread_and_the_one_on_a_lost_node_is_waited_for_until_the_node_is_back()
+    public async Task Members_are_spread_and_a_member_on_a_lost_node_rejoins_when_the_node_returns()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(3, Token);
@@ -38,7 +38,7 @@ public sealed partial class NodeLostTests
     }
 
     [Fact]
-    public async Task A_drained_node_s_member_waits_for_it_and_no_second_node_can_be_drained_meanwhile()
+    public async Task Drained_member_waits_for_its_node_and_blocks_a_second_drain()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token, RealApiServer.Assets());
         await run.ResizeAsync(3, Token);
@@ -69,7 +69,7 @@ public sealed partial class NodeLostTests
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public async Task Its_member_is_replaced_once_that_is_approved_and_its_pod_given_up(string change)
+    public async Task Member_on_a_lost_node_is_replaced_after_approval(string change)
     {
         var how = ChangeUnderWay.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
@@ -126,7 +126,7 @@ public sealed partial class NodeLostTests
     }
 
     [Fact]
-    public async Task Two_of_five_members_on_one_node_are_replaced_once_it_is_said_to_be_gone_for_good()
+    public async Task Two_of_five_members_on_one_lost_node_are_replaced_after_approval()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(5, Token);

@@ -13,7 +13,7 @@ public sealed partial class TwoHistoriesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Of_two_histories_none_is_deleted_until_a_person_has_chosen()
+    public async Task Split_brain_deletes_no_data_until_the_user_chooses_a_history()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(3, Token);

@@ -8,15 +8,15 @@ public sealed class UpgradeFaultTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task The_operator_killed_before_the_snapshot_is_taken() =>
+    public Task Upgrade_completes_after_an_operator_crash_before_the_snapshot() =>
         UpgradedAsync((run, commit) => KilledAtAsync(run, commit, HoldPoint.Before, "pods/orders-snapshot"));
 
     [Fact]
-    public Task The_operator_killed_between_the_template_and_the_pod_of_a_member() =>
+    public Task Upgrade_completes_after_an_operator_crash_between_template_update_and_restart() =>
         UpgradedAsync((run, commit) => KilledAtAsync(run, commit, HoldPoint.After, "statefulsets/orders-1"));
 
     [Fact]
-    public Task A_member_killed_while_another_is_restarted() =>
+    public Task Upgrade_completes_if_a_member_is_killed_while_another_restarts() =>
         UpgradedAsync(
             async (run, commit) =>
             {

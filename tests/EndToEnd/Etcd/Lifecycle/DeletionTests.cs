@@ -6,7 +6,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed partial class DeletionTests
 {
     [Fact]
-    public async Task A_tombstone_deletes_just_this_life_of_a_cluster_its_volumes_bring_it_back_and_go_only_where_git_says_so()
+    public async Task Tombstone_deletes_only_its_incarnation_and_keeps_volumes_by_default()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var version = Binaries.Etcd(Binaries.Newer);

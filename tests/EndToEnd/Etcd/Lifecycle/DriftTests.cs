@@ -10,7 +10,7 @@ public sealed class DriftTests
     private const string FirstSeen = "firstSeen: ";
 
     [Fact]
-    public async Task What_is_changed_by_hand_is_reported_with_who_and_left_in_mode_report_and_cured_in_mode_correct()
+    public async Task Manual_change_is_attributed_in_report_mode_and_reverted_in_correct_mode()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var version = Binaries.Etcd(Binaries.Newer);
@@ -82,7 +82,7 @@ public sealed class DriftTests
     }
 
     [Fact]
-    public async Task A_member_removed_and_a_pod_deleted_by_hand_are_reported_without_an_actor_and_made_good()
+    public async Task Removed_member_and_deleted_pod_are_reported_without_an_actor_and_repaired()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);

@@ -8,7 +8,7 @@ public sealed partial class EphemeralTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_majority_that_lost_its_data_gives_way_to_a_new_cluster_once_that_is_approved()
+    public async Task Cluster_is_recreated_empty_after_approval_if_a_majority_loses_its_data()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         await run.ConvergedAsync(await CommitAsync(run, ""), 3, Token);

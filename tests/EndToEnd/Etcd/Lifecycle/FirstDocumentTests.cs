@@ -6,7 +6,7 @@ public sealed class FirstDocumentTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_cluster_that_cannot_begin_says_why_and_begins_with_the_next_commit()
+    public async Task Failed_bootstrap_reports_its_cause_and_recovers_with_the_next_commit()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
 
@@ -24,7 +24,7 @@ public sealed class FirstDocumentTests
     }
 
     [Fact]
-    public async Task A_cluster_without_a_namespace_says_so_in_git_and_begins_when_there_is_one()
+    public async Task Missing_namespace_is_reported_in_Git_and_bootstrap_resumes_once_it_exists()
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         const string Status = "status/payments/ledger.yaml";

@@ -10,7 +10,7 @@ public sealed class ImportTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_cluster_of_one_is_taken_over_and_no_acknowledged_write_is_lost()
+    public async Task Single_member_cluster_is_imported_without_losing_writes()
     {
         await using var run = await BeginAsync(1);
         Assert.Contains("remove shop-0, one of the imported", await PlanAsync(run), StringComparison.Ordinal);
@@ -21,7 +21,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public async Task A_cluster_of_three_is_taken_over_though_the_operator_is_killed_on_the_way()
+    public async Task Three_member_import_completes_despite_operator_crashes()
     {
         await using var run = await BeginAsync(3);
         var id = await ClusterIdAsync(run, "shop-0");
@@ -41,7 +41,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public async Task It_is_taken_over_wherever_the_operator_is_killed()
+    public async Task Import_completes_after_a_crash_at_any_write()
     {
         await using var run = await BeginAsync(1);
 
@@ -55,7 +55,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public async Task A_tombstone_on_the_way_gives_it_back()
+    public async Task Tombstone_during_an_import_restores_the_original_cluster()
     {
         await using var run = await BeginAsync(1);
         await run.CommitAsync(3, Version, Token, From);
@@ -80,7 +80,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public async Task One_that_serves_clients_over_tls_is_taken_over_with_a_certificate_of_its_own()
+    public async Task TLS_cluster_is_imported_once_a_client_Secret_is_provided()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token);
         using var authority = new CompanyAuthority("shop");
@@ -102,7 +102,7 @@ public sealed class ImportTests
     }
 
     [Fact]
-    public async Task A_member_that_cannot_reach_the_others_leaves_again_and_the_reason_is_said()
+    public async Task Member_that_cannot_reach_its_peers_is_removed_and_the_reason_is_logged()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.BeginForeignAsync(ForeignEtcd.Yaml(1, Version, peers: "nowhere.example"), "shop", 1, Token);

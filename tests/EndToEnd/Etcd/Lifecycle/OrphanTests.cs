@@ -4,7 +4,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed class OrphanTests
 {
     [Fact]
-    public async Task A_cluster_that_was_never_made_leaves_nothing_behind_when_its_document_goes()
+    public async Task Removing_the_manifest_of_a_never_created_cluster_leaves_no_objects()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
@@ -30,7 +30,7 @@ public sealed class OrphanTests
     }
 
     [Fact]
-    public async Task A_cluster_without_a_document_keeps_running_untouched_and_is_taken_over_again_when_the_document_is_back()
+    public async Task Orphaned_cluster_keeps_running_and_is_adopted_when_its_manifest_returns()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);

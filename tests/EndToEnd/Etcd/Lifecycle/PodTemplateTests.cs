@@ -6,7 +6,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed class PodTemplateTests
 {
     [Fact]
-    public async Task An_image_of_another_registry_is_upgraded_with_what_the_document_adds_to_its_pods()
+    public async Task Upgrade_works_with_a_custom_registry_and_pod_template_overrides()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var old = Binaries.Etcd(Binaries.Newer);

@@ -9,7 +9,7 @@ public sealed class ResizeTests
     [InlineData(Binaries.Newer)]
     [InlineData(Binaries.Old)]
     [InlineData(Binaries.Newest)]
-    public async Task Sizes_follow_commits_and_no_acknowledged_write_is_lost(string role)
+    public async Task Resizing_follows_commits_and_loses_no_acknowledged_write(string role)
     {
         int[] sizes = [3, 5, 3, 1];
         var cancellationToken = TestContext.Current.CancellationToken;
@@ -42,7 +42,7 @@ public sealed class ResizeTests
     }
 
     [Fact]
-    public async Task A_growth_that_a_quota_refuses_says_so_and_goes_on_when_it_passes()
+    public async Task Scale_up_blocked_by_a_quota_is_reported_and_resumes_when_the_quota_is_lifted()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, RealApiServer.Assets());
@@ -64,7 +64,7 @@ public sealed class ResizeTests
     }
 
     [Fact]
-    public async Task A_lost_write_would_be_noticed()
+    public async Task Write_checker_detects_a_lost_write()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);

@@ -4,7 +4,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed class RollingChangeTests
 {
     [Fact]
-    public async Task Version_options_labels_and_size_in_one_commit_follow_in_one_order()
+    public async Task Combined_commit_updates_existing_members_before_adding_new_ones()
     {
         const string Further = """
               resources:
@@ -50,7 +50,7 @@ public sealed class RollingChangeTests
     }
 
     [Fact]
-    public async Task A_restart_that_somebody_asks_for_reaches_each_member_once()
+    public async Task Requested_restart_restarts_each_member_once()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, listen: "127.0.0.1:8080");

@@ -18,7 +18,7 @@ public sealed partial class UpgradeTests
     [InlineData(Binaries.Newer, Binaries.Newest, 3)]
     [InlineData(Binaries.Old, Binaries.Newest, 5)]
     [InlineData(Binaries.Newer, Binaries.Newest, 5)]
-    public async Task Members_are_restarted_one_by_one_none_while_it_leads_and_no_acknowledged_write_is_lost(
+    public async Task Upgrade_restarts_each_member_as_a_follower_and_loses_no_acknowledged_write(
         string from,
         string to,
         int size

@@ -6,7 +6,7 @@ public sealed class VolumeTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task They_grow_in_place_and_shrink_with_new_members_while_clients_write()
+    public async Task Volumes_grow_in_place_and_shrink_by_member_replacement_without_losing_writes()
     {
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);

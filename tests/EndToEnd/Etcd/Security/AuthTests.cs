@@ -25,7 +25,7 @@ public sealed class AuthTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Users_and_roles_come_from_git_while_clients_write()
+    public async Task Users_and_roles_from_Git_are_enforced_without_losing_writes()
     {
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);
@@ -53,7 +53,7 @@ public sealed class AuthTests
     }
 
     [Fact]
-    public async Task The_operator_works_on_with_it_and_goes_by_git_alone()
+    public async Task Operator_resizes_with_auth_enabled_and_keeps_users_in_sync_with_Git()
     {
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);
@@ -89,7 +89,7 @@ public sealed class AuthTests
 
     /// <summary>The operator's record says neither what a snapshot of another cluster holds, nor what stood in one that is gone.</summary>
     [Fact]
-    public async Task Where_git_says_nothing_of_users_etcd_asks_for_none_wherever_its_data_comes_from()
+    public async Task Auth_is_disabled_without_users_in_Git_even_after_a_restore_or_record_loss()
     {
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);

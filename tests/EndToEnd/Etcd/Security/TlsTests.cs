@@ -13,7 +13,7 @@ public sealed class TlsTests
     [InlineData(Binaries.Newer)]
     [InlineData(Binaries.Old)]
     [InlineData(Binaries.Newest)]
-    public async Task A_cluster_is_encrypted_from_its_first_member_and_changes_size(string role)
+    public async Task Cluster_bootstraps_with_TLS_resizes_and_rejects_clients_without_a_certificate(string role)
     {
         var version = Binaries.Etcd(role);
         await using var run = await EtcdRun.StartAsync(version, Token);
@@ -43,7 +43,7 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task Members_take_up_another_certificate_while_they_run()
+    public async Task Member_loads_a_reissued_certificate_without_a_restart()
     {
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
@@ -68,7 +68,7 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task An_encrypted_cluster_is_upgraded_and_repaired()
+    public async Task TLS_cluster_is_upgraded_and_replaces_a_wiped_member()
     {
         var from = Binaries.Etcd(Binaries.Newer);
         var to = Binaries.Etcd(Binaries.Newest);
@@ -99,7 +99,7 @@ public sealed class TlsTests
     [InlineData("  tls: {client: {mode: Disabled}}")]
     [InlineData("  tls: {peer: {mode: Disabled}, client: {mode: Allowed}}")]
     [InlineData("  tls: {peer: {mode: Allowed}, client: {mode: Allowed}}")]
-    public async Task One_member_goes_over_in_any_mode_and_back(string tls)
+    public async Task Single_member_switches_to_each_TLS_mode_and_back_without_losing_writes(string tls)
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         await run.ResizeAsync(1, Token);
@@ -114,7 +114,7 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task An_authority_of_one_s_own_signs_once_it_is_one()
+    public async Task Custom_CA_is_used_once_its_Secret_is_valid_and_can_be_rotated()
     {
         const string Own = "  tls: {issuer: {secret: company-ca}, overlap: 0s}";
         var version = Binaries.Etcd(Binaries.Newer);
@@ -146,7 +146,7 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task Certificates_may_come_from_elsewhere_and_be_replaced_there()
+    public async Task External_certificates_are_used_and_rotated_without_losing_writes()
     {
         const string Given = "  tls: {certificates: {memberSecret: company-member, clientSecret: company-client}, overlap: 0s}";
         string[] names =
@@ -196,7 +196,7 @@ public sealed class TlsTests
     /// Applications are given two minutes to learn of the new authority, and as many to take up their certificates of it.
     /// </summary>
     [Fact]
-    public async Task Another_authority_takes_over_while_clients_write()
+    public async Task CA_rotation_loses_no_acknowledged_write()
     {
         const string Waits = "applications to receive their new certificates";
         var version = Binaries.Etcd(Binaries.Newer);
@@ -233,7 +233,7 @@ public sealed class TlsTests
     [Theory]
     [InlineData("  tls: {}", 3)]
     [InlineData("  tls: {issuer: {secret: company-ca}}", 1)]
-    public async Task A_lost_authority_and_that_of_a_company_are_replaced_while_clients_write(string before, int size)
+    public async Task Lost_or_custom_CA_is_replaced_while_clients_keep_writing(string before, int size)
     {
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);
@@ -268,7 +268,7 @@ public sealed class TlsTests
     [InlineData(Binaries.Newest)]
     [InlineData(Binaries.Old)]
     [InlineData(Binaries.Newer)]
-    public async Task A_running_cluster_goes_over_to_it_and_back_without_losing_a_write(string role)
+    public async Task Running_cluster_enables_and_disables_TLS_without_losing_writes(string role)
     {
         var version = Binaries.Etcd(role);
         await using var run = await EtcdRun.StartAsync(version, Token);

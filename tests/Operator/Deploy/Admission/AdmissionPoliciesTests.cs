@@ -41,7 +41,7 @@ public sealed class AdmissionPoliciesTests
 
     [Theory]
     [MemberData(nameof(Recorded))]
-    public void What_the_operator_has_made_was_allowed(string file)
+    public void Policies_allow_recorded_objects_created_by_the_operator(string file)
     {
         var text = JsonNode.Parse(File.ReadAllText(Checkout.File(file)))!.AsObject();
         var items = text["items"]?.AsArray().Select(item => item!.AsObject()).ToList() ?? [text];
@@ -52,7 +52,7 @@ public sealed class AdmissionPoliciesTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task What_an_operator_writes_to_begin_a_cluster_is_allowed()
+    public async Task Policies_allow_the_objects_written_to_create_a_cluster()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("first", world.Kubeconfig, "default");
@@ -78,7 +78,7 @@ public sealed class AdmissionPoliciesTests
     [Theory]
     [InlineData("UPDATE")]
     [InlineData("DELETE")]
-    public void Objects_of_others_are_not_to_be_touched(string operation)
+    public void Operator_cannot_modify_objects_without_its_owner_label(string operation)
     {
         var theirs = Item("ConfigMap", """{"data": {"a": "b"}}""", labels: "{}");
 
@@ -90,7 +90,7 @@ public sealed class AdmissionPoliciesTests
     }
 
     [Fact]
-    public void What_it_remembers_of_itself_may_be_written()
+    public void Operator_can_write_its_state_ConfigMaps_but_not_its_configuration()
     {
         var own = Item("ConfigMap", "{}", labels: "{}");
         own["metadata"]!["name"] = "gitops-operator-default-revisions";
@@ -105,7 +105,7 @@ public sealed class AdmissionPoliciesTests
     }
 
     [Fact]
-    public void The_program_of_a_pod_that_runs_stays()
+    public void Operator_can_relabel_a_pod_but_cannot_change_its_image()
     {
         var pod = Item("Pod", """{"spec": {"containers": [{"name": "a", "image": "a:1"}]}}""");
         var labelled = Item(
@@ -123,7 +123,7 @@ public sealed class AdmissionPoliciesTests
     [InlineData("kube-dns", "endpointslice-controller.k8s.io", false)]
     [InlineData("kube-dns", "gitops-operator", false)]
     [InlineData("kubelet", "gitops-operator", true)]
-    public void Of_the_addresses_behind_Services_it_writes_those_of_kubelets(string service, string manager, bool isAllowed)
+    public void Operator_can_write_only_the_kubelet_EndpointSlices(string service, string manager, bool isAllowed)
     {
         var slice = Item(
             "EndpointSlice",
@@ -156,7 +156,7 @@ public sealed class AdmissionPoliciesTests
         """{"containers": [{"name": "a", "env": [{"name": "P", "valueFrom": {"secretKeyRef": {"name": "passwords", "key": "a"}}}]}]}""",
         "Secret"
     )]
-    public void No_pod_has_more_than_its_namespace_allows(string pod, string reason)
+    public void Pod_is_denied_privileges_Secrets_and_accounts_that_are_not_allowed(string pod, string reason)
     {
         var spec = JsonNode.Parse(pod)!.AsObject();
         spec.TryAdd("containers", new JsonArray(new JsonObject { ["name"] = "a" }));
@@ -194,7 +194,7 @@ public sealed class AdmissionPoliciesTests
     /// <summary>As <c>allow.privileges</c> of a repository names it.</summary>
     [Theory]
     [MemberData(nameof(Privileges))]
-    public void A_privilege_that_the_policies_name_is_allowed_and_no_other(string privilege)
+    public void Pod_privilege_is_allowed_only_if_the_policy_lists_it(string privilege)
     {
         var spec = JsonNode.Parse(Privileged[privilege])!.AsObject();
         spec.TryAdd("containers", new JsonArray(new JsonObject { ["name"] = "a" }));
@@ -212,7 +212,7 @@ public sealed class AdmissionPoliciesTests
     [InlineData("prometheus-main-shard-1")]
     [InlineData("prom-agent-edge")]
     [InlineData("alertmanager-main-generated")]
-    public void Secrets_that_the_operator_makes_for_its_pods_need_no_annotation(string secret) =>
+    public void Secrets_generated_by_the_operator_need_no_namespace_annotation(string secret) =>
         Assert.Empty(Refusals(secret, allowed: ""));
 
     /// <summary>An administrator copies the command of the message, and a document's author has chosen the name.</summary>
@@ -221,7 +221,7 @@ public sealed class AdmissionPoliciesTests
     [InlineData("$(id)")]
     [InlineData("a\nb")]
     [InlineData("-h")]
-    public void No_command_repeats_a_name_that_no_Secret_can_have(string name)
+    public void Denial_for_an_invalid_Secret_name_omits_the_name_and_the_kubectl_command(string name)
     {
         var refusal = Assert.Single(Refusals(name, allowed: ""));
 
@@ -232,7 +232,7 @@ public sealed class AdmissionPoliciesTests
     [Theory]
     [InlineData("", "gitops-operator.dev/secrets=orders-client-tls")]
     [InlineData("web", "gitops-operator.dev/secrets=web,orders-client-tls")]
-    public void Who_is_refused_a_Secret_is_told_the_command_that_allows_it(string allowed, string annotation) =>
+    public void Denial_for_a_Secret_includes_the_kubectl_command_that_allows_it(string allowed, string annotation) =>
         Assert.EndsWith(
             $"kubectl annotate --overwrite namespace team-a {annotation}",
             Assert.Single(Refusals("orders-client-tls", allowed)),
@@ -240,7 +240,7 @@ public sealed class AdmissionPoliciesTests
         );
 
     [Fact]
-    public void Its_own_objects_that_have_lost_their_label_are_still_the_operators()
+    public void Operator_can_update_its_own_object_after_the_owner_label_is_removed()
     {
         var stripped = Item("ConfigMap", "{}", labels: "{}");
         stripped["metadata"]!["managedFields"] = JsonNode.Parse("""[{"manager": "gitops-operator"}]""");

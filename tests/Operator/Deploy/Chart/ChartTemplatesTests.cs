@@ -15,7 +15,7 @@ public sealed class ChartTemplatesTests
     };
 
     [Fact]
-    public void The_templates_are_what_deploy_says()
+    public void Chart_templates_match_the_deploy_manifests()
     {
         foreach (var (path, text) in ChartTemplates.Write())
         {
@@ -25,7 +25,7 @@ public sealed class ChartTemplatesTests
 
     /// <summary>People write the other values.</summary>
     [Fact]
-    public void The_default_configuration_is_that_of_deploy()
+    public void Default_chart_configuration_matches_the_deploy_configuration()
     {
         var values = File.ReadAllText(Checkout.File("deploy", "chart", "values.yaml"));
         var at = values.IndexOf("\nconfig:\n", StringComparison.Ordinal) + 1;
@@ -36,7 +36,7 @@ public sealed class ChartTemplatesTests
 
     /// <summary>People write the schema of the other values.</summary>
     [Fact]
-    public void The_schema_of_the_configuration_is_that_of_the_code()
+    public void Chart_configuration_schema_matches_the_code()
     {
         var schema = JsonNode.Parse(File.ReadAllText(Checkout.File("deploy", "chart", "values.schema.json")))!;
         schema["properties"]!["config"] = ConfigurationSchema.Write();

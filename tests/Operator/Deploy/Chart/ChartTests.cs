@@ -31,7 +31,7 @@ public sealed partial class ChartTests : IDisposable
         "monitoring.enabled=true",
         "config.namespaces={team-a,team-b}"
     )]
-    public async Task It_is_what_kustomize_renders(string components, params string[] settings)
+    public async Task Chart_renders_the_same_objects_as_Kustomize(string components, params string[] settings)
     {
         var names = components.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var chart = Manifests.Read(await RenderAsync(settings));
@@ -93,7 +93,7 @@ public sealed partial class ChartTests : IDisposable
     [InlineData("imagee.tag=1", "imagee")]
     [InlineData("image.tag=latest", "tag")]
     [InlineData("gitSecret=", "gitSecret")]
-    public async Task A_value_that_nothing_reads_is_refused_and_named(string setting, string name)
+    public async Task Unknown_value_is_rejected_by_name(string setting, string name)
     {
         var (code, text) = await Helm.TryAsync(Token, "template", "gitops-operator", Chart, "--set", setting);
 
@@ -102,7 +102,7 @@ public sealed partial class ChartTests : IDisposable
     }
 
     [Fact]
-    public async Task Alerts_link_to_their_entries_where_the_page_has_an_address()
+    public async Task Alerts_link_to_their_runbook_entries_if_runbookUrl_is_set()
     {
         const string Page = "https://git.example.com/operator/docs/alerts.md";
 
@@ -121,12 +121,12 @@ public sealed partial class ChartTests : IDisposable
     [Tier(Tier.Long)]
     [InlineData(Helm.Oldest)]
     [InlineData(Helm.Newest)]
-    public async Task Helm_finds_nothing_wrong_with_it(string helm) =>
+    public async Task Chart_passes_strict_Helm_lint(string helm) =>
         await Helm.RunAsync(helm, Token, "lint", "--strict", "--kube-version=1.21.0", Chart);
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Rights_on_the_Service_of_kubelets_are_given_where_it_is()
+    public async Task Kubelet_Service_RBAC_uses_the_configured_namespace_and_name()
     {
         var without = Manifests.Read(await RenderAsync([]));
         var chart = Manifests.Read(await RenderAsync(["config.prometheus.kubeletService=monitoring/nodes"]));
@@ -148,7 +148,7 @@ public sealed partial class ChartTests : IDisposable
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Another_release_in_the_cluster_has_names_of_its_own()
+    public async Task Second_release_with_fullnameOverride_has_no_name_collisions()
     {
         string[] settings = ["config.prometheus.enabled=true", "config.etcd.tls=true", "monitoring.enabled=true", "crds.enabled=false"];
         var first = Manifests.Read(await RenderAsync(settings));
@@ -161,7 +161,7 @@ public sealed partial class ChartTests : IDisposable
     }
 
     [Fact]
-    public async Task The_image_is_named_by_its_digest_where_one_is_given()
+    public async Task Image_is_referenced_by_digest_if_one_is_set()
     {
         var digest = $"sha256:{new string('a', 64)}";
 
@@ -172,7 +172,7 @@ public sealed partial class ChartTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_image_can_come_from_a_registry_of_ones_own()
+    public async Task All_images_can_be_pulled_from_a_private_registry()
     {
         string[] settings =
         [

@@ -64,7 +64,7 @@ public sealed class ChartValuesTests : IDisposable
     [InlineData("{http: {listen: '[::]:9090', healthPort: 7070}}")]
     [InlineData("{stateDirectory: /state}")]
     [InlineData("{prometheus: , alertmanager: , shard: , namespaces: }")]
-    public async Task The_program_finds_what_its_configuration_names(string settings)
+    public async Task Rendered_RBAC_ports_and_volumes_match_the_operator_configuration(string settings)
     {
         var chart = Manifests.Read(await RenderAsync($"config: {settings}\nadmissionPolicy: {{enabled: true}}"));
         var configuration = await ReadAsync(chart);
@@ -101,7 +101,7 @@ public sealed class ChartValuesTests : IDisposable
     [InlineData("{http: }", "config.http.listen")]
     [InlineData("{leaderElection: {enabled: false}}", "replicas")]
     [InlineData("{recording: /var/log/recording}", "config.recording")]
-    public async Task What_no_pod_could_work_with_is_refused(string settings, string said)
+    public async Task Unusable_configuration_is_rejected_at_render_time(string settings, string said)
     {
         var (code, text) = await Helm.TryAsync(Token, await ArgumentsAsync($"config: {settings}"));
 
@@ -110,7 +110,7 @@ public sealed class ChartValuesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_single_replica_without_a_Lease_ends_before_the_next_one_starts()
+    public async Task Single_replica_without_leader_election_uses_the_Recreate_strategy()
     {
         var chart = Manifests.Read(await RenderAsync("replicas: 1\nconfig: {leaderElection: {enabled: false}}"));
 
@@ -118,7 +118,7 @@ public sealed class ChartValuesTests : IDisposable
     }
 
     [Fact]
-    public async Task There_is_room_for_every_repository()
+    public async Task State_volume_is_sized_for_all_repositories()
     {
         const string Repositories = """
             config:
@@ -135,7 +135,7 @@ public sealed class ChartValuesTests : IDisposable
     }
 
     [Fact]
-    public async Task The_policies_leave_to_pods_what_repositories_allow_them()
+    public async Task Admission_policy_allows_the_privileges_of_all_repositories()
     {
         const string Values = """
             admissionPolicy: {enabled: true}
@@ -153,7 +153,7 @@ public sealed class ChartValuesTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_value_does_something()
+    public async Task Every_value_affects_the_rendered_output()
     {
         var values = Manifests.Parse(await File.ReadAllTextAsync(Checkout.File("deploy", "chart", "values.yaml"), Token))!.AsObject();
         values.Remove("config");
@@ -189,7 +189,7 @@ public sealed class ChartValuesTests : IDisposable
                 - {name: a, url: "https://git.example.com/a.git", allow: {privileges: [hostPath]}, limits: {maxMirrorBytes: 3221225472}}
             """
     )]
-    public async Task The_oldest_Helm_renders_and_refuses_what_the_newest_does(string values)
+    public async Task Oldest_and_newest_supported_Helm_produce_the_same_result(string values)
     {
         string[] arguments = [.. await ArgumentsAsync(values), "--kube-version=1.30.0"];
 

@@ -21,7 +21,7 @@ public sealed class CustomResourceTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_cluster_is_shown_with_what_git_says_and_what_has_become_of_it()
+    public async Task Custom_resource_shows_the_spec_from_Git_and_the_cluster_status()
     {
         await using var world = await DefinedAsync();
         await world.StartOperatorAsync("shown");
@@ -66,7 +66,7 @@ public sealed class CustomResourceTests
     }
 
     [Fact]
-    public async Task Status_shows_what_was_written_last_with_its_age_where_the_operator_does_not_answer()
+    public async Task Status_command_falls_back_to_the_stored_status_if_the_operator_is_down()
     {
         await using var world = await DefinedAsync();
         var host = await world.StartOperatorAsync("gone");
@@ -86,7 +86,7 @@ public sealed class CustomResourceTests
     }
 
     [Fact]
-    public async Task A_refused_document_is_not_accepted_in_the_object_in_an_Event_in_git_and_on_the_page()
+    public async Task Rejected_manifest_is_reported_in_the_resource_Events_status_branch_and_web_UI()
     {
         const string Place = "orders.yaml:7:12";
         await using var world = await DefinedAsync();
@@ -115,7 +115,7 @@ public sealed class CustomResourceTests
     }
 
     [Fact]
-    public async Task What_is_changed_by_hand_is_put_back_told_and_in_git_and_changes_no_cluster()
+    public async Task Manual_edit_is_reverted_and_reported_without_changing_the_cluster()
     {
         await using var world = await DefinedAsync();
         await world.StartOperatorAsync("edited", writeBack: true);
@@ -147,7 +147,7 @@ public sealed class CustomResourceTests
     }
 
     [Fact]
-    public async Task A_commit_is_shown_and_is_no_edit_by_hand()
+    public async Task Commit_updates_the_resource_and_is_not_reported_as_a_manual_edit()
     {
         await using var world = await DefinedAsync();
         await world.StartOperatorAsync("moved");
@@ -168,7 +168,7 @@ public sealed class CustomResourceTests
     }
 
     [Fact]
-    public async Task It_says_orphaned_when_its_document_has_gone_and_goes_when_the_cluster_has()
+    public async Task Resource_is_orphaned_with_its_manifest_removed_and_deleted_with_its_cluster()
     {
         await using var world = await DefinedAsync();
         world.Commit("other.yaml", _ => "# A repository without any file would be taken for an accident.\n");
@@ -191,7 +191,7 @@ public sealed class CustomResourceTests
     }
 
     [Fact]
-    public async Task Without_its_definition_nothing_else_changes_and_it_is_back_with_it()
+    public async Task Deleting_the_CRD_leaves_the_cluster_intact_and_reapplying_restores_the_resource()
     {
         await using var world = await DefinedAsync();
         var host = await world.StartOperatorAsync("undefined");
@@ -228,7 +228,7 @@ public sealed class CustomResourceTests
     }
 
     [Fact]
-    public async Task Another_operator_s_object_is_left_alone()
+    public async Task Resource_owned_by_another_operator_is_not_modified()
     {
         await using var world = await DefinedAsync();
         await KubectlAsync(
@@ -257,7 +257,7 @@ public sealed class CustomResourceTests
     }
 
     [Fact]
-    public async Task One_made_by_hand_says_that_clusters_come_from_git_and_becomes_the_cluster_s_with_its_document()
+    public async Task Manually_created_resource_is_unmanaged_until_its_manifest_is_committed()
     {
         const string Payments = "etcdcluster/payments";
         await using var world = await DefinedAsync();
@@ -299,7 +299,7 @@ public sealed class CustomResourceTests
     }
 
     [Fact]
-    public async Task The_definition_knows_every_field_of_a_document()
+    public async Task CRD_accepts_and_preserves_every_manifest_field()
     {
         await using var world = await DefinedAsync();
         var state = new DocumentReader(Modules.AllKinds).Read([

@@ -19,7 +19,7 @@ public sealed class EventWriterTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_running_operator_tells_each_step_about_the_document_s_kind_and_name()
+    public async Task Step_event_references_the_kind_and_name_of_the_manifest()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -39,7 +39,7 @@ public sealed class EventWriterTests
     }
 
     [Fact]
-    public async Task What_somebody_should_look_at_is_a_warning()
+    public async Task Blocked_and_refused_events_are_warnings_and_long_messages_are_truncated()
     {
         var told = await WriteAsync(
             Leadership.Unconditional,
@@ -53,11 +53,11 @@ public sealed class EventWriterTests
     }
 
     [Fact]
-    public async Task Who_does_not_hold_the_lease_tells_nothing() =>
+    public async Task Replica_without_the_Lease_writes_no_events() =>
         Assert.Empty(await WriteAsync(new Lost(), new ClusterEvent(Orders, ClusterEventKind.Step, "AddLearner", "add")));
 
     [Fact]
-    public async Task An_API_server_that_refuses_events_holds_up_nothing()
+    public async Task Rejected_events_do_not_block_later_events()
     {
         await using var api = await ApiServer.StartAsync(new ApiServerOptions(), Token);
         var refused = 0;

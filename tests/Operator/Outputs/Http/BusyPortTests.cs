@@ -24,7 +24,7 @@ public sealed class BusyPortTests
     [Theory]
     [Tier(Tier.Test)]
     [InlineData(120), InlineData(500)]
-    public async Task Idle_connections_to_the_page_leave_the_probes_answered(int count)
+    public async Task Idle_connections_to_the_web_UI_do_not_block_health_probes(int count)
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
@@ -55,7 +55,7 @@ public sealed class BusyPortTests
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Whoever_says_nothing_or_sends_its_headers_slowly_is_dropped_from_either_port()
+    public async Task Idle_and_slow_header_connections_are_dropped_on_both_ports()
     {
         await using var world = await OperatorWorld.StartAsync();
         var endpoint = (await world.StartOperatorAsync("operator")).Services.GetRequiredService<HttpEndpoint>();

@@ -16,7 +16,7 @@ public sealed class ForwardedNamesTests
     [InlineData("gitops.example.com", HttpStatusCode.OK)]
     [InlineData("website.example", HttpStatusCode.MisdirectedRequest)]
     [InlineData("localhost.website.example", HttpStatusCode.MisdirectedRequest)]
-    public async Task Only_names_of_the_operator_lead_to_its_page(string host, HttpStatusCode expected)
+    public async Task Web_UI_accepts_only_known_Host_headers(string host, HttpStatusCode expected)
     {
         await using var server = await HttpServer.StartAsync(
             new(IPAddress.Loopback, 0),

@@ -18,7 +18,7 @@ public sealed partial class HttpEndpointTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_operator_without_an_API_server_is_alive_and_not_ready()
+    public async Task Operator_without_an_API_server_is_live_but_not_ready()
     {
         await using var world = await OperatorWorld.StartAsync();
         var elsewhere = Path.GetTempFileName();
@@ -37,7 +37,7 @@ public sealed partial class HttpEndpointTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Ready_means_that_every_repository_was_looked_at_or_that_another_replica_acts()
+    public async Task Leader_that_polled_its_repositories_and_standby_both_report_ready()
     {
         await using var world = await OperatorWorld.StartAsync();
         var leader = await world.StartOperatorAsync("leader");
@@ -59,7 +59,7 @@ public sealed partial class HttpEndpointTests
     [InlineData("/readyz", "HEAD")]
     [InlineData("/metrics", "POST")]
     [InlineData("/readyz/../secret", "GET")]
-    public async Task Nothing_else_is_there(string path, string method)
+    public async Task Unknown_paths_and_methods_return_404(string path, string method)
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
@@ -68,7 +68,7 @@ public sealed partial class HttpEndpointTests
 
     [Theory]
     [InlineData("/"), InlineData("/metrics"), InlineData("/page.css")]
-    public async Task The_port_of_the_probes_has_nothing_for_others(string path)
+    public async Task Health_port_serves_only_probes(string path)
     {
         await using var world = await OperatorWorld.StartAsync();
         var health = (await world.StartOperatorAsync("operator")).Services.GetRequiredService<HttpEndpoint>().HealthAddress!;
@@ -77,7 +77,7 @@ public sealed partial class HttpEndpointTests
 
     /// <summary>As manifests have it that were made when there was one port.</summary>
     [Fact]
-    public async Task Probes_are_answered_on_the_port_of_the_page_too()
+    public async Task Probes_are_also_served_on_the_web_UI_port()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
@@ -91,7 +91,7 @@ public sealed partial class HttpEndpointTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Every_metric_is_documented_and_every_documented_one_is_there()
+    public async Task Exported_metrics_match_the_documented_metrics()
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("orders.yaml", text => $"{text}\n  tls: {{}}");
@@ -153,7 +153,7 @@ public sealed partial class HttpEndpointTests
 
     /// <summary>Each of them has a replica that is active, which alerts have to tell from two of one.</summary>
     [Fact]
-    public async Task Where_several_operators_share_the_clusters_each_says_of_which_part_it_is()
+    public async Task Sharded_operator_labels_its_metrics_with_the_operator_ID_and_shard()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync(
@@ -169,7 +169,7 @@ public sealed partial class HttpEndpointTests
 
     /// <summary>The exporter has room for a thousand at first, and would say nothing of the others.</summary>
     [Fact]
-    public async Task However_many_clusters_there_are_each_has_its_metrics()
+    public async Task Cluster_metrics_do_not_overflow_with_thousands_of_clusters()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");

@@ -13,7 +13,7 @@ public sealed class LeadershipCheckTests
     private readonly FakeTimeProvider _time = new();
 
     [Fact]
-    public async Task A_replica_is_ready_once_any_was_seen_to_be_active()
+    public async Task Replica_is_ready_once_it_has_seen_a_leader()
     {
         var leadership = new LeadershipState("one", TimeSpan.FromSeconds(10), _time);
         Assert.Equal(HealthStatus.Unhealthy, await StatusAsync(leadership));
@@ -23,7 +23,7 @@ public sealed class LeadershipCheckTests
     }
 
     [Fact]
-    public async Task One_that_has_lost_the_API_server_stays_ready()
+    public async Task Leader_stays_ready_after_losing_the_API_server()
     {
         var leadership = new LeadershipState("one", TimeSpan.FromSeconds(10), _time);
         leadership.Renewed(_time.GetTimestamp());
@@ -34,7 +34,7 @@ public sealed class LeadershipCheckTests
     }
 
     [Fact]
-    public async Task Where_two_Leases_are_needed_a_holder_of_each_has_to_be_seen()
+    public async Task Replica_with_two_Leases_is_ready_only_after_seeing_a_holder_of_each()
     {
         var beside = new LeadershipState("one", TimeSpan.FromSeconds(10), _time);
         var leadership = new LeadershipState("one", TimeSpan.FromSeconds(10), _time) { Beside = beside };

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 public sealed class FigureHistoryTests
 {
     [Fact]
-    public void The_last_hours_are_kept_and_what_was_not_measured_is_a_gap()
+    public void History_keeps_the_newest_points_and_records_missing_samples_as_gaps()
     {
         var history = new FigureHistory();
         for (var point = 0; point < FigureHistory.MaxPoints + 10; point++)
@@ -21,7 +21,7 @@ public sealed class FigureHistoryTests
     }
 
     [Fact]
-    public void Of_members_the_one_with_the_most_counts()
+    public void History_records_the_maximum_across_members()
     {
         var history = new FigureHistory();
         history.Record([Report([3, 8, 5])]);
@@ -29,7 +29,7 @@ public sealed class FigureHistoryTests
     }
 
     [Fact]
-    public void A_cluster_that_has_gone_is_forgotten_and_more_than_can_be_kept_have_none()
+    public void History_drops_removed_clusters_and_limits_the_number_of_clusters()
     {
         var history = new FigureHistory();
         history.Record([Report([1])]);

@@ -10,7 +10,7 @@ public sealed partial class OverviewTests
     private const string Commit = "3f2a1bc9d8e7f60514233241506f7e8d9cab1f23";
 
     [Fact]
-    public async Task Those_come_first_that_somebody_should_look_at_and_equal_ones_share_a_row()
+    public async Task Clusters_with_problems_come_first_and_identical_clusters_share_a_row()
     {
         await using var page = await ServedPage.StartAsync(new PageSample(healthy: 70).WithTroubles());
         var text = await page.GetAsync("/");
@@ -26,7 +26,7 @@ public sealed partial class OverviewTests
 
     /// <summary>When the page is refreshed, rows are known again by their keys, and of two with the same key one would go.</summary>
     [Fact]
-    public async Task Rows_that_differ_in_findings_alone_have_keys_of_their_own()
+    public async Task Rows_that_differ_only_in_findings_have_distinct_keys()
     {
         var sample = new PageSample(healthy: 0);
         foreach (var number in Enumerable.Range(0, 40))
@@ -48,14 +48,14 @@ public sealed partial class OverviewTests
     [InlineData("/?phase=Progressing", "etcd/orders")]
     [InlineData("/?q=TEAM-04%203.5.3", "prometheus/team-045")]
     [InlineData("/?phase=Converged&q=orders")]
-    public async Task Only_those_are_shown_that_are_asked_for(string path, params string[] shown)
+    public async Task Filters_show_only_matching_clusters(string path, params string[] shown)
     {
         await using var page = await ServedPage.StartAsync(new(healthy: 70));
         Assert.Equal(shown, Row().Matches(await page.GetAsync(path)).Select(row => row.Groups[1].Value));
     }
 
     [Fact]
-    public async Task What_is_wrong_with_a_repository_or_a_document_is_not_missed()
+    public async Task Repository_and_manifest_errors_are_shown_prominently()
     {
         await using var page = await ServedPage.StartAsync(new PageSample(healthy: 0).WithTroubles());
         var text = await page.GetAsync("/");
@@ -68,7 +68,7 @@ public sealed partial class OverviewTests
     }
 
     [Fact]
-    public async Task Commits_files_and_pull_requests_are_linked_where_the_forge_is_known()
+    public async Task Commits_files_and_pull_requests_are_linked_for_a_known_Git_provider()
     {
         await using var page = await ServedPage.StartAsync(new PageSample(healthy: 1).WithTroubles());
         var text = await page.GetAsync("/");
@@ -83,7 +83,7 @@ public sealed partial class OverviewTests
     }
 
     [Fact]
-    public async Task A_cluster_has_progress_members_with_figures_and_charts()
+    public async Task Cluster_page_shows_progress_member_metrics_and_charts()
     {
         var sample = new PageSample(healthy: 0);
         await using var page = await ServedPage.StartAsync(sample);
@@ -96,7 +96,7 @@ public sealed partial class OverviewTests
     }
 
     [Fact]
-    public async Task A_thousand_clusters_are_one_small_answer()
+    public async Task Overview_of_a_thousand_clusters_stays_under_300_kB()
     {
         var sample = new PageSample(healthy: 0);
         foreach (var number in Enumerable.Range(0, 1000))

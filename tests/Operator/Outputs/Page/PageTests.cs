@@ -14,7 +14,7 @@ public sealed class PageTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task It_shows_clusters_with_their_steps_and_each_has_a_page_of_its_own()
+    public async Task Web_UI_lists_clusters_with_their_steps_and_links_to_detail_pages()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
@@ -51,7 +51,7 @@ public sealed class PageTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task What_a_document_says_is_text_and_the_browser_is_told_to_run_nothing_else()
+    public async Task Manifest_text_is_escaped_and_responses_have_security_headers()
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit(
@@ -84,7 +84,7 @@ public sealed class PageTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_replica_that_stands_by_shows_the_page_of_the_one_that_acts()
+    public async Task Standby_proxies_the_web_UI_to_the_leader()
     {
         await using var world = await OperatorWorld.StartAsync();
         var leader = await world.StartOperatorAsync("leader");
@@ -110,7 +110,7 @@ public sealed class PageTests
     /// <summary>It knows no cluster itself, and the other lets nobody in without.</summary>
     [Fact]
     [Tier(Tier.Test)]
-    public async Task A_replica_that_stands_by_passes_on_the_token_by_which_it_was_asked()
+    public async Task Standby_forwards_the_viewer_token_to_the_leader()
     {
         await using var world = await OperatorWorld.StartAsync();
         var file = world.Write("token", "of-all");
@@ -135,7 +135,7 @@ public sealed class PageTests
     [InlineData("http://127.0.0.1:1/")]
     [InlineData("http://somewhere.example/")]
     [InlineData("file:///etc/passwd")]
-    public async Task Where_that_page_does_not_come_it_says_who_acts(string page)
+    public async Task Standby_names_the_leader_if_it_cannot_proxy_the_web_UI(string page)
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());

@@ -11,7 +11,7 @@ public sealed class ViewerTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Whoever_has_a_token_sees_the_clusters_of_its_repositories_and_no_others()
+    public async Task Viewer_needs_a_token_and_sees_only_the_clusters_of_its_repositories()
     {
         await using var page = await StartAsync();
         foreach (var path in (string[])["/", "/api/status"])
@@ -34,7 +34,7 @@ public sealed class ViewerTests : IDisposable
     [InlineData("/clusters/etcd/default/orders")]
     [InlineData("/pulls/platform/128")]
     [InlineData("/api/clusters/etcd/default/orders/explanation")]
-    public async Task What_is_of_others_is_not_there(string path)
+    public async Task Resources_of_other_repositories_return_404(string path)
     {
         await using var page = await StartAsync();
         Assert.Equal(HttpStatusCode.NotFound, (await AskAsync(page, path, new("Bearer", "of-teams"))).Code);
@@ -42,7 +42,7 @@ public sealed class ViewerTests : IDisposable
     }
 
     [Fact]
-    public async Task Settings_name_only_the_namespaces_in_which_a_viewer_sees_clusters()
+    public async Task Settings_list_only_the_namespaces_of_visible_clusters()
     {
         var sample = new PageSample(healthy: 0);
         sample.Add("teams", PageSample.Converged("own", 0) with { Cluster = new("etcd", "team-a", "own") });
@@ -55,7 +55,7 @@ public sealed class ViewerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_browser_gives_the_token_as_a_password_and_each_line_of_the_file_fits()
+    public async Task Basic_authentication_accepts_any_token_in_the_file_as_the_password()
     {
         await using var page = await StartAsync();
         foreach (var token in (string[])["new", "old"])

@@ -76,16 +76,16 @@ public sealed class DriftFilesTests
     ];
 
     [Fact]
-    public void For_people() => Matches("drift.md", DriftFiles.Markdown(Orders, Drifts));
+    public void Markdown_report_matches_the_golden_file() => Matches("drift.md", DriftFiles.Markdown(Orders, Drifts));
 
     [Fact]
-    public void For_a_terminal() => Matches("drift.txt", DriftFiles.Text(Orders, Drifts));
+    public void Text_report_matches_the_golden_file() => Matches("drift.txt", DriftFiles.Text(Orders, Drifts));
 
     [Fact]
-    public void For_machines() => Matches("drift.json", DriftFiles.Json(Orders, Drifts));
+    public void JSON_report_matches_the_golden_file() => Matches("drift.json", DriftFiles.Json(Orders, Drifts));
 
     [Fact]
-    public void A_cluster_without_anything_to_report_has_no_file_and_the_summary_counts_the_others()
+    public void Only_clusters_with_drift_get_files_and_a_row_in_the_summary()
     {
         var files = Files(Report(Calm, []), Report(Orders, Drifts));
 
@@ -99,14 +99,14 @@ public sealed class DriftFilesTests
     [InlineData(0, "")]
     [InlineData(1, ", 1 difference from Git")]
     [InlineData(2, ", 2 differences from Git")]
-    public void A_commit_says_how_many_differ(int open, string suffix) =>
+    public void Commit_subject_counts_the_open_differences(int open, string suffix) =>
         Assert.Equal(suffix, DriftFiles.Suffix(Report(Orders, Drifts[..open])));
 
     [Fact]
-    public void A_commit_says_that_all_is_cured() => Assert.Equal(", drift corrected", DriftFiles.Suffix(Report(Orders, Drifts[3..])));
+    public void Commit_subject_reports_that_all_drift_is_corrected() => Assert.Equal(", drift corrected", DriftFiles.Suffix(Report(Orders, Drifts[3..])));
 
     [Fact]
-    public void Since_when_a_difference_is_there_outlives_the_operator_until_it_is_gone()
+    public void First_seen_time_survives_a_restart_until_the_difference_changes_or_ends()
     {
         var written = Files(Report(Orders, Drifts));
         var later = Drifts.Select(entry => entry with { FirstSeen = Noon.AddDays(1) }).ToImmutableArray();
@@ -133,7 +133,7 @@ public sealed class DriftFilesTests
         "cluster: etcd/default/orders\ndrifts: [{object: StatefulSet/orders-1, path: spec.replicas, live: '0', firstSeen: yesterday}]\n"
     )]
     [InlineData("")]
-    public void What_somebody_has_made_of_a_report_is_as_if_it_had_not_been_there(string content)
+    public void Corrupt_drift_file_is_ignored_when_restoring_first_seen_times(string content)
     {
         var seen = FirstSeen.In([new("drift/default/orders.yaml", content)]);
 

@@ -14,7 +14,7 @@ public sealed class PartFilesTests
     };
 
     [Fact]
-    public void Of_thousands_those_that_are_not_at_work_are_named_first()
+    public void Long_resource_list_is_truncated_and_shows_inactive_resources_first()
     {
         var parts = Enumerable
             .Range(0, 5000)
@@ -33,5 +33,5 @@ public sealed class PartFilesTests
     }
 
     [Fact]
-    public void A_cluster_without_parts_has_no_file() => Assert.Empty(SelectedResourceFiles.Render(Report, "monitoring/prometheus-main"));
+    public void Cluster_without_selected_resources_has_no_file() => Assert.Empty(SelectedResourceFiles.Render(Report, "monitoring/prometheus-main"));
 }

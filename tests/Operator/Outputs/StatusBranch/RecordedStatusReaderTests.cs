@@ -12,7 +12,7 @@ public sealed class RecordedStatusReaderTests
     private static readonly ClusterKey Orders = new("etcd", "etcd", "orders");
 
     [Fact]
-    public void The_uid_of_a_status_file_is_known_again()
+    public void UID_is_read_back_from_a_status_file()
     {
         var known = RecordedStatusReader.ReadStatuses(Rendered(Report("00ab34cd56ef7890")));
 
@@ -24,7 +24,7 @@ public sealed class RecordedStatusReaderTests
     [InlineData("1234567890123456")]
     [InlineData("12e4567890123456")]
     [InlineData("0x34567890123456")]
-    public void One_that_looks_like_a_number_stays_as_it_is(string uid) =>
+    public void UID_that_looks_like_a_number_is_preserved(string uid) =>
         Assert.Equal(uid, RecordedStatusReader.ReadStatuses(Rendered(Report(uid))).Find(Orders)?.Uid);
 
     [Theory]
@@ -34,7 +34,7 @@ public sealed class RecordedStatusReaderTests
     [InlineData("cluster: etcd/orders\nuid: \"\"\n")]
     [InlineData("uid: abc\n")]
     [InlineData("cluster: etcd/orders\nmembers:\n  - uid: abc\n")]
-    public void What_says_no_uid_of_no_cluster_is_none(string content) =>
+    public void File_without_both_a_cluster_and_a_UID_is_ignored(string content) =>
         Assert.Equal(
             RecordedClusterStatuses.None.ByCluster,
             RecordedStatusReader.ReadStatuses(new Dictionary<string, string> { ["status/etcd/orders.yaml"] = content }).ByCluster
@@ -44,11 +44,11 @@ public sealed class RecordedStatusReaderTests
     [Theory]
     [InlineData("orders-5")]
     [InlineData(null)]
-    public void The_name_of_the_next_member_is_known_again(string? next) =>
+    public void Next_member_name_is_read_back_if_present(string? next) =>
         Assert.Equal(next, RecordedStatusReader.ReadStatuses(Rendered(Report("abc") with { NextMember = next })).Find(Orders)!.NextMember);
 
     [Fact]
-    public void A_file_without_a_uid_has_none()
+    public void Report_without_a_UID_writes_none_and_yields_no_recorded_status()
     {
         Assert.DoesNotContain("uid", Rendered(Report(null)).Values.Single(), StringComparison.Ordinal);
         Assert.Null(RecordedStatusReader.ReadStatuses(Rendered(Report(null))).Find(Orders));

@@ -74,7 +74,7 @@ public sealed class StatusBranchWriterTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task An_operator_of_another_Kubernetes_cluster_is_refused_and_says_so()
+    public async Task Operator_in_another_Kubernetes_cluster_reports_a_conflict_and_does_not_write()
     {
         await _writer.WriteAsync(Token);
         var ours = _git.Git(_git.Bare, "rev-parse", "gitops-status/default");
@@ -108,7 +108,7 @@ public sealed class StatusBranchWriterTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task While_as_many_are_written_as_may_be_the_next_waits()
+    public async Task Write_waits_while_the_concurrency_limit_is_reached()
     {
         await _slots.WaitAsync(Token);
         var writing = _writer.WriteAsync(Token);
@@ -123,7 +123,7 @@ public sealed class StatusBranchWriterTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task News_of_one_cluster_renders_one_of_many_and_the_commit_has_all()
+    public async Task Update_of_one_cluster_renders_only_its_file_and_keeps_the_others()
     {
         await _writer.WriteAsync(Token);
         var before = _tree.Clusters.ToList();
@@ -140,7 +140,7 @@ public sealed class StatusBranchWriterTests : IDisposable
 
     /// <summary>The operator ends when a writer does, so none may, whatever it meets.</summary>
     [Fact]
-    public async Task A_disk_that_takes_nothing_does_not_end_the_writer()
+    public async Task Writer_survives_a_disk_error_and_recovers()
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
         await File.WriteAllTextAsync(_git.Folder("status"), "a file where the folder should be", Token);
@@ -163,7 +163,7 @@ public sealed class StatusBranchWriterTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_is_written_before_the_clusters_know_what_the_branch_says_of_them()
+    public async Task Writer_does_not_push_before_the_existing_statuses_are_read()
     {
         var clusters = new ClusterReportStore();
         await using var supervisor = new ClusterSupervisor(
@@ -195,7 +195,7 @@ public sealed class StatusBranchWriterTests : IDisposable
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task The_same_said_anew_is_no_commit()
+    public async Task Unchanged_status_creates_no_commit()
     {
         await _writer.WriteAsync(Token);
         var commit = Commit();
@@ -206,7 +206,7 @@ public sealed class StatusBranchWriterTests : IDisposable
     }
 
     [Fact]
-    public async Task News_of_several_clusters_is_one_commit_and_none_is_lost()
+    public async Task Updates_of_several_clusters_are_combined_into_one_commit()
     {
         await _writer.WriteAsync(Token);
         var before = _tree.Clusters.ToList();
@@ -227,7 +227,7 @@ public sealed class StatusBranchWriterTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_found_in_a_document_renders_its_cluster()
+    public async Task Added_or_removed_finding_updates_the_file_of_its_cluster()
     {
         await _writer.WriteAsync(Token);
         var before = _tree.Clusters.ToList();
@@ -245,7 +245,7 @@ public sealed class StatusBranchWriterTests : IDisposable
     }
 
     [Fact]
-    public async Task News_that_could_not_be_written_is_written_later()
+    public async Task Update_that_could_not_be_written_is_included_in_the_next_write()
     {
         await _writer.WriteAsync(Token);
         var known = _state.Repositories[Repository];

@@ -25,7 +25,7 @@ public sealed class StatusTreeTests
     public StatusTreeTests() => _tree = new(Repository, _state.Clusters, _ => ImmutableArray<DriftEntry>.Empty);
 
     [Fact]
-    public void Clusters_of_two_domains_with_one_file_name_get_two_files()
+    public void Clusters_of_two_domains_with_colliding_file_names_get_separate_files()
     {
         Assert.Equal(["status/shop/prometheus-main.yaml"], Written(Etcd).Keys);
 
@@ -42,7 +42,7 @@ public sealed class StatusTreeTests
     }
 
     [Fact]
-    public void What_was_written_under_another_name_is_read_back()
+    public void Statuses_are_read_back_after_a_file_name_collision()
     {
         Written(Etcd);
         var known = RecordedStatusReader.ReadStatuses(Written(Prometheus));
@@ -53,7 +53,7 @@ public sealed class StatusTreeTests
 
     /// <summary>A file may be the only thing that knows of a cluster that is lost.</summary>
     [Fact]
-    public void What_an_earlier_process_has_written_stays_until_the_cluster_is_looked_at_or_let_go()
+    public void Files_from_a_previous_process_stay_until_the_cluster_is_observed_or_released()
     {
         Written(Prometheus);
         Written(Etcd);
@@ -80,7 +80,7 @@ public sealed class StatusTreeTests
     }
 
     [Fact]
-    public void The_summary_names_what_a_converged_cluster_goes_on_without()
+    public void Summary_lists_the_skipped_resources_of_a_converged_cluster()
     {
         Written(Prometheus);
         var report = _state.Clusters.Find(Repository, Prometheus)!;
@@ -102,7 +102,7 @@ public sealed class StatusTreeTests
     }
 
     [Fact]
-    public void The_summary_counts_the_parts_that_it_does_not_list()
+    public void Summary_truncates_skipped_resources_and_counts_the_rest()
     {
         Written(Prometheus);
         var report = _state.Clusters.Find(Repository, Prometheus)!;
@@ -120,7 +120,7 @@ public sealed class StatusTreeTests
     }
 
     [Fact]
-    public void A_banner_replaces_the_one_before()
+    public void New_banner_replaces_the_previous_banner()
     {
         Written(Etcd);
 

@@ -32,7 +32,7 @@ public sealed class ProtobufBodyTests
     );
 
     [Fact]
-    public void An_object_is_read_as_its_JSON_would_be()
+    public void Protobuf_object_decodes_to_the_equivalent_JSON()
     {
         var expected = JsonNode.Parse(
             """
@@ -48,21 +48,21 @@ public sealed class ProtobufBodyTests
     }
 
     [Fact]
-    public void A_zero_counts_where_Go_has_a_pointer()
+    public void Zero_is_preserved_in_a_Go_pointer_field()
     {
         var options = Read("policy/v1", "Eviction", Bytes(2, Number(1, 0)))["deleteOptions"]!;
         Assert.Equal(0, (int?)options["gracePeriodSeconds"]);
     }
 
     [Fact]
-    public void Times_are_as_in_JSON()
+    public void Timestamp_decodes_to_the_JSON_format()
     {
         var metadata = Bytes(1, [.. Text(1, "b"), .. Bytes(9, Number(1, 86_400))]);
         Assert.Equal("1970-01-02T00:00:00Z", (string?)Read("v1", "Secret", metadata)["metadata"]!["deletionTimestamp"]);
     }
 
     [Fact]
-    public void A_body_that_ends_anywhere_or_is_changed_in_any_byte_is_read_or_refused()
+    public void Truncated_or_corrupted_body_is_parsed_or_rejected_without_crashing()
     {
         for (var i = 0; i < ConfigMap.Length; i++)
         {
@@ -81,14 +81,14 @@ public sealed class ProtobufBodyTests
     }
 
     [Fact]
-    public void What_is_not_known_is_not_left_out()
+    public void Unknown_kind_or_field_returns_415()
     {
         Assert.Equal(415, Refused(Envelope("batch/v1", "Job", [])));
         Assert.Equal(415, Refused(Envelope("v1", "ConfigMap", Text(99, "x"))));
     }
 
     [Fact]
-    public void Fields_have_the_names_that_the_kinds_have()
+    public void Protobuf_field_names_match_the_kind_schemas()
     {
         var missing = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var name in (string[])["Namespace", "ConfigMap", "Secret", "ServiceAccount", "Role", "RoleBinding"])

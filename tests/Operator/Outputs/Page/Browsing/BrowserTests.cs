@@ -13,7 +13,7 @@ public sealed class BrowserTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Everybody_can_read_it()
+    public async Task Web_UI_passes_accessibility_checks_and_fits_the_viewport()
     {
         await using var browser = await Browser.StartAsync();
         var sample = new PageSample(healthy: 70).WithTroubles();
@@ -51,7 +51,7 @@ public sealed class BrowserTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task News_come_in_and_focus_place_filter_and_what_is_open_stay()
+    public async Task Live_update_preserves_focus_scroll_position_filter_and_open_sections()
     {
         await using var browser = await Browser.StartAsync();
         var sample = new PageSample(healthy: 70);
@@ -76,7 +76,7 @@ public sealed class BrowserTests
     }
 
     [Fact]
-    public async Task Without_an_answer_it_says_so()
+    public async Task Web_UI_shows_a_notice_and_keeps_its_content_if_the_operator_stops_responding()
     {
         await using var browser = await Browser.StartAsync();
         await using (var page = await ServedPage.StartAsync(new(healthy: 1)))
@@ -89,7 +89,7 @@ public sealed class BrowserTests
     }
 
     [Fact]
-    public async Task Pictures_of_the_documentation_are_taken()
+    public async Task Documentation_screenshots_are_captured()
     {
         await using var browser = await Browser.StartAsync();
         var sample = new PageSample(healthy: 70);

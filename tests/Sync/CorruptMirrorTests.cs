@@ -9,7 +9,7 @@ namespace GitOpsOperator.Sync.Tests;
 
 /// <summary>A mirror is only a copy: whatever happens to its files is put right by itself, and what was accepted still counts.</summary>
 [Tier(Tier.Long)]
-public sealed class DamagedCopyTests : IDisposable
+public sealed class CorruptMirrorTests : IDisposable
 {
     private readonly TestRepository _repository = new();
     private readonly FakeTimeProvider _time = new();
@@ -54,7 +54,7 @@ public sealed class DamagedCopyTests : IDisposable
     /// <summary>While the operator runs, and with the files that another process of it left.</summary>
     [Theory]
     [MemberData(nameof(Damages))]
-    public async Task A_damaged_copy_is_fetched_anew_by_itself(string damage)
+    public async Task Corrupt_mirror_is_rebuilt_automatically(string damage)
     {
         _repository.Commit("zero", ("a.yaml", "0"));
         var first = _repository.Commit("one", ("a.yaml", "1"), ("b/c.yaml", "2"));
@@ -89,7 +89,7 @@ public sealed class DamagedCopyTests : IDisposable
     [InlineData("everything but ours")]
     [InlineData("packs truncated")]
     [InlineData("refs gone")]
-    public async Task A_branch_that_was_rewritten_meanwhile_is_still_refused(string damage)
+    public async Task Rewritten_branch_is_still_rejected_after_a_mirror_rebuild(string damage)
     {
         _repository.Commit("zero", ("a.yaml", "0"));
         var accepted = _repository.Commit("one", ("a.yaml", "1"));
@@ -128,7 +128,7 @@ public sealed class DamagedCopyTests : IDisposable
     }
 
     [Fact]
-    public async Task While_the_remote_is_away_the_error_is_told_and_the_copy_is_fetched_once_it_is_back()
+    public async Task Rebuild_reports_an_unavailable_remote_and_completes_when_it_returns()
     {
         _repository.Commit("one", ("a.yaml", "1"));
         using var mirror = Open("mirror");
@@ -148,7 +148,7 @@ public sealed class DamagedCopyTests : IDisposable
     }
 
     [Fact]
-    public async Task A_folder_that_takes_nothing_is_an_error_of_each_poll_until_it_does()
+    public async Task Unwritable_state_directory_fails_polls_until_it_is_fixed()
     {
         _repository.Commit("one", ("a.yaml", "1"));
         await File.WriteAllTextAsync(_repository.Folder("state"), "a file where the folder should be", Token);
@@ -166,7 +166,7 @@ public sealed class DamagedCopyTests : IDisposable
     [InlineData("cannot extend packfile '/state/mirror/objects/pack/pack_git2_1': No space left on device")]
     [InlineData("failed to initialize repository with template 'description': No space left on device")]
     [InlineData("no error")]
-    public void A_full_disk_is_no_damage(string said)
+    public void Full_disk_is_not_treated_as_corruption(string said)
     {
         Assert.IsType<IOException>(CorruptMirrorException.FromError("/state/mirror", new(said)));
         Assert.Equal(SyncErrorKind.Local, GitNetworkErrors.From(said, isSsh: false, new()).Error);
@@ -174,7 +174,7 @@ public sealed class DamagedCopyTests : IDisposable
     }
 
     [Fact]
-    public void What_comes_damaged_again_is_fetched_less_and_less_often()
+    public void Repeated_rebuilds_back_off_exponentially()
     {
         var pause = new RebuildBackoff(_time);
         var waits = new List<double>();

@@ -8,7 +8,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 /// Somebody is woken at night and looks at one place: whichever it is, it says what is wrong, since when, what the operator does and what
 /// is left to do, and no two of them say different things.
 /// </summary>
-public sealed class FaultsToldTests
+public sealed class FaultReportingTests
 {
     private const string Options = "  options: {quotaBackendBytes: 16Mi}";
 
@@ -32,7 +32,7 @@ public sealed class FaultsToldTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_member_that_is_down_is_told_the_same_at_every_place()
+    public async Task Member_outage_is_reported_consistently_in_every_output()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen, grace: TimeSpan.FromMinutes(10));
         await run.ResizeAsync(3, Token);
@@ -175,7 +175,7 @@ public sealed class FaultsToldTests
     }
 
     [Fact]
-    public async Task A_write_that_Kubernetes_refuses_is_told_in_its_words_and_not_as_a_defect()
+    public async Task Forbidden_Kubernetes_write_is_reported_as_a_blocker_without_a_stack_trace()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen);
         var role = JsonNode.Parse(await run.KubectlAsync(["get", "clusterrole", "gitops-operator", "-o", "json"], Token))!.AsObject();

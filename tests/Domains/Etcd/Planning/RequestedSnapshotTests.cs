@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 /// <summary>A snapshot that a person asks for.</summary>
-public sealed class AskedSnapshotTests
+public sealed class RequestedSnapshotTests
 {
     private const string File = "by-hand-20261129-213000.db";
 
@@ -15,7 +15,7 @@ public sealed class AskedSnapshotTests
     private static readonly EtcdLive Asked = Scene.Running(3) with { AskedSnapshot = File };
 
     [Fact]
-    public void It_is_taken_of_a_follower_and_kept_and_then_nothing_more_is_done()
+    public void Snapshot_is_taken_once_from_a_follower_and_recorded()
     {
         var taken = Assert.IsType<EtcdStep.TakeSnapshot>(Act(Asked));
         Assert.Equal(File, taken.File);
@@ -38,7 +38,7 @@ public sealed class AskedSnapshotTests
     }
 
     [Fact]
-    public void One_that_fails_is_told_and_not_tried_for_ever()
+    public void Failed_snapshot_is_recorded_and_not_retried()
     {
         var failed = Asked with { Snapshot = new("pod", File, SnapshotState.Failed, Terminating: false, "save: no space left on device") };
 
@@ -50,7 +50,7 @@ public sealed class AskedSnapshotTests
     }
 
     [Fact]
-    public void One_that_is_due_is_taken_the_same_way_and_remembered_apart()
+    public void Scheduled_snapshot_is_recorded_separately_from_manual_snapshots()
     {
         var begun = new DateTimeOffset(2026, 12, 21, 3, 0, 0, TimeSpan.Zero);
         var due = Scene.Running(3) with { AskedSnapshot = Due };
@@ -67,7 +67,7 @@ public sealed class AskedSnapshotTests
     }
 
     [Fact]
-    public void Without_volumes_it_is_refused()
+    public void Snapshot_request_is_rejected_for_ephemeral_storage()
     {
         var ephemeral = Scene.Running(3, ephemeral: true) with { AskedSnapshot = File };
 
@@ -86,7 +86,7 @@ public sealed class AskedSnapshotTests
     [InlineData("a member without a node")]
     [InlineData("a version that does not run")]
     [InlineData("a version that is waited for")]
-    public void One_that_is_due_is_taken_whatever_is_under_way(string what)
+    public void Scheduled_snapshot_is_taken_while_another_change_is_in_progress(string what)
     {
         var (desired, live) = Busy(what);
         desired = desired with { Source = BackedUp(desired.Source) };
@@ -103,7 +103,7 @@ public sealed class AskedSnapshotTests
     }
 
     [Fact]
-    public void It_is_not_taken_of_a_member_that_restarts()
+    public void Snapshot_is_not_taken_from_a_restarting_member()
     {
         var (desired, live) = Busy("a restart that does not end");
         var back = live.With(live.Record!.Intent!.Index, member => member with { Endpoint = Asked.Members[member.Index].Endpoint });
@@ -115,7 +115,7 @@ public sealed class AskedSnapshotTests
 
     /// <summary>With a schedule of each minute none but those would ever be taken.</summary>
     [Fact]
-    public void The_one_that_another_version_waits_for_is_taken_first()
+    public void Upgrade_snapshot_takes_priority_over_a_scheduled_snapshot()
     {
         var (newer, live) = Busy("a version that is waited for");
         live = live with { AskedSnapshot = Due };
@@ -128,7 +128,7 @@ public sealed class AskedSnapshotTests
     }
 
     [Fact]
-    public void A_file_that_is_written_over_is_off_the_list_before_and_all_others_stay_on_it()
+    public void Only_the_file_being_overwritten_is_removed_from_the_snapshot_list()
     {
         var live = Asked;
         for (var turn = 1; turn <= 3; turn++)
@@ -174,7 +174,7 @@ public sealed class AskedSnapshotTests
     }
 
     [Fact]
-    public void A_pod_that_does_not_end_with_its_node_keeps_no_other_from_being_taken()
+    public void Snapshot_pod_stuck_in_termination_is_force_deleted()
     {
         var ending = Asked with { Snapshot = new("pod", Due, SnapshotState.Verified, Terminating: true) };
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), ending));
@@ -185,7 +185,7 @@ public sealed class AskedSnapshotTests
     }
 
     [Fact]
-    public void Where_the_volume_of_the_claim_is_lost_another_one_takes_its_place_once_that_is_approved()
+    public void Lost_snapshot_PVC_is_replaced_after_approval()
     {
         var held = Scene.Running(3) with
         {

@@ -5,10 +5,10 @@ using GitOpsOperator.Specs.Reading;
 namespace GitOpsOperator.Specs.Tests;
 
 /// <summary>Of ten thousand files a commit changes one: only that is held against what the repository may decide on.</summary>
-public sealed class JudgedOnceTests
+public sealed class PolicyCachingTests
 {
     [Fact]
-    public void A_document_is_judged_once_as_long_as_its_file_stays()
+    public void Policy_is_evaluated_once_while_the_file_is_unchanged()
     {
         var kind = new CountedKind();
         var reader = new DocumentReader([kind], policy: new() { Images = ["registry.example.com"] });

@@ -6,12 +6,12 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Reconcile.Tests;
 
 /// <summary>A cluster is looked at every few seconds; only what is said otherwise than before is written anywhere.</summary>
-public sealed class ReportNewsTests
+public sealed class ReportEqualityTests
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
 
     [Fact]
-    public void What_is_said_again_is_no_news()
+    public void Identical_reports_are_equal()
     {
         var lists = typeof(ClusterReport).GetProperties().Where(property => property.PropertyType.IsAssignableTo(typeof(IEnumerable)));
         Assert.All(lists, list => Assert.NotEmpty((IEnumerable)list.GetValue(Report())!));
@@ -21,7 +21,7 @@ public sealed class ReportNewsTests
     }
 
     [Fact]
-    public void Figures_of_members_are_no_news()
+    public void Comparison_ignores_member_figures_but_not_member_details()
     {
         var member = Report().Members[0];
 
@@ -30,7 +30,7 @@ public sealed class ReportNewsTests
     }
 
     [Fact]
-    public void Each_part_that_is_said_otherwise_is_news()
+    public void Change_to_any_other_report_field_is_detected()
     {
         var report = Report();
         ClusterReport[] others =

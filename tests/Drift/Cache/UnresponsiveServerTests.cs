@@ -11,7 +11,7 @@ namespace GitOpsOperator.Drift.Tests.Cache;
 
 /// <summary>An API server, or something on the way to it, that takes connections and requests and never answers.</summary>
 [Tier(Tier.Test)]
-public sealed class SilentServerTests
+public sealed class UnresponsiveServerTests
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
@@ -20,7 +20,7 @@ public sealed class SilentServerTests
 
     /// <summary>By real time, as pings of HTTP/2 are: how soon it is noticed depends on the machine as well.</summary>
     [Fact]
-    public async Task A_way_to_the_server_that_falls_silent_makes_the_view_stale_until_it_speaks_again()
+    public async Task Unresponsive_connection_makes_the_view_stale_until_it_recovers()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         await using var way = new SilentWay(new Uri(server.ClientConfiguration().Host).Port);
@@ -43,7 +43,7 @@ public sealed class SilentServerTests
     }
 
     [Fact]
-    public async Task A_server_that_keeps_its_connections_and_answers_nothing_more_is_noticed_when_the_option_says_so()
+    public async Task Unresponsive_server_with_open_connections_is_detected_within_MaxAge()
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         var time = new FakeTimeProvider();

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>What servers and the proxies before them answer instead of what was asked for, on forges other than GitHub.</summary>
 [Tier(Tier.Long)]
-public sealed class OtherAnswersTests
+public sealed class UnexpectedResponseTests
 {
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
 
@@ -21,7 +21,7 @@ public sealed class OtherAnswersTests
     [InlineData(423, """{"message":"archived"}""", "repository is archived")]
     [InlineData(429, "Retry later", "rate limit")]
     [InlineData(502, "<html></html>", "server error (HTTP 502)")]
-    public async Task Each_is_told_as_what_it_is_and_nothing_is_written(int status, string body, string told)
+    public async Task Unexpected_response_is_logged_with_its_cause_and_causes_no_writes(int status, string body, string told)
     {
         foreach (var forge in (IForgeStandIn[])[await GiteaStandIn.StartAsync(), await GitLabStandIn.StartAsync()])
         {

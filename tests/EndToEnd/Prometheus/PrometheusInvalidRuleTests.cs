@@ -3,10 +3,10 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Rules that cannot be read any more, merged while no operator runs.</summary>
-public sealed class PrometheusSlipTests
+public sealed class PrometheusInvalidRuleTests
 {
     [Fact]
-    public async Task A_rule_with_a_slip_is_at_work_as_it_was_also_for_an_operator_that_was_started_anew()
+    public async Task Invalid_rule_keeps_its_last_known_good_version_after_an_operator_restart()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Tests.Proofs;
 namespace GitOpsOperator.Reconcile.Tests;
 
 /// <summary>Short recordings, given as <c>change | decision | planned steps</c>, one pass a line.</summary>
-public sealed class PlanKeptTests
+public sealed class PlanAdherenceTests
 {
     [Theory]
     [InlineData(
@@ -23,7 +23,7 @@ public sealed class PlanKeptTests
         "a | grow: step: promote | promote",
         "a | converged: nothing |"
     )]
-    public void Steps_that_the_plan_lists_are_as_planned(params string[] passes) => Assert.Empty(Broken(passes));
+    public void Steps_that_follow_the_plan_are_not_flagged(params string[] passes) => Assert.Empty(Broken(passes));
 
     [Theory]
     [InlineData("a | grow: step: add | add, restart", "a | converged: nothing |")]
@@ -31,7 +31,7 @@ public sealed class PlanKeptTests
     [InlineData("a | grow: step: add | restart, add", "a | grow: step: restart | restart", "a | converged: nothing |")]
     [InlineData("a | grow: step: add | restart, add", "b | converged: nothing |")]
     [InlineData("a | converged: nothing | restart")]
-    public void Every_other_step_is_named(params string[] passes) => Assert.Single(Broken(passes));
+    public void Deviation_from_the_plan_is_flagged(params string[] passes) => Assert.Single(Broken(passes));
 
     private static IEnumerable<string> Broken(string[] passes) =>
         new PlanKept(passes.Select(pass => Read(pass.Split('|', StringSplitOptions.TrimEntries)))).Broken;

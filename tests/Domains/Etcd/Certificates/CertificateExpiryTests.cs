@@ -8,14 +8,14 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 
 /// <summary>Certificates expire, and clusters go on.</summary>
 [Tier(Tier.Test)]
-public sealed class CertificateLifeTests
+public sealed class CertificateExpiryTests
 {
     private static readonly TimeSpan Life = TimeSpan.FromHours(1);
     private static readonly TimeSpan Often = TimeSpan.FromMinutes(5);
 
     [Fact]
     [Tier(Tier.Long)]
-    public void A_suspended_cluster_outlives_its_certificates()
+    public void Certificates_of_a_suspended_cluster_are_renewed_before_they_expire()
     {
         using var cluster = new TrustedCluster(seed: 1, size: 3, new() { Duration = Life });
         cluster.UntilAtRest();
@@ -34,7 +34,7 @@ public sealed class CertificateLifeTests
     /// <summary>Nobody looks after it but for its certificates.</summary>
     [Fact]
     [Tier(Tier.Long)]
-    public void A_cluster_without_a_document_outlives_its_certificates()
+    public void Certificates_of_a_cluster_without_a_manifest_are_renewed_before_they_expire()
     {
         using var day = new SimulatedDay(seed: 1);
         day.Commit(
@@ -72,7 +72,7 @@ public sealed class CertificateLifeTests
 
     /// <summary>What it signs ends with it, so that nothing is gained by another certificate.</summary>
     [Fact]
-    public void An_issuer_in_its_last_minutes_signs_once()
+    public void Expiring_issuer_does_not_cause_repeated_certificate_renewals()
     {
         const string Company = "company-ca";
         using var cluster = new TrustedCluster(seed: 1, size: 1, new() { Issuer = Company });
@@ -94,7 +94,7 @@ public sealed class CertificateLifeTests
 
     /// <summary>Members refuse what was made while the operator's clock was ahead.</summary>
     [Fact]
-    public void A_certificate_that_is_not_valid_yet_is_replaced()
+    public void Certificate_that_is_not_yet_valid_is_replaced()
     {
         using var cluster = new TrustedCluster(seed: 1, size: 1, new EtcdTls());
         cluster.UntilAtRest();

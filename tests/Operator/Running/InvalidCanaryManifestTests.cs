@@ -7,13 +7,13 @@ namespace GitOpsOperator.Operator.Tests.Running;
 
 /// <summary>A change of a whole fleet, with a slip in the document of the canary.</summary>
 [Tier(Tier.Test)]
-public sealed class WaveSlipTests
+public sealed class InvalidCanaryManifestTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     /// <summary>The wave names its cluster with the default namespace, as commands take it.</summary>
     [Fact]
-    public async Task No_later_wave_begins()
+    public async Task Invalid_canary_manifest_blocks_later_waves()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());

@@ -7,13 +7,13 @@ namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>One pull request that the forge will not have commented on is a matter of its own; the others are reviewed.</summary>
 [Tier(Tier.Long)]
-public sealed class OnePullRequestTests
+public sealed class PullRequestIsolationTests
 {
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_locked_conversation_leaves_the_status_and_is_spoken_in_once_it_is_open_again()
+    public async Task Locked_pull_request_gets_a_status_and_a_comment_after_unlocking()
     {
         await using var repository = await TwoAsync();
         repository.Forge.Pulls[7]["locked"] = true;
@@ -36,7 +36,7 @@ public sealed class OnePullRequestTests
     [InlineData(403, "Resource not accessible by personal access token", "write permission")]
     [InlineData(422, "Validation failed", "Validation failed")]
     [InlineData(500, "oops", "server error (HTTP 500)")]
-    public async Task A_comment_that_is_refused_is_tried_less_and_less_often_while_the_others_are_reviewed(
+    public async Task Rejected_comment_is_retried_with_backoff_while_other_reviews_continue(
         int status,
         string message,
         string told
@@ -61,7 +61,7 @@ public sealed class OnePullRequestTests
 
     [GitHubFact]
     [Tier(Tier.Test)]
-    public async Task A_refusal_after_the_merge_is_one_of_that_pull_request_too()
+    public async Task Rejected_comment_update_after_a_merge_is_logged_and_retried()
     {
         await using var repository = await TwoAsync();
         await repository.PassAsync();
@@ -77,7 +77,7 @@ public sealed class OnePullRequestTests
     }
 
     [GitHubFact]
-    public async Task A_refusal_for_the_rate_that_names_no_time_silences_us_for_a_minute()
+    public async Task Rate_limit_without_a_reset_time_pauses_requests_for_a_minute()
     {
         await using var repository = await TwoAsync();
         repository.Forge.Before = request => Refuse(request, 403, "You have exceeded a secondary rate limit.");
@@ -92,7 +92,7 @@ public sealed class OnePullRequestTests
     }
 
     [GitHubFact]
-    public async Task A_comment_that_somebody_edits_is_put_right_without_a_restart()
+    public async Task Edited_comment_is_restored_without_a_restart()
     {
         await using var repository = await TwoAsync();
         await repository.PassAsync();
@@ -112,7 +112,7 @@ public sealed class OnePullRequestTests
     }
 
     [GitHubFact]
-    public async Task A_number_in_a_document_refers_to_nothing()
+    public async Task Issue_references_in_a_manifest_are_escaped_in_the_comment()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         var document = ReviewedRepository

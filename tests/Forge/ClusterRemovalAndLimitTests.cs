@@ -6,12 +6,12 @@ namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>Proposals after which clusters would be managed by nobody, or would not follow: neither "nothing to do" nor "safe".</summary>
 [Tier(Tier.Test)]
-public sealed class LettingGoTests
+public sealed class ClusterRemovalAndLimitTests
 {
     private const string File = ReviewedRepository.File;
 
     [GitHubFact]
-    public async Task A_document_that_goes_is_a_verdict_of_its_own()
+    public async Task Removed_manifest_gets_a_stops_managing_verdict()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: [(File, null), ("clusters/other.yaml", ReviewedRepository.Document(3, "other"))]);
@@ -24,7 +24,7 @@ public sealed class LettingGoTests
     }
 
     [GitHubFact]
-    public async Task A_cluster_with_another_name_is_said_to_be_new_and_empty()
+    public async Task Renamed_cluster_is_reported_as_new_and_empty()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Propose(7, files: (File, ReviewedRepository.Document(3, "renamed")));
@@ -39,7 +39,7 @@ public sealed class LettingGoTests
     }
 
     [GitHubFact]
-    public async Task More_than_may_change_at_once_are_held_and_not_safe()
+    public async Task Changing_or_removing_more_clusters_than_the_limit_needs_approval()
     {
         const string Excess = "at the same time, which exceeds the limit of 2 (limits.clustersChangedAtOnce)";
         await using var repository = await ReviewedRepository.StartAsync();
@@ -64,7 +64,7 @@ public sealed class LettingGoTests
 
     [GitHubFact]
     [Tier(Tier.Long)]
-    public async Task In_waves_any_number_may_change_and_the_comment_says_in_which_order()
+    public async Task Waves_lift_the_change_limit_and_the_comment_lists_their_order()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Limit = 2;
@@ -88,7 +88,7 @@ public sealed class LettingGoTests
 
     [GitHubFact]
     [Tier(Tier.Long)]
-    public async Task While_an_operator_of_another_Kubernetes_cluster_speaks_in_the_same_name_nothing_is_said()
+    public async Task Reviews_pause_while_another_Kubernetes_cluster_uses_the_same_operator_ID()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Conflict = new(SyncErrorKind.OtherCluster, "an operator in another Kubernetes cluster writes there");
@@ -105,7 +105,7 @@ public sealed class LettingGoTests
 
     [GitHubFact]
     [Tier(Tier.Long)]
-    public async Task A_cluster_of_another_repository_is_not_planned()
+    public async Task Cluster_owned_by_another_repository_is_rejected_without_planning()
     {
         await using var repository = await ReviewedRepository.StartAsync();
         repository.Clusters.Others[Scene.Orders] = "etcd/orders belongs to the repository 'a'";

@@ -10,12 +10,12 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>Commands that look at the clusters themselves find what the operator would have against a commit.</summary>
 [Tier(Tier.Long)]
-public sealed class OwnLookTests
+public sealed class DirectObservationTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Plan_of_a_folder_says_that_it_does_not_check_the_limit_for_bulk_changes()
+    public async Task Folder_plan_notes_that_the_bulk_change_limit_is_not_checked()
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("stock.yaml", _ => world.Document.Replace("orders", "stock", StringComparison.Ordinal));
@@ -34,7 +34,7 @@ public sealed class OwnLookTests
 
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Plan_of_a_folder_refuses_a_cluster_of_another_repository()
+    public async Task Folder_plan_rejects_a_cluster_owned_by_another_repository()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await StartAsync(world, clusters: 1);
@@ -51,7 +51,7 @@ public sealed class OwnLookTests
 
     /// <summary>No pod runs here, so the cluster waits for its first member.</summary>
     [Fact]
-    public async Task Diff_with_a_configuration_waits_for_a_newer_document_and_not_for_a_member()
+    public async Task Diff_with_config_reports_an_unapplied_commit_as_out_of_sync_but_not_a_slow_start()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await StartAsync(world, clusters: 1);
@@ -81,7 +81,7 @@ public sealed class OwnLookTests
     }
 
     [Fact]
-    public async Task Diff_with_a_configuration_names_the_rule_that_refuses_a_document()
+    public async Task Diff_with_config_reports_the_rule_that_rejects_a_manifest()
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await StartAsync(world, clusters: 1);

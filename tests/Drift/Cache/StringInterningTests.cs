@@ -5,12 +5,12 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 
-public sealed class SharedTextsTests
+public sealed class StringInterningTests
 {
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web) { Converters = { new StringDeduplicator() } };
 
     [Fact]
-    public void What_two_objects_say_is_kept_once()
+    public void Equal_strings_in_two_objects_share_one_instance()
     {
         var one = Read("""{"labels":{"app":"etcd \u00e9"}}""");
         var other = Read("""{"labels":{"app":"etcd é"}}""");
@@ -23,7 +23,7 @@ public sealed class SharedTextsTests
     [Theory]
     [InlineData(128, true)]
     [InlineData(129, false)]
-    public void What_is_long_is_an_objects_own(int length, bool shared)
+    public void Long_strings_are_not_interned(int length, bool shared)
     {
         var text = $$"""{"name":"{{new string('x', length)}}"}""";
 
@@ -32,7 +32,7 @@ public sealed class SharedTextsTests
     }
 
     [Fact]
-    public void Nothing_is_lost_on_the_way()
+    public void Escaped_empty_and_null_strings_survive_a_round_trip()
     {
         var written = JsonSerializer.Serialize(
             new V1ObjectMeta
@@ -52,7 +52,7 @@ public sealed class SharedTextsTests
 
     /// <summary>A watch's line may come in pieces.</summary>
     [Fact]
-    public async Task A_text_that_comes_in_pieces_is_whole()
+    public async Task String_split_across_stream_reads_is_read_completely()
     {
         await using var pieces = new Trickle(Encoding.UTF8.GetBytes("""{"name":"orders","labels":{"app":"etcd"}}"""));
         var read = (await JsonSerializer.DeserializeAsync<V1ObjectMeta>(pieces, Options, TestContext.Current.CancellationToken))!;
