@@ -82,7 +82,8 @@ internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, Cancellatio
             if (TimeProvider.System.GetElapsedTime(began) > Deadline)
             {
                 throw new DemoFailedException(
-                    $"Timed out after {Deadline.TotalSeconds} s waiting for the receiver to get {alerts} {(alerts == 1 ? "alert" : "alerts")}"
+                    $"Timed out after {Deadline.TotalSeconds} s waiting for the receiver to get {alerts} "
+                        + $"{(alerts == 1 ? "alert" : "alerts")}"
                 );
             }
 

@@ -24,5 +24,6 @@ public sealed class ForgeLinksTests
     [InlineData("file:///srv/git/n.git", null)]
     [InlineData("https://git.example/o/n", null)]
     [InlineData("ssh://git@git.example:2222/o/n", "gitea")]
-    public void Links_are_omitted_when_the_web_URL_cannot_be_derived(string url, string? kind) => Assert.Null(ForgeLinks.FromUrl(url, kind));
+    public void Links_are_omitted_when_the_web_URL_cannot_be_derived(string url, string? kind) =>
+        Assert.Null(ForgeLinks.FromUrl(url, kind));
 }

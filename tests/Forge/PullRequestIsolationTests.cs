@@ -36,11 +36,7 @@ public sealed class PullRequestIsolationTests
     [InlineData(403, "Resource not accessible by personal access token", "write permission")]
     [InlineData(422, "Validation failed", "Validation failed")]
     [InlineData(500, "oops", "server error (HTTP 500)")]
-    public async Task Rejected_comment_is_retried_with_backoff_while_other_reviews_continue(
-        int status,
-        string message,
-        string told
-    )
+    public async Task Rejected_comment_is_retried_with_backoff_while_other_reviews_continue(int status, string message, string told)
     {
         await using var repository = await TwoAsync();
         repository.Forge.Before = request => Refuse(request, status, message);

@@ -13,10 +13,7 @@ public sealed class ClusterStatusTests
     [Theory]
     [InlineData(ClusterPhase.Converged, true)]
     [InlineData(ClusterPhase.Progressing, false)]
-    public void Member_down_after_an_operator_restart_is_lost_unless_a_change_was_running(
-        ClusterPhase before,
-        bool isLost
-    )
+    public void Member_down_after_an_operator_restart_is_lost_unless_a_change_was_running(ClusterPhase before, bool isLost)
     {
         var time = new FakeTimeProvider();
         List<ClusterEvent> events = [];

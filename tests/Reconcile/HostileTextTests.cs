@@ -58,8 +58,7 @@ public sealed class HostileTextTests
 
     [Theory]
     [MemberData(nameof(All))]
-    public void Reader_scales_linearly_on_hostile_text(string reader) =>
-        HostileText.Read(Readers[reader], Pieces, thorough: false);
+    public void Reader_scales_linearly_on_hostile_text(string reader) => HostileText.Read(Readers[reader], Pieces, thorough: false);
 
     [Theory]
     [Tier(Tier.Storm)]

@@ -102,7 +102,8 @@ public sealed class FuzzTests
     [InlineData(1, 50_000)]
     [InlineData(2, 1_500)]
     [InlineData(2, 50_000)]
-    public void Corrupted_manifests_of_other_operators_never_crash_the_reader(int seed, int rounds) => DamageAndRead(OfOthers, seed, rounds);
+    public void Corrupted_manifests_of_other_operators_never_crash_the_reader(int seed, int rounds) =>
+        DamageAndRead(OfOthers, seed, rounds);
 
     private static void DamageAndRead(string text, int seed, int rounds)
     {

@@ -83,8 +83,7 @@ public sealed class HostileTextTests
     [Theory]
     [Tier(Tier.Long)]
     [MemberData(nameof(OfDocuments))]
-    public void Reader_scales_linearly_on_hostile_text(string reader) =>
-        HostileText.Read(Readers[reader], Yaml, thorough: false);
+    public void Reader_scales_linearly_on_hostile_text(string reader) => HostileText.Read(Readers[reader], Yaml, thorough: false);
 
     [Theory]
     [Tier(Tier.Storm)]
@@ -94,7 +93,8 @@ public sealed class HostileTextTests
 
     [Theory]
     [MemberData(nameof(OfValues))]
-    public void Value_reader_scales_linearly_on_hostile_text(string reader) => HostileText.Read(ReadersOfValues[reader], ValuePieces, thorough: false);
+    public void Value_reader_scales_linearly_on_hostile_text(string reader) =>
+        HostileText.Read(ReadersOfValues[reader], ValuePieces, thorough: false);
 
     [Theory]
     [Tier(Tier.Storm)]

@@ -6,8 +6,8 @@ using System.Text;
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>
-/// Builds a remediation from an interpolated string. Each embedded <see cref="BlockerFix"/> is also kept as structured data, so that tests can
-/// carry out the remediation.
+/// Builds a remediation from an interpolated string. Each embedded <see cref="BlockerFix"/> is also kept as structured data, so that tests
+/// can carry out the remediation.
 /// </summary>
 [InterpolatedStringHandler]
 public sealed class Remedy

@@ -36,8 +36,8 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <item>
 /// <term><see cref="Decision{TStep}.Act"/>, and <see cref="IAdmission"/> postpones the step</term>
 /// <description>
-/// If <see cref="DecideWhilePostponed"/> returns another step, the loop executes that step instead. Otherwise, the cluster waits or is blocked
-/// as described below. A change in admission also triggers the next pass, which makes a new decision.
+/// If <see cref="DecideWhilePostponed"/> returns another step, the loop executes that step instead. Otherwise, the cluster waits or is
+/// blocked as described below. A change in admission also triggers the next pass, which makes a new decision.
 /// </description>
 /// </item>
 /// <item>

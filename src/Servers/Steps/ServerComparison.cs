@@ -106,7 +106,9 @@ public abstract class ServerComparison
     /// <summary>Returns whether pods with the given layout mount all of the files.</summary>
     public virtual bool CanRead(FileLayout layout, ServerFiles files) => true;
 
-    /// <summary>Returns a digest of each manifest's contribution to the files, keyed by name (see <see cref="SuspectResources"/>).</summary>
+    /// <summary>
+    /// Returns a digest of each manifest's contribution to the files, keyed by name (see <see cref="SuspectResources"/>).
+    /// </summary>
     public abstract ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files);
 
     /// <summary>The permanent data losses that the desired change would cause.</summary>

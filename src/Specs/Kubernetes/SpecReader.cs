@@ -262,7 +262,8 @@ public sealed partial class SpecReader(
             findings.Error(
                 scalar.Location,
                 path,
-                $"the unquoted value {DisplayText.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2. Put the value in quotes",
+                $"the unquoted value "
+                    + $"{DisplayText.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2. Put the value in quotes",
                 DocumentRules.AmbiguousValue
             );
             json.WriteNullValue();

@@ -83,7 +83,8 @@ internal static partial class VolumeDriverValidator
             .Select(option => new StructureError(
                 "options",
                 option.Key,
-                $"invalid option {DisplayText.Quoted(option.Key.Text)}: the prefixes kubernetes.io and k8s.io are reserved. Remove the option",
+                $"invalid option "
+                    + $"{DisplayText.Quoted(option.Key.Text)}: the prefixes kubernetes.io and k8s.io are reserved. Remove the option",
                 DocumentRules.FieldValue
             ));
 

@@ -208,7 +208,8 @@ public sealed class DocumentInterpreter(
         {
             document.Error(
                 "kind",
-                $"unknown kind {DisplayText.Quoted(kindName)} in API group {group}. {DisplayText.AsSentence(NearestName.Hint(kindName, kindNames))}",
+                $"unknown kind {DisplayText.Quoted(kindName)} in API group {group}. "
+                    + $"{DisplayText.AsSentence(NearestName.Hint(kindName, kindNames))}",
                 DocumentRules.UnknownKind
             );
             return null;

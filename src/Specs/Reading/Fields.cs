@@ -169,7 +169,8 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
                 findings.Error(
                     entry.Key.Location,
                     PathOf(entry.Key.Text),
-                    $"unknown field. {DisplayText.AsSentence(wordsOfOthers?.Invoke(entry.Key.Text) ?? NearestName.Hint(entry.Key.Text, _known))}",
+                    $"unknown field. "
+                        + $"{DisplayText.AsSentence(wordsOfOthers?.Invoke(entry.Key.Text) ?? NearestName.Hint(entry.Key.Text, _known))}",
                     DocumentRules.UnknownField
                 );
             }
@@ -214,7 +215,8 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
         findings.Error(
             scalar.Location,
             field,
-            $"the unquoted value {DisplayText.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2. {DisplayText.AsSentence(allowed)}",
+            $"the unquoted value {DisplayText.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2. "
+                + $"{DisplayText.AsSentence(allowed)}",
             DocumentRules.AmbiguousValue
         );
 }

@@ -13,11 +13,7 @@ public sealed class WavesTests
     [Theory]
     [InlineData(1, 1, 2)]
     [InlineData(6, 18, 36)]
-    public async Task Failed_second_wave_leaves_the_last_wave_untouched_across_an_operator_crash(
-        int canaries,
-        int second,
-        int rest
-    )
+    public async Task Failed_second_wave_leaves_the_last_wave_untouched_across_an_operator_crash(int canaries, int second, int rest)
     {
         await using var run = await EtcdRun.StartAsync(
             Version,

@@ -17,11 +17,7 @@ public sealed class StormJudgeTests
     [InlineData(990, "repeated", 1002, 1051, 1171)]
     [InlineData(1020, "repeated", 1002, 1081)]
     [InlineData(900, "repeated", 1002, 1017)]
-    public void Duplicate_is_allowed_only_if_an_unresponsive_replica_missed_the_notification(
-        int silent,
-        string verdict,
-        params int[] sent
-    )
+    public void Duplicate_is_allowed_only_if_an_unresponsive_replica_missed_the_notification(int silent, string verdict, params int[] sent)
     {
         var received = new AlertCount(StormDocuments.Pager, "firing", "", new Dictionary<string, string> { ["tick"] = "100" }, sent.Length)
         {

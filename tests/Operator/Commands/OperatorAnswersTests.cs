@@ -43,7 +43,8 @@ public sealed class OperatorAnswersTests
     }
 
     [Fact]
-    public async Task Plan_and_diff_succeed_if_all_clusters_are_observed_and_converged() => await ExpectAsync(ExitCode.Success, ExitCode.Success);
+    public async Task Plan_and_diff_succeed_if_all_clusters_are_observed_and_converged() =>
+        await ExpectAsync(ExitCode.Success, ExitCode.Success);
 
     [Fact]
     public async Task Unreadable_repository_is_reported_as_an_error()

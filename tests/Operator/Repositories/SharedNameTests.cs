@@ -31,8 +31,13 @@ public sealed class SharedNameTests
     [InlineData("prometheus-main", "", "Prometheus", "main-ca", "")]
     [InlineData("main", Tls, "Prometheus", "main", "")]
     [InlineData("alertmanager", Tls, "Alertmanager", "main", "")]
-    public void Clusters_without_colliding_object_names_are_both_accepted(string etcd, string spec, string kind, string name, string other) =>
-        Assert.Equal(2, Read(etcd, spec, kind, name, other).Documents.Length);
+    public void Clusters_without_colliding_object_names_are_both_accepted(
+        string etcd,
+        string spec,
+        string kind,
+        string name,
+        string other
+    ) => Assert.Equal(2, Read(etcd, spec, kind, name, other).Documents.Length);
 
     private static DesiredState Read(string etcd, string spec, string kind, string name, string other) =>
         new DocumentReader(Modules.AllKinds).Read([

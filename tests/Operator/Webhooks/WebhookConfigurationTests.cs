@@ -27,11 +27,7 @@ public sealed class WebhookConfigurationTests
 
     [Theory]
     [InlineData("", null, "github"), InlineData("", "gitlab", "gitlab"), InlineData("gitea", "gitlab", "gitea")]
-    public void Webhook_provider_defaults_to_the_pull_request_provider(
-        string forge,
-        string? pulls,
-        string expected
-    ) =>
+    public void Webhook_provider_defaults_to_the_pull_request_provider(string forge, string? pulls, string expected) =>
         Assert.Equal(
             expected,
             new WebhookConfiguration { Forge = forge }

@@ -8,7 +8,8 @@ public sealed class StormScheduleTests
     public void Same_seed_produces_the_same_schedule() => Assert.Equal(StormSchedule.Of(7).Take(200), StormSchedule.Of(7).Take(200));
 
     [Fact]
-    public void Different_seed_produces_a_different_schedule() => Assert.NotEqual(StormSchedule.Of(7).Take(20), StormSchedule.Of(8).Take(20));
+    public void Different_seed_produces_a_different_schedule() =>
+        Assert.NotEqual(StormSchedule.Of(7).Take(20), StormSchedule.Of(8).Take(20));
 
     [Fact]
     public void Schedule_eventually_includes_every_action() =>

@@ -11,9 +11,9 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
 /// Builds one configuration from an Alertmanager's manifests and the objects that they reference. An invalid AlertmanagerConfig keeps its
-/// last known good version (see <see cref="LastKnownGoodConfigs"/>), or is omitted if no such version exists. The operator warns about the invalid
-/// resource and still applies the other resources. If the base configuration is invalid, the resources are merged into the last known good
-/// base configuration (see <see cref="LastKnownGoodBase"/>).
+/// last known good version (see <see cref="LastKnownGoodConfigs"/>), or is omitted if no such version exists. The operator warns about the
+/// invalid resource and still applies the other resources. If the base configuration is invalid, the resources are merged into the last
+/// known good base configuration (see <see cref="LastKnownGoodBase"/>).
 /// </summary>
 /// <param name="cluster">The selectable resources in the Kubernetes cluster, or null to select only from Git.</param>
 internal sealed class ConfigurationAssembly(

@@ -194,7 +194,8 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
     private static string OneOf(HashSet<string> names, string what) =>
         names.Count == 0
             ? $"This manifest defines no {what}"
-            : $"Use one of the {what} in this manifest: {string.Join(", ", names.Order(StringComparer.Ordinal).Select(DisplayText.Quoted))}";
+            : $"Use one of the {what} in this manifest: "
+                + $"{string.Join(", ", names.Order(StringComparer.Ordinal).Select(DisplayText.Quoted))}";
 
     private void Error(YamlNode at, string path, string message) =>
         findings.Error(at.Location, path, message, AlertmanagerRules.RefusedByAlertmanager);

@@ -81,7 +81,8 @@ internal sealed class MonitorValidator(FindingList findings)
             Error(
                 at,
                 "spec.prober.url",
-                $"{DisplayText.Quoted(url)} must not include a scheme. Specify only the host and port, and set prober.scheme to http or https"
+                $"{DisplayText.Quoted(url)} must not include a scheme. Specify only the host and port, and set prober.scheme "
+                    + $"to http or https"
             );
         }
     }

@@ -221,7 +221,8 @@ public sealed class MonitoringKind : DocumentKind
                     at,
                     "spec.scrapeClass",
                     $"{prometheus.Kind} {prometheus.Key.Namespace}/{prometheus.Key.Name} does not define scrape class "
-                        + $"{DisplayText.Quoted(name)}, so it will skip this monitor. Add the class to spec.scrapeClasses or use another class",
+                        + $"{DisplayText.Quoted(name)}, so it will skip this monitor. Add the class to spec.scrapeClasses or "
+                        + $"use another class",
                     PrometheusRules.RefusedByPrometheus.Id,
                     monitor.Key
                 );

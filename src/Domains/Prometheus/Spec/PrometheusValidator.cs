@@ -163,7 +163,8 @@ internal static partial class PrometheusValidator
             {
                 spec.Warn(
                     "enforcedNamespaceLabel",
-                    $"{DisplayText.Quoted(enforced)} is not a valid label name in Prometheus 2, so monitors and rules will be skipped. Use only "
+                    $"{DisplayText.Quoted(enforced)} is not a valid label name in Prometheus 2, so monitors and rules will "
+                        + $"be skipped. Use only "
                         + "letters, digits and underscores",
                     PrometheusRules.RefusedByPrometheus
                 );

@@ -30,7 +30,9 @@ internal sealed class OperatorConnection(
     /// <summary>The URL of the active replica, or null if it has not been discovered yet.</summary>
     public Uri? Address { get; private set; }
 
-    /// <exception cref="OperatorUnresponsiveException">The operator does not respond. The message includes its last known state.</exception>
+    /// <exception cref="OperatorUnresponsiveException">
+    /// The operator does not respond. The message includes its last known state.
+    /// </exception>
     /// <exception cref="CommandException">The operator does not exist or requires a token.</exception>
     public async Task<T> SendAsync<T>(
         HttpMethod method,

@@ -81,7 +81,8 @@ internal static class ReconcileCommand
         if (!await running.WaitAsync(now => (status = now).Operator?.Request?.Value == request.Value, ResponseTimeout, cancellationToken))
         {
             await Console.Error.WriteLineAsync(
-                $"The request was saved in ConfigMap {map}, but the operator did not complete it within {ResponseTimeout.TotalSeconds:0} s. "
+                $"The request was saved in ConfigMap {map}, but the operator did not complete it within "
+                    + $"{ResponseTimeout.TotalSeconds:0} s. "
                     + "The operator may be busy with an earlier request, or a newer request may have replaced yours"
             );
             return ExitCode.Progressing;

@@ -27,7 +27,11 @@ internal static class GitHubCheckOutput
                     finding.Location.Line,
                     finding.Location.Line,
                     finding.Severity == FindingSeverity.Error ? CheckAnnotationLevel.Failure : CheckAnnotationLevel.Warning,
-                    $"{DisplayText.Shorten($"{(finding.Field.Length > 0 ? $"{finding.Field}: " : "")}{finding.Message}", MaxMessageLength)} "
+                    DisplayText.Shorten(
+                        finding.Field.Length > 0 ? $"{finding.Field}: {finding.Message}" : finding.Message,
+                        MaxMessageLength
+                    )
+                        + " "
                         + $"[{finding.Rule}]"
                 )),
         ];

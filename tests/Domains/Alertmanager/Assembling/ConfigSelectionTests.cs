@@ -14,11 +14,7 @@ public sealed class ConfigSelectionTests
     [InlineData("{matchLabels: {kubernetes.io/metadata.name: shop}}", false, false)]
     [InlineData("{matchLabels: {team: pay}}", false, true)]
     [InlineData("{matchExpressions: [{key: team, operator: DoesNotExist}]}", false, true)]
-    public async Task Namespace_selector_matches_by_name_when_namespace_labels_are_unavailable(
-        string selector,
-        bool isIn,
-        bool isReported
-    )
+    public async Task Namespace_selector_matches_by_name_when_namespace_labels_are_unavailable(string selector, bool isIn, bool isReported)
     {
         var desired = Desired(
             $"alertmanagerConfigSelector: {{}}\nalertmanagerConfigNamespaceSelector: {selector}",

@@ -358,7 +358,12 @@ public sealed class AlertmanagerPlannerTests
     [InlineData(3, false, true, "apply")]
     [InlineData(3, true, true, "")]
     [InlineData(3, false, false, "")]
-    public async Task Disruption_budget_is_created_for_multiple_replicas_unless_another_exists(int replicas, bool hasOther, bool isServed, string expected)
+    public async Task Disruption_budget_is_created_for_multiple_replicas_unless_another_exists(
+        int replicas,
+        bool hasOther,
+        bool isServed,
+        string expected
+    )
     {
         var desired = Desired($"replicas: {replicas}");
         var live = new AlertmanagerLive

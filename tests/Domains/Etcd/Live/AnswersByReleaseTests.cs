@@ -23,7 +23,12 @@ public sealed class AnswersByReleaseTests
     [InlineData("3.7", StatusCode.InvalidArgument, "etcdserver: invalid downgrade target version", EtcdFailure.Refused)]
     [InlineData("3.5", StatusCode.Unavailable, "etcdserver: unhealthy cluster", EtcdFailure.UnhealthyCluster)]
     [InlineData("3.7", StatusCode.Unavailable, "etcdserver: unhealthy cluster", EtcdFailure.UnhealthyCluster)]
-    public void Errors_from_each_release_map_to_the_expected_failure_type(string release, StatusCode code, string words, EtcdFailure meaning)
+    public void Errors_from_each_release_map_to_the_expected_failure_type(
+        string release,
+        StatusCode code,
+        string words,
+        EtcdFailure meaning
+    )
     {
         var failed = EtcdCallException.FromError($"etcd {release}", "call", new RpcException(new Status(code, words)), passed: null);
 

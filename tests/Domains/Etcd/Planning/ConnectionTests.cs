@@ -28,7 +28,13 @@ public sealed class ConnectionTests
 
     [Theory]
     [MemberData(nameof(Answers))]
-    public void Missing_peer_connection_is_reported_then_repaired_then_escalated(int voters, int before, bool ephemeral, bool due, string answer)
+    public void Missing_peer_connection_is_reported_then_repaired_then_escalated(
+        int voters,
+        int before,
+        bool ephemeral,
+        bool due,
+        string answer
+    )
     {
         var live = Refused(voters, ephemeral, due);
 

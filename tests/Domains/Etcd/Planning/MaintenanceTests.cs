@@ -152,7 +152,12 @@ public sealed class MaintenanceTests
     [InlineData("2026-12-20T04:30:07Z", "2026-12-20T03:50:00Z", "2026-12-20T04:30:00Z", "* * * * *")] // One makes up for all.
     [InlineData("2026-12-20T04:30:07Z", null, "2026-12-20T04:30:00Z", "@every_second")]
     [InlineData("2026-12-20T04:30:07Z", "2026-12-20T04:30:00Z", null, "@every_second")]
-    public void Maintenance_is_due_once_within_an_hour_of_its_scheduled_time(string now, string? done, string? due, string schedule = "0 4 * * 0")
+    public void Maintenance_is_due_once_within_an_hour_of_its_scheduled_time(
+        string now,
+        string? done,
+        string? due,
+        string schedule = "0 4 * * 0"
+    )
     {
         var record = Scene.Running(1).Record!;
         record = record with

@@ -30,7 +30,8 @@ public sealed class OtherOperatorTests
     }
 
     [Fact]
-    public void Cluster_is_created_after_the_cluster_of_the_other_operator_is_gone() => Assert.Equal(3, Scene.AtRest(Theirs, Scene.Nothing).Members.Length);
+    public void Cluster_is_created_after_the_cluster_of_the_other_operator_is_gone() =>
+        Assert.Equal(3, Scene.AtRest(Theirs, Scene.Nothing).Members.Length);
 
     /// <summary>Clients that know the old name keep it by a Service that people make.</summary>
     [Fact]

@@ -400,10 +400,7 @@ public sealed partial class RestoreTests
     [Theory]
     [InlineData("snapshot-1.db", "fast")]
     [InlineData("snapshot-2.db", null)]
-    public void Outdated_restored_seed_is_deleted_before_its_volume(
-        string file,
-        string? storageClass
-    )
+    public void Outdated_restored_seed_is_deleted_before_its_volume(string file, string? storageClass)
     {
         var answering = EtcdModel.Blind(
             Scene.Until(Restoring(1), Scene.Nothing, live => live.Members is [{ Endpoint: EndpointLive.Reachable }])

@@ -10,7 +10,8 @@ public sealed class StoredWayTests
 {
     [Theory]
     [MemberData(nameof(Paths))]
-    public void Every_step_is_safe_when_a_stored_trace_is_replayed(string path) => Assert.Empty(Journey.Replay(StoredWays.Read(path), Scene.Next));
+    public void Every_step_is_safe_when_a_stored_trace_is_replayed(string path) =>
+        Assert.Empty(Journey.Replay(StoredWays.Read(path), Scene.Next));
 
     /// <summary>A way on which nothing can go wrong proves nothing.</summary>
     [Theory]

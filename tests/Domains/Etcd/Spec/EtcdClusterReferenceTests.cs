@@ -12,8 +12,7 @@ public sealed class EtcdClusterReferenceTests
         GeneratedPage.Matches(EtcdClusterReference.Write(), "docs", "reference", "etcd-cluster.md");
 
     [Fact]
-    public void CRD_matches_the_field_table() =>
-        GeneratedPage.Matches(EtcdClusterDefinition.Write(), "deploy", "definitions.yaml");
+    public void CRD_matches_the_field_table() => GeneratedPage.Matches(EtcdClusterDefinition.Write(), "deploy", "definitions.yaml");
 
     [Fact]
     public void Numeric_ranges_in_the_CRD_match_the_field_table()

@@ -23,9 +23,7 @@ public sealed class WebTlsProcessTests
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public async Task Reload_is_confirmed_over_HTTPS_before_and_after_certificate_renewal(
-        string version
-    )
+    public async Task Reload_is_confirmed_over_HTTPS_before_and_after_certificate_renewal(string version)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("prometheus-test-").FullName;

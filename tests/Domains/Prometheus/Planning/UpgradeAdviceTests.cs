@@ -60,7 +60,8 @@ public sealed class UpgradeAdviceTests
     [Theory]
     [InlineData("v2.53.3", "v2.55.1")]
     [InlineData("v3.0.0", "v3.5.3")]
-    public async Task Upgrade_within_a_major_version_produces_no_advice(string from, string to) => Assert.Empty(await AdviceAsync(from, to));
+    public async Task Upgrade_within_a_major_version_produces_no_advice(string from, string to) =>
+        Assert.Empty(await AdviceAsync(from, to));
 
     /// <summary>One bound of several in a regular expression is overlooked as easily.</summary>
     [Fact]

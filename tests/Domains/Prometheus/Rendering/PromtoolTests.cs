@@ -33,7 +33,8 @@ public sealed partial class PromtoolTests(ITestOutputHelper output)
     ];
 
     [Fact]
-    public Task Promtool_accepts_the_configurations_rendered_from_project_cases() => AcceptsAsync([.. OwnCase.Names.Select(name => (name, OwnCase.Read(name)))]);
+    public Task Promtool_accepts_the_configurations_rendered_from_project_cases() =>
+        AcceptsAsync([.. OwnCase.Names.Select(name => (name, OwnCase.Read(name)))]);
 
     [Fact]
     [Tier(Tier.Long)]

@@ -12,7 +12,8 @@ public sealed class UpstreamRenderingTests(ITestOutputHelper output)
     /// Keys of a job stand in the order of the earlier one: that means the same, and another order would have every Prometheus reload.
     /// </summary>
     [Fact]
-    public void Configurations_match_a_later_prometheus_operator_except_for_key_order() => Compare(UpstreamCase.LaterFolder, inAnyOrder: true);
+    public void Configurations_match_a_later_prometheus_operator_except_for_key_order() =>
+        Compare(UpstreamCase.LaterFolder, inAnyOrder: true);
 
     private void Compare(string? folder, bool inAnyOrder = false)
     {

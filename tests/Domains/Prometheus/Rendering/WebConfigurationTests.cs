@@ -56,7 +56,8 @@ public sealed class WebConfigurationTests
     [InlineData("")]
     [InlineData("web: {pageTitle: Shop}")]
     [InlineData("web: {tlsConfig: {}, httpConfig: {headers: {}}}")]
-    public void Web_configuration_file_is_omitted_without_TLS_or_HTTP_settings(string spec) => Assert.Null(PrometheusServer.Web(Desired(spec).Spec));
+    public void Web_configuration_file_is_omitted_without_TLS_or_HTTP_settings(string spec) =>
+        Assert.Null(PrometheusServer.Web(Desired(spec).Spec));
 
     [Theory]
     [InlineData("keySecret: {name: a, key: k}", "spec.web.tlsConfig.keySecret", "without a certificate")]

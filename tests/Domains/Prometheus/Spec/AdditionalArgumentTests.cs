@@ -40,7 +40,8 @@ public sealed class AdditionalArgumentTests
     [InlineData("{name: web.enable-otlp-receiver}", "version: v3.5.3")]
     [InlineData("{name: brand.new, value: a}", "version: v3.99.0")]
     [InlineData("{name: enable-feature, value: extra-scrape-metrics}", "enableFeatures: [native-histograms]")]
-    public void Valid_flags_and_flags_of_unknown_releases_produce_no_findings(string argument, string field) => Assert.Empty(Findings(field, argument));
+    public void Valid_flags_and_flags_of_unknown_releases_produce_no_findings(string argument, string field) =>
+        Assert.Empty(Findings(field, argument));
 
     [Fact]
     public void Unknown_flag_is_a_warning_if_the_release_is_unknown()

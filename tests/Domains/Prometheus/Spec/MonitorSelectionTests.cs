@@ -66,12 +66,7 @@ public sealed class MonitorSelectionTests
         false,
         "serviceMonitorSelector is not set, so no resources are selected. Set it to {}"
     )]
-    public void Selection_follows_upstream_semantics_and_reports_its_reason(
-        string selectors,
-        string space,
-        bool selected,
-        string reason
-    )
+    public void Selection_follows_upstream_semantics_and_reports_its_reason(string selectors, string space, bool selected, string reason)
     {
         var prometheus = MonitoringDocumentTests.Valid(
             $"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main, namespace: monitoring}}\nspec: "

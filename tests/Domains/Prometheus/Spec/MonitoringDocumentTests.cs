@@ -308,11 +308,7 @@ public sealed class MonitoringDocumentTests
     [InlineData("monitoring.coreos.com/v1", "ThanosRuler", "other-operator")]
     [InlineData("monitoring.coreos.com/v1", "PrometheusRules", "unknown-kind")]
     [InlineData("apps/v1", "Prometheus", null)]
-    public void Unmanaged_kinds_are_ignored_and_reported_where_users_may_expect_support(
-        string apiVersion,
-        string kind,
-        string? told
-    )
+    public void Unmanaged_kinds_are_ignored_and_reported_where_users_may_expect_support(string apiVersion, string kind, string? told)
     {
         var state = Read($"apiVersion: {apiVersion}\nkind: {kind}\nmetadata: {{name: main}}\nspec: {{whatever: 1}}");
         Assert.Equal(told, state.Findings.SingleOrDefault()?.Rule);

@@ -32,7 +32,8 @@ public sealed class ReleasedDocumentTests
     public void Manifest_accepted_by_an_earlier_release_is_still_accepted(string spec) => Assert.Empty(Errors(("main", spec)));
 
     [Fact]
-    public void Long_name_with_multiple_shards_is_still_accepted() => Assert.Empty(Errors(("monitoring-kube-prometheus-prometheus", "shards: 2")));
+    public void Long_name_with_multiple_shards_is_still_accepted() =>
+        Assert.Empty(Errors(("monitoring-kube-prometheus-prometheus", "shards: 2")));
 
     [Fact]
     public void Names_that_collide_only_after_a_takeover_are_still_accepted() =>

@@ -103,7 +103,8 @@ public sealed class DriftFilesTests
         Assert.Equal(suffix, DriftFiles.Suffix(Report(Orders, Drifts[..open])));
 
     [Fact]
-    public void Commit_subject_reports_that_all_drift_is_corrected() => Assert.Equal(", drift corrected", DriftFiles.Suffix(Report(Orders, Drifts[3..])));
+    public void Commit_subject_reports_that_all_drift_is_corrected() =>
+        Assert.Equal(", drift corrected", DriftFiles.Suffix(Report(Orders, Drifts[3..])));
 
     [Fact]
     public void First_seen_time_survives_a_restart_until_the_difference_changes_or_ends()

@@ -33,5 +33,6 @@ public sealed class PartFilesTests
     }
 
     [Fact]
-    public void Cluster_without_selected_resources_has_no_file() => Assert.Empty(SelectedResourceFiles.Render(Report, "monitoring/prometheus-main"));
+    public void Cluster_without_selected_resources_has_no_file() =>
+        Assert.Empty(SelectedResourceFiles.Render(Report, "monitoring/prometheus-main"));
 }

@@ -75,13 +75,15 @@ internal static class UnrunnableMemberRules
         ImmutableArray<string> names = [.. held.Select(member => context.Name(member.Index))];
         if (held.Select(NodeDigest).Distinct().ToArray() is [{ } node])
         {
-            return $"add the annotation {new BlockerFix.Approve(node) { Members = names }} to the manifest in {context.Desired.Source.Path} "
+            return $"add the annotation {new BlockerFix.Approve(node) { Members = names }} to the manifest in "
+                + $"{context.Desired.Source.Path} "
                 + $"or to any other manifest in the repository. This approves replacing all members on node {held[0].Pod!.Node}, "
                 + $"including members of other clusters, and deleting their volumes";
         }
 
         var digests = string.Join(", ", held.Select(member => context.Digests.ReplaceMember(context.Record.Incarnation, member)));
-        return $"add the annotation {new BlockerFix.Approve(digests) { Members = names }} to the manifest in {context.Desired.Source.Path}. "
+        return $"add the annotation {new BlockerFix.Approve(digests) { Members = names }} to the manifest in "
+            + $"{context.Desired.Source.Path}. "
             + $"This approves replacing {context.NamesOf(held)} and deleting {(held.Length == 1 ? "its volume" : "their volumes")}";
     }
 
