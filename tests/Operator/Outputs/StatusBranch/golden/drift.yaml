@@ -11,7 +11,7 @@ drifts:
     manager: kubectl-label
     operation: Update
     firstSeen: 2026-01-02T12:00:00Z
-    action: left alone
+    action: 'ignored: Git does not declare this field'
   - object: Service/orders-peers
     path: spec.clusterIP
     class: immutable
@@ -20,7 +20,7 @@ drifts:
     changedBy: unknown (not recorded by the API server), first seen 2026-01-02T12:00:00Z
     firstSeen: 2026-01-02T12:00:00Z
     curedAt: 2026-01-02T12:01:00Z
-    action: 'nothing more: live state matches the desired state again'
+    action: 'resolved: the live state matches the desired state again'
   - object: StatefulSet/orders-1
     path: spec.replicas
     class: drift
@@ -32,12 +32,12 @@ drifts:
     time: 2026-01-02T12:00:00Z
     firstSeen: 2026-01-02T12:00:00Z
     action: reverted
-    when: at the next pass
+    when: at the next reconcile
   - object: etcd/members
     path: 8e9e05c52164694d
     class: domain
-    live: a learner at http://stray.example:2380
+    live: learner at http://stray.example:2380
     changedBy: unknown (not recorded by the API server), first seen 2026-01-02T12:00:00Z
     firstSeen: 2026-01-02T12:00:00Z
-    action: removed, since git names no such member
-    when: at the next pass
+    action: removed, because the member never started
+    when: at the next reconcile
