@@ -58,7 +58,7 @@ public sealed class ValidateRepositoryTests : IDisposable
     }
 
     [Theory]
-    [InlineData("ServiceMonitor", "{selector: {}, endpoints: [{port: web}], namespaceSelector: {matchNames: [NAME]}}", "still scrape")]
+    [InlineData("ServiceMonitor", "{selector: {}, endpoints: [{port: web}], namespaceSelector: {matchNames: [NAME]}}", "still be scraped")]
     [InlineData(
         "Prometheus",
         "{podMonitorNamespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: [team-a, NAME]}]}}",

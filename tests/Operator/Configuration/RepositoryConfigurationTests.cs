@@ -161,8 +161,8 @@ public sealed partial class RepositoryConfigurationTests
             .Select(name => name.Value)
             .ToHashSet(StringComparer.Ordinal);
 
-        // These are fields of Flux and Argo CD.
-        named.ExceptWith(["kubeConfig", "postBuild", "sourceHydrator"]);
+        // These are fields of Flux, Argo CD and Kustomize.
+        named.ExceptWith(["kubeConfig", "postBuild", "secretGenerator", "sourceHydrator"]);
 
         Assert.Contains("caFile", named);
         Assert.Contains("limits.maxMemoryBytes", named);

@@ -106,7 +106,7 @@ public sealed class LiveClustersTests
 
         var comment = ReviewMarkdown.Write(await reviewer.ReviewAsync(proposal, null, TestContext.Current.CancellationToken), 10_000);
 
-        Assert.Equal(!shard.Has(document.Key), comment.Contains("Not checked: repository ownership", StringComparison.Ordinal));
+        Assert.Equal(!shard.Has(document.Key), comment.Contains("Not checked: whether this repository may", StringComparison.Ordinal));
     }
 
     private const string Orders = """

@@ -41,8 +41,8 @@ public sealed class KeptClustersTests
         var held = Refuse(OtherImages, wasAccepted: true);
 
         Assert.Equal(held.Remediation, Advise(DocumentPolicy.Everything));
-        Assert.Matches("spec.image violates.+ cannot replace lost members.+StatefulSets.+other pods", Advise(OtherImages));
-        Assert.Matches("forbid metadata.namespace .+ cannot repair", Advise(OtherNamespaces));
+        Assert.Matches("spec.image.* violates.+ cannot replace lost members.+StatefulSets.+other pods", Advise(OtherImages));
+        Assert.Matches("metadata.namespace violates.+ cannot repair", Advise(OtherNamespaces));
 
         string Advise(DocumentPolicy policy) =>
             ReconcileBlockers.WithForbiddenRepairs(held, new(policy, "EtcdCluster", recalled)).Remediation;

@@ -22,7 +22,7 @@ public sealed class TenantServerTests
         world.Commit(TeamA, ("main.yaml", Alertmanager(TeamA)));
 
         var blocker = await world.BlockedAsync("main", "alertmanager", "cannot read Secret");
-        Assert.Matches("team-a/deployer .* get .* secrets in namespace team-a.* gitops-operator-alertmanager", blocker.Reason);
+        Assert.Matches("team-a/deployer .* get secrets in namespace team-a.* gitops-operator-alertmanager", blocker.Reason);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class TenantServerTests
         world.Commit(TeamA, ("main.yaml", $"{Prometheus("30s")}\n  additionalScrapeConfigs: {{name: more, key: jobs.yaml}}"));
 
         var blocker = await world.BlockedAsync("main", "prometheus", "cannot read Secret");
-        Assert.Matches("team-a/deployer .* get .* secrets in namespace team-a", blocker.Reason);
+        Assert.Matches("team-a/deployer .* get secrets in namespace team-a", blocker.Reason);
     }
 
     [Fact]

@@ -92,8 +92,8 @@ public sealed class EtcdVersionRulesTests
     [InlineData("enable-v2", "3.6.12", "--enable-v2 and would fail to start. Remove this obsolete flag")]
     [InlineData("proxy-failure-wait", "3.7.0", "--proxy-failure-wait and would fail to start. Remove this obsolete flag")]
     [InlineData("experimental-initial-corrupt-check", "3.6.12", null)]
-    [InlineData("experimental-compaction-batch-limit", "3.7.0", "named compaction-batch-limit")]
-    [InlineData("compaction-batch-limit", "3.5.30", "named experimental-compaction-batch-limit")]
+    [InlineData("experimental-compaction-batch-limit", "3.7.0", "Use compaction-batch-limit")]
+    [InlineData("compaction-batch-limit", "3.5.30", "Use experimental-compaction-batch-limit")]
     [InlineData("socket-reuse-port", "3.4.40", "added in 3.5")]
     [InlineData("max-txn-op", "3.5.30", "Did you mean max-txn-ops?")]
     public void Flag_unsupported_by_the_release_is_rejected(string flag, string version, string? refusal)

@@ -40,7 +40,7 @@ public sealed class ImportTests
         ["a cluster that another document makes"] = (
             Listed(entry => entry with { PeerUrl = "http://carts-0-0.carts-peers.shop.svc:2380" }),
             "import-unsuitable",
-            "cluster etcd/shop/carts"
+            "etcd/shop/carts"
         ),
         ["an alarm"] = (Says(status => status with { Alarms = ["NOSPACE"] }), "import-unsuitable", "NOSPACE alarm"),
         ["authentication"] = (Says(status => status with { NeedsUser = true }), "import-unsuitable", "authentication enabled"),

@@ -29,7 +29,7 @@ public sealed partial class EtcdFlagTests
     [InlineData("3.5.33", "feature-gates: InitialCorruptCheck=true", "Use experimental-initial-corrupt-check: true")]
     [InlineData("3.7.1", "experimental-initial-corrupt-check: true", "Use feature-gates: InitialCorruptCheck=true")]
     [InlineData("3.7.1", "experimental-stop-grpc-service-on-defrag: false", "Use feature-gates: StopGRPCServiceOnDefrag=false")]
-    [InlineData("3.7.1", "experimental-peer-skip-client-san-verification: true", "named peer-skip-client-san-verification")]
+    [InlineData("3.7.1", "experimental-peer-skip-client-san-verification: true", "Use peer-skip-client-san-verification")]
     [InlineData("3.7.1", "peer-skip-client-san-verification: true", null)]
     [InlineData("3.6.14", "compact-hash-check-time: 0s", "greater than 0")]
     [InlineData("3.6.14", "log-format: xml", "Valid values: json, console")]
