@@ -115,7 +115,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     [Tier(Tier.Long)]
     [InlineData("url: 'git@github.com:acme/clusters.git', sshKeyFile: /dev/null, knownHostsFile: /dev/null", "over HTTPS")]
     [InlineData("url: 'http://git.example/acme/clusters.git'", "over HTTPS")]
-    [InlineData("url: 'https://github.com/acme/clusters.git', tokenFile: /dev/null", "tokenFile: missing token file")]
+    [InlineData("url: 'https://github.com/acme/clusters.git', tokenFile: /dev/null", "cannot be combined with the repository's tokenFile")]
     public void UseForGit_is_rejected_without_HTTPS_or_with_a_token_file(string remote, string reason)
     {
         var errors = Assert.Throws<ConfigurationException>(() => Read(remote, "https://api.github.com/", useForGit: true)).Errors;

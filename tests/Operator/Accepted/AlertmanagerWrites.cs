@@ -60,6 +60,8 @@ internal static partial class AlertmanagerWrites
         private readonly Dictionary<string, string> _entries = Word()
             .Matches(text)
             .Select(word => word.Value)
+            // Kubernetes rejects these keys, so no real Secret has them.
+            .Where(word => word != "." && !word.StartsWith("..", StringComparison.Ordinal))
             .Append(ConfigurationFiles.ConfigurationKey)
             .Distinct()
             .ToDictionary(word => word, _ => "https://example.org/hook");

@@ -70,7 +70,7 @@ public sealed class InstallTests : IDisposable
         await Kubectl.RunAsync(Token, [.. place, "apply", "-f", Checkout.File("deploy", "namespace.yaml")]);
         await Kubectl.RunAsync(Token, [.. place, "create", "secret", "generic", "gitops-operator-git", "--from-literal=token=a"]);
 
-        Assert.Contains($"a: {Url}, the folder clusters", await Helm.RunAsync(helm, Token, install), StringComparison.Ordinal);
+        Assert.Contains($"a: {Url}, folder clusters", await Helm.RunAsync(helm, Token, install), StringComparison.Ordinal);
         await Helm.RunAsync(helm, Token, ["upgrade", .. release, "--reset-then-reuse-values", "--set=config.prometheus.enabled=true"]);
         Assert.Contains(Url, await GetAsync("configmap/gitops-operator-config", "yaml"), StringComparison.Ordinal);
         Assert.Contains("promtool", await GetAsync("deployment/gitops-operator", "yaml"), StringComparison.Ordinal);
