@@ -2,10 +2,12 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
 using k8s;
 using k8s.Models;
+using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
@@ -31,6 +33,24 @@ public sealed class RestartProcessTests
                 var outcome = await world.ExecuteAsync(Restart, await SeenAsFollowerAsync(world));
 
                 Assert.Equal("orders-0 is now the leader", Assert.IsType<StepOutcome.NotYet>(outcome).Reason);
+                Assert.Null((await PodAsync(world)).Metadata.DeletionTimestamp);
+            }
+        );
+
+    [Fact]
+    public Task Member_is_not_stopped_if_the_observation_becomes_stale_during_the_update() =>
+        HoldsAsync(
+            async (world, _, follower) =>
+            {
+                world.Answers = follower;
+                var time = new FakeTimeProvider();
+                var options = new EtcdExecutorOptions { Leadership = new SlowLeadership(time) };
+                var executor = new EtcdExecutor(world.Client, world.View, world.Endpoints, options, time);
+                var live = await SeenAsFollowerAsync(world);
+
+                await Assert.ThrowsAsync<StaleObservationException>(() =>
+                    executor.ExecuteAsync(world.Desired(1), live, time.GetTimestamp(), Restart, Token)
+                );
                 Assert.Null((await PodAsync(world)).Metadata.DeletionTimestamp);
             }
         );
@@ -138,4 +158,20 @@ public sealed class RestartProcessTests
 
     private static Task<V1Pod> PodAsync(OneMemberWorld world) =>
         world.Client.CoreV1.ReadNamespacedPodAsync(OneMemberWorld.Names.Pod(0), "default", cancellationToken: Token);
+
+    /// <summary>
+    /// Lets 4 seconds pass at each leadership check. The step checks twice before it writes the StatefulSet, so the observation exceeds its
+    /// limit of 10 seconds only during that write.
+    /// </summary>
+    private sealed class SlowLeadership(FakeTimeProvider time) : ILeadership
+    {
+        public bool IsLeader
+        {
+            get
+            {
+                time.Advance(TimeSpan.FromSeconds(4));
+                return true;
+            }
+        }
+    }
 }

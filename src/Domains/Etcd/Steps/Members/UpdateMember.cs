@@ -120,6 +120,8 @@ public abstract partial record EtcdStep
                     : new StepOutcome.NotYet($"{names.Member(Index)} is up to date except for its volume settings");
             }
 
+            // The writes above wait for the watch, which can take seconds. The quorum check must still be recent when the member stops.
+            execution.EnsureFresh();
             var key = execution.Key(names.Pod(Index));
             var spared = MemberHealth.IsHealthyVoter(member) && execution.Live.ServesDisruptionBudgets && voters > 2;
             await (
