@@ -11,7 +11,7 @@ internal static class ClusterReviewMarkdown
 {
     private const int MaxFields = 40;
     private const int MaxValueLength = 120;
-    private const int MaxWarningLength = 300;
+    private const int MaxWarningLength = 600;
     private const int MaxNamed = 3;
     private const int MaxListed = 200;
 

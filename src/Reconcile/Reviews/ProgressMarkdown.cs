@@ -1,4 +1,5 @@
 using System.Text;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
@@ -9,6 +10,9 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// </summary>
 public static class ProgressMarkdown
 {
+    /// <summary>Long enough for every recovery option of a cluster without quorum, each with its approval annotation.</summary>
+    private const int MaxRemediationLength = 2000;
+
     private const int Reserve = 300;
 
     private const string DoneWord = "**Done:";
@@ -75,9 +79,15 @@ public static class ProgressMarkdown
     private static string Blocked(ClusterProgress cluster)
     {
         var blocker = cluster.Blocker!;
-        return $"\n**{Escape(cluster.Cluster.ToString())}** "
-            + $"{(cluster.WorseThanReviewed ? "is waiting because the plan has become riskier since the review" : "is waiting")} "
-            + $"[{blocker.Rule}]: {Escape(blocker.Reason, 600)}. Remediation: {Escape(blocker.Remediation, 600)}.\n";
+        var state = cluster.WorseThanReviewed switch
+        {
+            true when blocker.Kind == ReconcileBlockers.WorseThanReviewed =>
+                "is waiting because the plan has become riskier since the review",
+            true => "is waiting for a reason that the review did not predict",
+            false => "is waiting",
+        };
+        return $"\n**{Escape(cluster.Cluster.ToString())}** {state} "
+            + $"[{blocker.Rule}]: {Escape(blocker.Reason, 600)}. Remediation: {Escape(blocker.Remediation, MaxRemediationLength)}.\n";
     }
 
     private static string Verdict(MergeProgress progress)
@@ -89,7 +99,10 @@ public static class ProgressMarkdown
         {
             var others = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.OfAnotherShard);
             var superseded = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Superseded);
-            return (others + superseded == 0 ? $" {clusters} updated" : $" {done - others - superseded} of {clusters} updated")
+            var unmanaged = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Unmanaged);
+            var updated = done - others - superseded - unmanaged;
+            return (updated == done ? $" {clusters} updated" : $" {updated} of {clusters} updated")
+                + (unmanaged == 0 ? "" : $", {unmanaged} no longer managed")
                 + (superseded == 0 ? "" : $", {superseded} superseded by a later commit")
                 + (others == 0 ? "" : $", {others} handled by other operator shards");
         }
@@ -97,8 +110,8 @@ public static class ProgressMarkdown
         if (!progress.Errors.IsEmpty)
         {
             var errors = ReviewMessages.Count(progress.Errors.Length, "invalid manifest");
-            return $"Waiting: {errors} must be corrected before the operator can proceed"
-                + (progress.Clusters.IsEmpty ? "" : $" ({done} of {clusters} done)");
+            return $"Waiting: {errors} must be corrected"
+                + (progress.Clusters.IsEmpty ? "" : $". Other changes continue ({done} of {clusters} done)");
         }
 
         return stopped > 0 ? $"Waiting: {stopped} of {clusters} blocked, {done} done" : $"In progress: {done} of {clusters} done";

@@ -116,6 +116,18 @@ public sealed class StatusLayoutTests
         Assert.Contains(Warning, StatusText.Format(Status, _orders, TerminalColors.Disabled, showWarnings: true), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Cluster_details_show_the_first_notes_without_a_severity_in_full()
+    {
+        _orders.Findings = [Warning, .. Enumerable.Range(1, 7).Select(number => $"Secret s{number} is missing")];
+
+        var details = StatusText.Format(Status, _orders, TerminalColors.Disabled);
+
+        Assert.Contains("Secret s5 is missing", details, StringComparison.Ordinal);
+        Assert.DoesNotContain("Secret s6", details, StringComparison.Ordinal);
+        Assert.Contains("3 warnings.", details, StringComparison.Ordinal);
+    }
+
     private static ClusterReportDto CreateBlocked(string name) =>
         new()
         {

@@ -65,7 +65,7 @@ internal sealed class ReferencedContents(IReferencedObjects referenced)
         {
             _refusals[item] =
                 refused.StatusCode == HttpStatusCode.Forbidden
-                    ? DeniedRead.Describe(item, "gitops-operator-alertmanager")
+                    ? $"{DeniedRead.Describe(item, "gitops-operator-alertmanager")} ({refused.Message})"
                     : refused.Message;
             return null;
         }

@@ -12,6 +12,8 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// </summary>
 internal static class StatusFindings
 {
+    private const int MaxNotes = 5;
+
     public static bool HasSeveralRepositories(OperatorStatusDto status) => status.Repositories is { Count: > 1 };
 
     /// <summary>Returns the validation errors and warnings for a repository's manifests.</summary>
@@ -46,11 +48,16 @@ internal static class StatusFindings
         [.. (status.Repositories ?? []).SelectMany(repository => ListFindings(status, repository)).Where(finding => !IsError(finding))];
 
     /// <summary>Divides a cluster's findings by severity. A skipped resource counts as an error.</summary>
-    public static (List<string> Errors, List<string> Warnings) SplitBySeverity(ClusterReport report)
+    /// <returns>
+    /// The errors, the first few notes, and all remaining warnings. A note has no severity and may mean that alerts are not delivered, so
+    /// it must not be reduced to a count.
+    /// </returns>
+    public static (List<string> Errors, List<string> Notes, List<string> Warnings) SplitBySeverity(ClusterReport report)
     {
         var errors = report.Findings.Where(IsError).Concat(report.LeftOut.Select(resource => resource.Message)).Distinct().ToList();
-        var warnings = report.Findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
-        return (errors, warnings);
+        var others = report.Findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
+        var notes = others.Where(finding => !finding.Contains(": warning: ", StringComparison.Ordinal)).Take(MaxNotes).ToList();
+        return (errors, notes, [.. others.Except(notes)]);
     }
 
     /// <summary>Returns one line with the number of warnings and the command that prints them.</summary>

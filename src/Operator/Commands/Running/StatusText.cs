@@ -68,7 +68,7 @@ internal static class StatusText
             Row("", blocker.Remediation);
         }
 
-        var (errors, warnings) = StatusFindings.SplitBySeverity(report);
+        var (errors, notes, warnings) = StatusFindings.SplitBySeverity(report);
         errors.ForEach(error => Row("error", error));
         Row("current", report.Summary);
         var revision = report.Revision is null ? "" : $" at {Short(report.Revision)}";
@@ -98,6 +98,7 @@ internal static class StatusText
             Row("drift", $"{fact.Target} {fact.Path}: {fact.Live ?? "absent"} in the live object, {fact.Git ?? "absent"} in Git");
         }
 
+        notes.ForEach(note => Row("warning", note));
         if (showWarnings)
         {
             warnings.ForEach(warning => Row("warning", warning));
@@ -130,7 +131,8 @@ internal static class StatusText
                             ),
                         ],
                         colors,
-                        width
+                        // Never truncate the reason why a member is unhealthy.
+                        width: null
                     )
                 );
         }

@@ -201,6 +201,19 @@ public sealed class LossTests
         Assert.Equal("leftovers-without-record", Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Scene.Desired(3), blind)).By.Rule);
     }
 
+    [Fact]
+    public void Lost_cluster_remediation_names_the_snapshot_that_the_approval_would_restore()
+    {
+        var desired = Scene.Desired(3) with { KnownUid = "uid-1" };
+        desired = desired with { Source = desired.Source with { Spec = desired.Spec with { Restore = new("backups", "a.db") } } };
+
+        var blocker = Scene.Next(desired, Scene.Nothing).Blocker!;
+
+        Assert.Equal("cluster-lost", blocker.Rule);
+        Assert.Contains("a.db on PVC backups", blocker.Remediation, StringComparison.Ordinal);
+        Assert.DoesNotContain("empty", blocker.Remediation, StringComparison.Ordinal);
+    }
+
     /// <summary>Its namespace was deleted and made again, and git's status, or this operator itself, knows that it was there.</summary>
     [Theory]
     [InlineData(true)]

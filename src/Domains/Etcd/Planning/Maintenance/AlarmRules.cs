@@ -226,7 +226,10 @@ internal static class AlarmRules
     /// <param name="corrupt">The corrupt members. Empty if etcd does not name them.</param>
     private static Blocked ByHand(EtcdPlanningContext context, MemberLive[] corrupt, string why)
     {
-        var finding = corrupt.Length == 0 ? "inconsistent data between members" : $"corrupt data on {context.NamesOf(corrupt)}";
+        var finding =
+            corrupt.Length == 0
+                ? "inconsistent data between members"
+                : $"that the data on {context.NamesOf(corrupt)} differs from the other members";
 
         // Advise against deleting pods or PVCs. The member would still count toward quorum, and the alarm prevents its replacement.
         return new(

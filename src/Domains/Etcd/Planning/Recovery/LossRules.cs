@@ -121,6 +121,9 @@ internal static class LossRules
     private static Decision<EtcdStep> Lost(EtcdPlanningContext context, string uid, BlockerRule rule, string reason, string bringBack)
     {
         var digest = context.Digests.ReplaceLostCluster(uid);
+        var replacement = context.Desired.Spec.Restore is { } source
+            ? $"a new cluster from {source.Describe(context.Names.SnapshotClaim)} (spec.restore)"
+            : "a new, empty cluster. To create it from a snapshot instead, also set spec.restore";
         return context.Desired.Approvals.Contains(digest)
             ? BootstrapRules.Founding(context, "creating a new cluster because the previous cluster was lost")
             : (context.Live.Record is null ? null : LostQuorumRules.Approved(context))
@@ -129,7 +132,7 @@ internal static class LossRules
                     reason,
                     $"{bringBack}.{(context.Live.Record is null ? Remedy.None : LostQuorumRules.Ways(context))} "
                         + $"If you do not need the data, add the annotation {new BlockerFix.Approve(digest)} to the manifest in "
-                        + $"{context.Desired.Source.Path}. The operator then creates a new, empty cluster"
+                        + $"{context.Desired.Source.Path}. The operator then creates {replacement}"
                 );
     }
 }

@@ -59,7 +59,7 @@ internal static class LostQuorumRules
         }
 
         return $"If the members are permanently lost, approve a recovery in {context.Desired.Source.Path}. "
-            + $"{Remedy.Join(". ", ways)}. Any writes that are missing from the recovered data will be lost. "
+            + $"Any writes that are missing from the recovered data will be lost. {Remedy.Join(". ", ways)}. "
             + $"The remaining volumes are kept";
 
         static Remedy By(string with, string digest) => $"To recover from {with}, add {RestoreRequest.Annotation(digest)}";
