@@ -10,8 +10,8 @@ using GitOpsOperator.Reconcile.Recording;
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>
-/// Determines how a single fault at any point would affect a plan. Results are cached, so equivalent clusters and repeated reviews of a
-/// pull request share one model check.
+/// Checks whether a plan can survive a single fault, such as a member crash, at any point. Results are cached, so the check runs only once
+/// for equivalent clusters and for repeated reviews of a pull request.
 /// </summary>
 internal sealed class FaultChecks(TimeProvider time)
 {
@@ -28,7 +28,7 @@ internal sealed class FaultChecks(TimeProvider time)
     internal static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// The total time per minute that all checks may use. The budget prevents delays in the review of a pull request that changes many
+    /// The total time that all checks together may use per minute. This budget keeps reviews fast when a pull request changes many
     /// different clusters.
     /// </summary>
     internal static readonly TimeSpan MaxTimeInMinute = TimeSpan.FromSeconds(5);

@@ -3,17 +3,18 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>The results of injecting faults at every point of a plan, one fault at a time.</summary>
-/// <param name="Moments">The number of plan states in which faults were injected.</param>
-/// <param name="States">The number of distinct states that were reached after a fault.</param>
-/// <param name="Served">The number of reached states in which the cluster has quorum.</param>
+/// <param name="Moments">The number of points in the plan at which faults were injected.</param>
+/// <param name="States">The number of distinct cluster states that were reached after a fault.</param>
+/// <param name="Served">The number of those states in which the cluster has quorum.</param>
 /// <param name="WeakSteps">
-/// The steps during which a single fault causes a loss of quorum, by step number. Step 0 is the time before the first step.
+/// The numbers of the steps during which a single fault causes a loss of quorum. Step 0 is the time before the first step.
 /// </param>
 /// <param name="Steps">The number of major steps in the plan.</param>
 /// <param name="StoppedByRepair">
-/// The number of faults after which the cluster has quorum at first, but loses quorum during the operator's next steps.
+/// The number of faults that cause a delayed loss of quorum. The cluster survives the fault itself, but loses quorum during the operator's
+/// next steps.
 /// </param>
-/// <param name="Ends">The number of faults for each final outcome.</param>
+/// <param name="Ends">The number of faults that led to each final outcome.</param>
 /// <param name="IsComplete">True if the check explored all states without reaching a limit.</param>
 internal sealed record FaultFindings(
     int Moments,

@@ -10,7 +10,10 @@ internal static class FaultMessages
     public static FaultCheck Summarize(FaultFindings found) =>
         new(string.Join(". ", Conclusions(found)), [.. Details(found)], found.States, found.Served, found.IsComplete);
 
-    /// <summary>Returns the effect on writes, followed by each finding that a user has to act on. Counts belong in the details.</summary>
+    /// <summary>
+    /// Returns the summary sentences of a fault check. The first sentence states whether clients can keep writing after a fault. Each
+    /// further sentence describes a problem that needs a user's attention. Counts appear only in the detailed report.
+    /// </summary>
     private static IEnumerable<string> Conclusions(FaultFindings found)
     {
         yield return Headline(found);

@@ -62,7 +62,10 @@ internal sealed class FaultWalk(
         );
     }
 
-    /// <summary>Returns the states of the fault-free plan, each with the number of the most recently started step.</summary>
+    /// <summary>
+    /// Simulates the plan without faults and returns every intermediate cluster state. Each state carries the number of the most recently
+    /// started step.
+    /// </summary>
     private (List<Moment> Moments, int Steps) Plan(EtcdLive start)
     {
         var moments = new List<Moment>();

@@ -62,14 +62,17 @@ internal static class MemberFaults
         }
     }
 
-    /// <summary>Returns the member after it has stopped and lost its data. A member that has never run has no data to lose.</summary>
+    /// <summary>
+    /// Returns the member's simulated state after the member has stopped and lost its data. A member that has never run has no data to
+    /// lose.
+    /// </summary>
     public static MemberLive WithoutData(MemberLive member) =>
         UnresponsiveMember.MakeUnresponsive(member) with
         {
             Pod = UnresponsiveMember.MakeUnresponsive(member).Pod! with { DataLost = member.Boot is { Sealed: true } },
         };
 
-    /// <summary>Returns the member after its node has become unreachable and may never return.</summary>
+    /// <summary>Returns the member's simulated state after its node has become unreachable. The node may never recover.</summary>
     public static MemberLive WithoutNode(MemberLive member) =>
         UnresponsiveMember.MakeUnresponsive(member) with
         {

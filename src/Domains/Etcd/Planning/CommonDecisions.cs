@@ -9,8 +9,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class CommonDecisions
 {
     /// <summary>
-    /// Checks <paramref name="step"/> against the quorum gate. If all checks pass, the decision is to run the step that
-    /// <paramref name="then"/> returns. By default, the checked step runs.
+    /// Runs the quorum safety checks for <paramref name="step"/>. If all checks pass, returns a decision to run that step. If
+    /// <paramref name="then"/> is set, the step that it returns runs instead.
     /// </summary>
     public static Decision<EtcdStep> Gated<TGated>(EtcdPlanningContext context, TGated step, Func<EtcdStep>? then = null)
         where TGated : EtcdStep, IGatedStep
@@ -28,8 +28,8 @@ internal static class CommonDecisions
     }
 
     /// <summary>
-    /// Returns the remedy for a failed gate check. An alarm remains active until it is disarmed, even if its member has left. Most other
-    /// conditions clear on their own.
+    /// Returns the suggested fix for a failed quorum safety check. An etcd alarm remains active until it is disarmed, even if the affected
+    /// member has left. Most other conditions clear on their own.
     /// </summary>
     private static string Remediation(GateCheck blocker)
     {
@@ -48,8 +48,8 @@ internal static class CommonDecisions
             : "The operator resumes automatically when the members are reachable and healthy";
     }
 
-    /// <summary>Returns the blocker that pauses an approved deletion of data until the approval can be read again.</summary>
-    /// <param name="what">The approved action, as a sentence without a final period.</param>
+    /// <summary>Returns the blocker that pauses a data deletion while the operator cannot read the user's approval from Git.</summary>
+    /// <param name="what">A sentence that describes the approved action. The text has no trailing period.</param>
     public static Blocked ApprovalUnread(EtcdPlanningContext context, string what) =>
         new(
             EtcdBlockers.ApprovalUnread,
@@ -61,8 +61,8 @@ internal static class CommonDecisions
 
     /// <summary>
     /// Returns the step that writes the cluster record. Every write also updates the suspended flag, the list of encrypted peer addresses
-    /// and the Raft log position. The recorded position never decreases. The write also records whether a started change is complete and
-    /// which members do not run the accepted manifest yet.
+    /// and the Raft log position. The recorded position never decreases. The write also records whether the current rollout is complete,
+    /// and lists the members that do not run the accepted manifest yet.
     /// </summary>
     public static Decision<EtcdStep> Write(EtcdPlanningContext context, EtcdRecord record, string why)
     {

@@ -6,7 +6,7 @@ using static System.FormattableString;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Computes the digests with which users approve data loss in an etcd cluster.</summary>
+/// <summary>Computes approval digests. A user adds such a digest to the manifest to approve an action that loses etcd data.</summary>
 /// <remarks>
 /// The strings in this class are hashed and never displayed. Do not reword them, because users' repositories contain the resulting digests.
 /// </remarks>
@@ -14,14 +14,16 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
 {
     private EtcdNames Names => new(cluster);
 
-    /// <summary>The digest is valid for one outage of the node, in every cluster.</summary>
+    /// <summary>The digest applies to every etcd cluster with a member on the node, but only for the given outage.</summary>
     public static string AbandonNode(string node, string outage) => ContentDigest.Compute(["node gone for good", node, outage]);
 
     /// <summary>The digest is valid only for the member's current volume.</summary>
     public string DeleteUnlistedMember(string incarnation, MemberLive member) =>
         Compute([incarnation, VolumeId(member)], ($"delete {Names.Member(member.Index)}", "not listed"));
 
-    /// <summary>The digest includes the member ID and the volume UID. Neither is ever reused, so the approval works only once.</summary>
+    /// <summary>
+    /// The digest includes the member ID and the volume UID. These IDs are never reused, so the approval works only once.
+    /// </summary>
     public string ReplaceMember(string incarnation, MemberLive member) =>
         Compute([incarnation, VolumeId(member)], ($"replace {Names.Member(member.Index)}", Invariant($"member {member.Entry!.Id:x}")));
 
@@ -63,7 +65,7 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
             )
         );
 
-    /// <summary>The digest changes if another member responds or the survivor's applied index changes.</summary>
+    /// <summary>The digest changes if another member starts to respond, or if the surviving member's applied Raft index changes.</summary>
     public string RecoverFromMember(string incarnation, int survivor, ulong appliedIndex, IEnumerable<int> unresponsive) =>
         Compute(
             [incarnation],
@@ -77,8 +79,8 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
         Compute([incarnation], (Invariant($"go on with {name} {snapshot.For} {snapshot.Taken?.ToUnixTimeSeconds()}"), "quorum lost"));
 
     /// <param name="snapshot">
-    /// The recorded snapshot on the cluster's PVC, if any. File names are reused in rotation, so the digest includes the snapshot's purpose
-    /// and time.
+    /// The cluster record's entry for the snapshot, if the snapshot is on the cluster's PVC. Snapshot rotation reuses file names, so the
+    /// digest includes the snapshot's purpose and time.
     /// </param>
     public string Restore(string incarnation, EtcdRestore from, KeptSnapshot? snapshot)
     {

@@ -46,9 +46,9 @@ public static class EtcdPlanner
         new("hibernate", HibernationRules.Hibernate),
         new(ReconcileBlockers.ReportOnly.Id, ReportOnly),
         new("accept-before-founding", BootstrapRules.AcceptBeforeFounding),
-        // These rules provide the objects that etcd needs to respond. They do not change etcd, so they need neither the quorum gate nor the
-        // etcd member list. Members cannot find each other without the peer Service, and a missing pod may be the reason that quorum is
-        // lost.
+        // These rules create the Kubernetes objects that etcd needs in order to run. They do not change etcd, so they need neither the
+        // quorum safety checks nor the etcd member list. Members cannot find each other without the peer Service, and a missing pod may be
+        // the reason that quorum is lost.
         new("shared-objects", ObjectRules.SharedObjects),
         new("network-policy", ObjectRules.NetworkPolicy),
         new(CertificatesRule, CertificateRules.Certificates),
@@ -71,7 +71,7 @@ public static class EtcdPlanner
         new("replace-wiped", RepairRules.ReplaceWiped),
         new("replace-lost", RepairRules.ReplaceLost),
         new("corrupt-member", AlarmRules.CorruptMember),
-        // Complete changes that are in progress.
+        // Finish the changes that are already in progress.
         new("cancel-downgrade", DowngradeRules.Cancel),
         new(EtcdBlockers.VotersDisconnected.Id, ConnectionRules.VotersDisconnected),
         // A member can take days to join or leave. Revoking a permission must not wait that long.
@@ -121,8 +121,8 @@ public static class EtcdPlanner
     private const string CertificatesRule = "certificates";
 
     /// <summary>
-    /// The rules that run before the certificate rule and can block a managed cluster for months. The operator renews certificates even
-    /// while one of these rules blocks, because members and clients reject expired certificates.
+    /// The rules that run before the certificate rule. Any of them can block a cluster for months. The operator still renews certificates
+    /// during that time, because members and clients reject expired certificates.
     /// </summary>
     private static readonly ImmutableHashSet<string> BeforeCertificates =
     [
@@ -141,8 +141,8 @@ public static class EtcdPlanner
         Decide(desired, live, hashes, QuorumGateChecks.Check);
 
     /// <summary>
-    /// Decides the next step with the caller's quorum gate. Model checks pass a gate that allows every step, to prove that they detect the
-    /// resulting safety violations.
+    /// Decides the next step, using the quorum safety checks that the caller provides. Tests pass checks that allow every step, to prove
+    /// that the model checker detects the resulting safety violations.
     /// </summary>
     internal static (Decision<EtcdStep> Decision, string Rule) Decide(
         EtcdDesired desired,
@@ -199,7 +199,6 @@ public static class EtcdPlanner
     private static IEnumerable<(Decision<EtcdStep> Decision, string Rule)> AfterSuccessor(EtcdPlanningContext context) =>
         Rules.DecisionsAfter(SuccessorRule, context);
 
-    /// <summary>Creates the context that the rules receive for the given desired and live state.</summary>
     internal static EtcdPlanningContext Context(EtcdDesired desired, EtcdLive live) =>
         Context(desired, live, EtcdHashes.Rendered, QuorumGateChecks.Check);
 
@@ -207,8 +206,8 @@ public static class EtcdPlanner
         new(desired, live, hashes, gate, CompareWithReviewed);
 
     /// <summary>
-    /// Describes how the current plan is worse than the plan that was reviewed, or returns null if it is not worse. The current plan is
-    /// computed as if the change had no review.
+    /// Describes how the current plan is riskier than the plan that reviewers saw. Returns null if the current plan is not riskier. The
+    /// review is ignored when the current plan is computed.
     /// </summary>
     private static string? CompareWithReviewed(EtcdPlanningContext context)
     {
@@ -234,8 +233,8 @@ public static class EtcdPlanner
     }
 
     /// <summary>
-    /// In <c>report</c> mode, limits the later rules to routine maintenance once the manifest has been rolled out. Changes in Git are not
-    /// affected, because an earlier rule accepts them and the operator rolls them out completely.
+    /// In <c>report</c> mode, allows only routine maintenance once the manifest has been rolled out. This rule does not block new commits.
+    /// An earlier rule accepts each commit, and the operator then rolls the commit out completely.
     /// </summary>
     private static Decision<EtcdStep>? ReportOnly(EtcdPlanningContext context) =>
         DriftRules.IsReportOnly(context)

@@ -4,9 +4,13 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Holds the desired and live state, and the derived values that the rules share. This type makes no decisions.</summary>
+/// <summary>
+/// Holds the desired state, the live state and the derived values that the planner's rules share. This type makes no decisions.
+/// </summary>
 /// <param name="Gate">Checks whether a step that changes etcd may run now.</param>
-/// <param name="Review">Describes how the current plan is worse than the reviewed plan. Returns null if it is not worse.</param>
+/// <param name="Review">
+/// Describes how the current plan is riskier than the plan that reviewers saw. Returns null if the current plan is not riskier.
+/// </param>
 internal sealed record EtcdPlanningContext(
     EtcdDesired Desired,
     EtcdLive Live,
@@ -24,25 +28,30 @@ internal sealed record EtcdPlanningContext(
     private (bool Known, string? Worse) _reviewed;
 
     /// <summary>
-    /// A description of how the current plan is worse than the plan that was reviewed. Null if the plan is not worse or the change was not
-    /// reviewed. Several rules read this value and it requires a full forecast, so it is cached.
+    /// A description of how the current plan is riskier than the plan that reviewers saw. Null if the plan is not riskier or the change was
+    /// not reviewed. The value is cached, because several rules read it and computing it requires simulating the whole plan.
     /// </summary>
     public string? WorseThanReviewed => (_reviewed = _reviewed.Known ? _reviewed : (true, Review(this))).Worse;
 
     public EtcdNames Names => new(Live.Cluster);
 
-    /// <summary>The cluster's record. Rules that read this property must come after the rule that creates the record.</summary>
+    /// <summary>
+    /// The content of the cluster's record ConfigMap. Rules that read this property must come after the rule that creates the record.
+    /// </summary>
     public EtcdRecord Record =>
         Live.Record ?? throw new InvalidOperationException($"A planning rule requires the record of {Live.Cluster}, but no record exists.");
 
     public EtcdIntent? Intent => Record.Intent;
 
-    /// <summary>The last accepted desired state. A newer commit replaces it only between membership changes.</summary>
+    /// <summary>
+    /// The desired state from the last manifest that the operator accepted. A newer commit replaces this state only between membership
+    /// changes.
+    /// </summary>
     public EtcdDesired Accepted { get; } = Desired.InForce(Live);
 
     /// <summary>
-    /// The target number of voters. The target is zero while a tombstone reverts an import, because the operator's members must then leave
-    /// the imported cluster.
+    /// The target number of voters. The target is zero while an import is being reverted, because the operator's members must then leave
+    /// the imported cluster. A tombstone annotation triggers the revert.
     /// </summary>
     public int Size => ImportRules.IsUndone(this) ? 0 : Accepted.Spec.Size;
 
@@ -72,12 +81,15 @@ internal sealed record EtcdPlanningContext(
 
     private ulong? LeaderId => Statuses.Select(s => s.LeaderId).Distinct().ToArray() is [var id] ? id : null;
 
-    /// <summary>The Raft log position of the leader that belongs to the trusted etcd member list. Null if no leader is observed.</summary>
+    /// <summary>
+    /// The leader's Raft log position. If members report conflicting etcd member lists, the leader is taken from the list that the operator
+    /// trusts. Null if no leader is observed.
+    /// </summary>
     public LogPosition? Position => LogPosition.FromCluster(Live);
 
     /// <summary>
-    /// The value of <see cref="Position"/> if all members report the same etcd member list and that list contains every known member.
-    /// Otherwise null. These conditions prove that no member has diverged, so the position is safe to record.
+    /// The leader's <see cref="Position"/>, or null if any member may have diverged. Only a non-null value is safe to store in the cluster
+    /// record. Divergence is ruled out if all members report the same etcd member list and that list contains every known member.
     /// </summary>
     public LogPosition? CertainPosition => Live.OtherLists.IsEmpty && Live.Members.All(m => m.Entry is not null) ? Position : null;
 
@@ -116,7 +128,7 @@ internal sealed record EtcdPlanningContext(
     /// <inheritdoc cref="OutdatedMember.Is"/>
     public bool IsOutdated(MemberLive member) => OutdatedMember.Is(Accepted, member, Hashes);
 
-    /// <summary>Whether the accepted manifest still requires members to be restarted, replaced or removed.</summary>
+    /// <summary>True if applying the accepted manifest still requires restarting, replacing or removing members.</summary>
     public bool IsDisruptionLeft => Voters.Length > Size || Voters.Any(IsOutdated);
 
     /// <summary>
@@ -126,8 +138,9 @@ internal sealed record EtcdPlanningContext(
     public bool IsCaughtUp(MemberLive member) => Leader is { } leader && IsCaughtUpWith(MemberHealth.Status(leader), member);
 
     /// <summary>
-    /// Chooses the next leader among the given voters. Prefers the caught-up voter with the lowest index, because the highest indexes are
-    /// removed first. Small differences in lag are ignored, because they reflect only the time of each query.
+    /// Chooses the next leader among the given voters. Prefers the caught-up voter with the lowest member index, because scaling down
+    /// removes the highest indexes first. Small differences in lag are ignored, because the members are queried at slightly different
+    /// times.
     /// </summary>
     public MemberLive? ChooseNextLeader(IEnumerable<MemberLive> voters) =>
         voters
@@ -151,8 +164,8 @@ internal sealed record EtcdPlanningContext(
             : null;
 
     /// <summary>
-    /// The voters that have been unresponsive for a long time because Kubernetes cannot run their pods. The list is empty if another voter
-    /// is unhealthy for a different reason. It is also empty if several voters are down and quorum is lost.
+    /// The voters that have been unresponsive for a long time because Kubernetes cannot run their pods. The result is empty if another
+    /// voter is unhealthy for a different reason. The result is also empty if several voters are down and quorum is lost.
     /// </summary>
     public ImmutableArray<MemberLive> Hindered =>
         Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToImmutableArray() is var down
@@ -180,9 +193,10 @@ internal sealed record EtcdPlanningContext(
         ];
 
     /// <summary>
-    /// Whether the recorded member change can be dropped safely because it has not affected etcd yet. An addition can be dropped until the
-    /// member appears in the etcd member list. A removal can be dropped while the member is still in that list. Restarts and the cleanup of
-    /// departed members can always be dropped, because the operator detects them again from the live state.
+    /// True if the member change in the cluster record has not affected etcd yet and can safely be canceled. An addition can be canceled
+    /// until the member appears in the etcd member list. A removal can be canceled while the member is still in that list. A restart can
+    /// always be canceled, because the operator detects the need for it again from the live state. The same applies to deleting the objects
+    /// of a member that has left.
     /// </summary>
     public bool IntentIsUntouched =>
         Intent switch

@@ -52,7 +52,10 @@ internal static class EtcdConditions
             : null;
     }
 
-    /// <summary>Reports a condition only if PodDisruptionBudgets are unavailable, in which case a node drain could break quorum.</summary>
+    /// <summary>
+    /// Returns a status condition if PodDisruptionBudgets are unavailable, because a node drain could then break quorum. Otherwise the
+    /// result is empty.
+    /// </summary>
     private static ImmutableArray<Condition> Protection(EtcdLive live)
     {
         if (live.ServesDisruptionBudgets)

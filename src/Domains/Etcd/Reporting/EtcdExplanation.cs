@@ -11,12 +11,12 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
 /// <summary>
-/// Explains a cluster's state to a user. The text covers the observation, the result of the quorum safety check, the next step and the fix
-/// for any blocker. This class has no side effects.
+/// Explains a cluster's state to a user. The text covers the observed state, the results of the quorum safety checks, the next step and the
+/// fix for any blocker. This class has no side effects.
 /// </summary>
 public static class EtcdExplanation
 {
-    /// <param name="note">An optional caveat about the observation.</param>
+    /// <param name="note">An optional caveat about the observed state.</param>
     public static string Write(EtcdDesired desired, EtcdLive live, string? note = null) => Write(desired, live, EtcdHashes.Rendered, note);
 
     internal static string Write(EtcdDesired desired, EtcdLive live, EtcdHashes hashes, string? note = null)

@@ -47,7 +47,7 @@ public static class EtcdReport
             Backup = Backup(situation),
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
             Remaining = DecisionReport.Remaining(decision, () => EtcdForecast.Unfold(desired, live)),
-            // Report a change that is on hold, even while the operator is performing a repair first.
+            // Report a postponed change even if the operator is currently busy with a repair.
             Blocker = decision.Blocker ?? ReviewRules.WorseThanReviewed(situation)?.By,
         };
     }

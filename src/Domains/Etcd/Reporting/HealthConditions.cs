@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
-/// <summary>The conditions about the health of an etcd cluster's members.</summary>
+/// <summary>Builds the status conditions that describe the health of an etcd cluster's members.</summary>
 internal static class HealthConditions
 {
     private const string Hibernating = "Hibernating";

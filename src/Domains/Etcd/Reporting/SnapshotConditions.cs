@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
-/// <summary>The conditions about the snapshots and backups of an etcd cluster.</summary>
+/// <summary>Builds the status conditions that describe the snapshots and backups of an etcd cluster.</summary>
 internal static class SnapshotConditions
 {
     public static ImmutableArray<Condition> Snapshot(EtcdLive live)

@@ -5,9 +5,9 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
-/// A single change to a cluster. Each step has its own file, which defines the step's data, description, execution and effect on the model.
-/// Steps are idempotent, so an interrupted step can be repeated. A step does not reevaluate the planner's decision. However, a step changes
-/// etcd only if the observation behind that decision is recent.
+/// A single change to an etcd cluster. Each step has its own file, which defines the step's data, description, execution and simulated
+/// effect. Steps are idempotent, so an interrupted step can be repeated. A step does not reevaluate the planner's decision. However, a step
+/// changes etcd only if that decision is based on a recent observation of the cluster.
 /// </summary>
 public abstract partial record EtcdStep : IStep<EtcdLive>
 {
@@ -25,7 +25,8 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
     internal abstract Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Returns the state right after the step's API calls succeed, before Kubernetes or etcd reacts. This method has no side effects.
+    /// Returns the simulated cluster state right after the step's API calls succeed, before Kubernetes or etcd reacts. This method has no
+    /// side effects.
     /// </summary>
     internal abstract EtcdLive ApplyTo(EtcdLive live, EtcdModel model);
 

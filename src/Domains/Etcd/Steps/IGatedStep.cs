@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
-/// A step that changes etcd's membership or leader, or that takes a member offline. These steps must pass the quorum gate.
+/// A step that changes etcd's membership or leader, or that takes a member offline. These steps must pass the quorum safety checks.
 /// </summary>
 internal interface IGatedStep
 {
@@ -10,11 +10,13 @@ internal interface IGatedStep
 
     GatedEffect Effect { get; }
 
-    /// <summary>The etcd ID of the imported cluster's member that this step removes. Null for all other steps.</summary>
+    /// <summary>
+    /// If this step removes an original member of an imported cluster, the etcd ID of that member. Null for all other steps.
+    /// </summary>
     ulong? ForeignSubject => null;
 }
 
-/// <summary>The effect of a gated step on the members.</summary>
+/// <summary>How a step affects the etcd members. The quorum safety checks depend on this effect.</summary>
 internal enum GatedEffect
 {
     AddsLearner,

@@ -9,9 +9,9 @@ using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Decides when a newer manifest replaces the accepted manifest, which is the manifest that the operator is applying. Acceptance runs
-/// before the rules that use the accepted manifest, so a new commit can always correct the previous commit. Version changes can lose data,
-/// and so can storage changes other than an expansion. The operator defers these changes until it can validate them, and accepts the rest
+/// Decides when the operator accepts a newer manifest from Git. The operator applies only the accepted manifest. Acceptance runs before the
+/// rules that use the accepted manifest, so a new commit can always correct the previous commit. Two kinds of change can lose data: version
+/// changes, and storage changes other than an expansion. The operator defers these changes until it can validate them, and accepts the rest
 /// of the manifest in the meantime.
 /// </summary>
 internal static class AcceptanceRules
@@ -24,7 +24,8 @@ internal static class AcceptanceRules
             || !context.Desired.IsFromGit
             || IsQuorumAwaited(context)
             || IsHistoryInDoubt(context)
-            // Reject the whole manifest if any field is rejected. Otherwise the operator could apply the size but not the version.
+            // Reject the whole manifest if any field is rejected. Otherwise a commit could be half applied, such as a new size without the
+            // new version.
             || VersionChangeRules.ChangeRefused(context) is not null
         )
         {
@@ -64,8 +65,8 @@ internal static class AcceptanceRules
 
     /// <summary>
     /// Returns whether the operator must wait for quorum before accepting a newer manifest. After an outage or hibernation, members restart
-    /// with their previous configuration, and the operator makes no other change at the same time. If the previous configuration is
-    /// rejected or cannot be applied, the operator does not wait, because only a newer manifest can recover the members.
+    /// with their previous configuration, and the operator makes no other change at the same time. The operator does not wait if the
+    /// previous configuration is rejected or cannot be applied. In that case, only a newer manifest can recover the members.
     /// </summary>
     private static bool IsQuorumAwaited(EtcdPlanningContext context) =>
         (context.Live.Membership is null || context.HealthyCount < Quorum.Majority(context.VoterCount))
@@ -75,8 +76,8 @@ internal static class AcceptanceRules
         && (!context.Live.Members.Any(MemberHealth.IsUnresponsiveForLong) || ObjectRules.RestoreMember(context) is not null);
 
     /// <summary>
-    /// Returns whether the members report conflicting etcd member lists, or are behind the Raft log position in the cluster record. In both
-    /// cases, a user must first decide which data to keep.
+    /// Returns true if the members report conflicting etcd member lists. Also returns true if their Raft log is behind the position stored
+    /// in the cluster record. In both cases, a user must first decide which data to keep.
     /// </summary>
     private static bool IsHistoryInDoubt(EtcdPlanningContext context) =>
         context.Live.Membership is not null
@@ -85,7 +86,7 @@ internal static class AcceptanceRules
             || (context.Record.Reached is { } reached && context.Position?.IsBehind(reached) == true)
         );
 
-    /// <summary>Returns the newest manifest, limited to the changes that can be accepted now.</summary>
+    /// <summary>Returns the newest manifest, without the changes that must be deferred.</summary>
     public static AcceptedSpec Taken(EtcdPlanningContext context)
     {
         var asked = context.Desired.Spec;
@@ -109,9 +110,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns whether the etcd version in the manifest can be accepted now. A new version must first be tested on a snapshot of the data,
-    /// and the lowest running version determines whether the change is allowed. Every member must therefore respond, and no member change
-    /// or import may be in progress. Reverting a version change is allowed at any time.
+    /// Returns whether the etcd version in the manifest can be accepted now. A new version is accepted only if every member responds and no
+    /// member change or import is in progress. This is because the operator must check the new version against the lowest running version,
+    /// and test it on a snapshot of the data. Reverting a version change is allowed at any time.
     /// </summary>
     private static bool IsVersionDue(EtcdPlanningContext context)
     {
@@ -127,9 +128,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns the etcd version that restarted members run while a new version is deferred. Normally, this is the accepted version. If a
-    /// member fails to restart on the accepted version or was already down before the rollout, the result is the version that the member
-    /// ran before.
+    /// Returns the etcd version to restart members with while a version change is deferred. Normally, this is the version in the accepted
+    /// manifest. If a member fails to restart with that version, the result is the member's previous version. The same applies if the
+    /// member was already down before the rollout.
     /// </summary>
     private static EtcdVersion GetInterimVersion(EtcdPlanningContext context)
     {
@@ -149,8 +150,8 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns the newest spec with its etcd version replaced by the given interim version. An image that is pinned by tag or digest is
-    /// deferred together with the newer version. So are flags that the interim version does not support.
+    /// Returns the newest spec with its etcd version replaced by the given version. If the newest spec pins an image by tag or digest, the
+    /// image change is deferred too. If the given version does not support all extra flags in the newest spec, the previous flags are kept.
     /// </summary>
     public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
     {
@@ -188,8 +189,8 @@ internal static class AcceptanceRules
 
     /// <summary>
     /// Returns whether the manifest's storage settings can be accepted now. An expansion is always accepted, because members may need the
-    /// space to start. Any other storage change replaces members. Before such a change, the operator checks that the data fits and restarts
-    /// stopped voters on their existing volumes.
+    /// space to start. Any other storage change requires replacing the members. Before such a change, the operator checks that the data
+    /// fits on the new volumes and restarts stopped voters on their existing volumes.
     /// </summary>
     private static bool IsStorageDue(EtcdPlanningContext context)
     {
@@ -204,7 +205,7 @@ internal static class AcceptanceRules
         was.StorageClassName == asked.StorageClassName && was.Size < asked.Size;
 
     /// <summary>
-    /// Returns the storage settings that restarted members use while a storage change is deferred. Stopped members keep their current
+    /// Returns the storage settings to restart members with while a storage change is deferred. Stopped members keep their current
     /// settings, because the PVC template of a StatefulSet is immutable.
     /// </summary>
     private static EtcdStorage GetInterimStorage(EtcdPlanningContext context)
@@ -216,13 +217,14 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns whether no member change is in progress. A recorded change that can be dropped and planned again does not count.
+    /// Returns true if no member is being added, removed or restarted. Ignores a recorded change that the operator can safely cancel and
+    /// plan again.
     /// </summary>
     private static bool IsAtRest(EtcdPlanningContext context) => IntentLeft(context) is null;
 
     /// <summary>
-    /// Returns the recorded member change that must continue after the newer manifest is accepted. Returns null if no change is recorded or
-    /// the change can be dropped.
+    /// Returns the member addition, removal or restart that must continue after the newer manifest is accepted. Returns null if the cluster
+    /// record has no such change or the change can safely be canceled.
     /// </summary>
     private static EtcdIntent? IntentLeft(EtcdPlanningContext context) =>
         context.Intent switch
@@ -241,7 +243,8 @@ internal static class AcceptanceRules
             {
                 Accepted = context.Desired.Source,
                 Held = null,
-                // Keep one failed join on record during a removal, because the volume of a member that failed to join must be deleted too.
+                // During a removal, leave the count of failed joins at one, so that the volume of the member that failed to join is deleted
+                // too.
                 FailedJoins = intent is EtcdIntent.Remove ? Math.Min(context.Record.FailedJoins, 1) : 0,
                 Reconnects = 0,
                 Unreached = DriftRules.IsUnreached(context),
@@ -256,8 +259,8 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns whether any voter already matches the newer manifest. If no voter does, the restarts are a new change that waits for its own
-    /// maintenance window.
+    /// Returns whether any voter already matches the newer manifest. If no voter matches, the rollout counts as a new change and must wait
+    /// for a maintenance window.
     /// </summary>
     private static bool IsRunByAny(EtcdPlanningContext context) =>
         context.Voters.Any(member =>
@@ -266,8 +269,8 @@ internal static class AcceptanceRules
 
     /// <summary>
     /// Returns whether a snapshot must be taken before the rollout. A version change requires a snapshot, unless all members already run
-    /// the new version or a restart is in progress. Ephemeral storage has no durability guarantee, so a cluster with ephemeral storage
-    /// takes no snapshot and needs no storage class.
+    /// the new version or a restart is in progress. A cluster with ephemeral storage does not guarantee durability, so the operator skips
+    /// the snapshot. Such a cluster therefore needs no storage class.
     /// </summary>
     private static bool IsSnapshotDue(EtcdPlanningContext context, EtcdIntent? intent)
     {

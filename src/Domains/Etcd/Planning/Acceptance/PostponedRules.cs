@@ -11,7 +11,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class PostponedRules
 {
     /// <summary>
-    /// The rules that stop the whole cluster. While such a rule is postponed, the cluster keeps running and all other rules apply.
+    /// The planner rules that stop the whole cluster. While the step of such a rule is postponed, the cluster keeps running and all other
+    /// rules still apply.
     /// </summary>
     internal static readonly ImmutableHashSet<string> Stopping = ["tombstone", "hibernate"];
 
@@ -20,10 +21,13 @@ internal static class PostponedRules
 
     private const string Growth = "grow";
 
-    /// <param name="postponed">The rule whose step is postponed.</param>
-    /// <param name="decisions">The decisions of the rules after the postponed rule, in rule order.</param>
+    /// <param name="postponed">The planner rule whose step is postponed.</param>
+    /// <param name="decisions">The decisions of all later rules, in evaluation order.</param>
     /// <param name="mayRun">Returns whether a step may run now.</param>
-    /// <returns>Another step that may run now, or the wait or blocker that prevents other work. Null if there is no other work.</returns>
+    /// <returns>
+    /// A different step that may run now. If the other work cannot proceed, the result is a decision to wait or block. Null if there is no
+    /// other work.
+    /// </returns>
     public static (Decision<EtcdStep> Decision, string Rule)? Decide(
         EtcdPlanningContext context,
         string postponed,
@@ -64,8 +68,8 @@ internal static class PostponedRules
     private static bool IsUnderWay(EtcdPlanningContext context) => context.Intent is not null || context.Record.Successor is not null;
 
     /// <summary>
-    /// Returns whether a rule may act while a step is postponed. Scaling up stops after a failed join, because another attempt could delay
-    /// the restarts when the maintenance window opens.
+    /// Returns whether the given rule may act while another rule's step is postponed. Once a new member has failed to join, scaling up is
+    /// paused. Another attempt could delay the restarts when the maintenance window opens.
     /// </summary>
     private static bool IsIndependent(EtcdPlanningContext context, string rule) =>
         Independent.Contains(rule) && (rule != Growth || context.Record.FailedJoins == 0);

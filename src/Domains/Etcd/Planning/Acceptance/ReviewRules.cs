@@ -9,13 +9,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Postpones a reviewed change while its current plan is worse than the plan that reviewers saw. In the meantime, the previous manifest
-/// remains active and repairs continue. After the repairs, the current plan often matches the reviewed plan again.
+/// Postpones a change if its current plan is riskier than the plan that reviewers saw in the pull request. In the meantime, the previous
+/// manifest remains active and repairs continue. After the repairs, the current plan often matches the reviewed plan again.
 /// </summary>
 internal static class ReviewRules
 {
     /// <summary>
-    /// Returns a blocker if the newest manifest is postponed because its plan is worse than the reviewed plan. Otherwise returns null.
+    /// Returns a blocker if the newest manifest is postponed because its plan is riskier than the reviewed plan. Otherwise returns null.
     /// </summary>
     public static Blocked? WorseThanReviewed(EtcdPlanningContext context) =>
         Reviewed(context) is { } reviewed && context.WorseThanReviewed is { } worse ? new(PlanReview.Blocks(reviewed, worse)) : null;
@@ -35,14 +35,18 @@ internal static class ReviewRules
     }
 
     /// <summary>
-    /// Returns whether Git still contains the postponed change. Committing the manifest again without a review is a deliberate override.
+    /// Returns whether Git still contains the postponed change. Returns false if a user has committed the same spec again without a review,
+    /// because such a commit is a deliberate override.
     /// </summary>
     private static bool IsStillPostponed(HeldChange held, EtcdDesired desired) =>
         held.Spec == desired.Spec && (desired.Reviewed is not null || IsOfSameCommit(held, desired));
 
     private static bool IsOfSameCommit(HeldChange held, EtcdDesired desired) => held.Commit is null || held.Commit == desired.Source.Commit;
 
-    /// <summary>Records the postponed change before any other step, so that it remains postponed after an operator restart.</summary>
+    /// <summary>
+    /// Stores the postponed change in the cluster record before any other step runs, so that the change is still postponed after an
+    /// operator restart.
+    /// </summary>
     public static Decision<EtcdStep>? Postpone(EtcdPlanningContext context, string worse)
     {
         if (context.Record.Held is { } held && held.Spec == context.Desired.Spec && IsOfSameCommit(held, context.Desired))

@@ -4,13 +4,14 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Infers the spec of a running cluster from its members and the manifest when the cluster's record ConfigMap is missing.
+/// Reconstructs the spec of a running cluster whose record ConfigMap is missing. The spec is inferred from the live members and the
+/// manifest.
 /// </summary>
 internal static class RunningSpec
 {
     /// <summary>
-    /// Returns the manifest's spec, adjusted to match the live members. Any difference between this spec and the manifest is then validated
-    /// as a normal change, so a rejected change remains rejected.
+    /// Returns the manifest's spec, adjusted to match the live members. The operator later validates any difference between the result and
+    /// the manifest as a normal change. Losing the cluster record therefore cannot bypass validation.
     /// </summary>
     public static EtcdSpec Read(EtcdPlanningContext context, MemberLive[] left) =>
         WithReleaseOf(left, context.Desired.Spec) with
@@ -22,9 +23,9 @@ internal static class RunningSpec
         };
 
     /// <summary>
-    /// Returns the spec with the lowest etcd version that any member runs, and with that member's image. Flags that this version does not
-    /// support are dropped, because they would prevent a member from starting. If the spec already has this version, the spec is returned
-    /// unchanged.
+    /// Returns a copy of the given spec that uses the lowest etcd version among the members, and the image of the member that runs that
+    /// version. Flags that this version does not support are dropped, because they would prevent a member from starting. If the given spec
+    /// already has this version, it is returned unchanged.
     /// </summary>
     private static EtcdSpec WithReleaseOf(MemberLive[] left, EtcdSpec asked)
     {
@@ -50,8 +51,8 @@ internal static class RunningSpec
     }
 
     /// <summary>
-    /// Returns the storage settings that the members use. If members differ during a migration, persistent storage is preferred. Ties are
-    /// resolved in favor of the storage that the manifest requests.
+    /// Returns the storage settings that the members use. Members can have different settings during a storage migration. In that case,
+    /// persistent storage is preferred first, and the storage that the manifest requests is preferred second.
     /// </summary>
     private static EtcdStorage StorageOf(MemberLive[] left, EtcdStorage asked) =>
         left.Select(m => m.StatefulSet?.Storage)
@@ -61,8 +62,8 @@ internal static class RunningSpec
             .FirstOrDefault(asked);
 
     /// <summary>
-    /// Returns the TLS settings to record. If clients still connect in plain text, TLS is not recorded as required, so that the clients get
-    /// the usual time to migrate.
+    /// Returns the TLS settings for the rebuilt cluster record. If clients still connect in plain text, the result does not require TLS, so
+    /// that the clients have time to migrate.
     /// </summary>
     private static EtcdTls? TlsOf(MemberLive[] left, EtcdTls? asked)
     {

@@ -8,14 +8,14 @@ internal static class StartedChange
 {
     public static bool IsContinuedBy(EtcdLive live, EtcdStep step)
     {
-        // A restart or removal in the cluster record has already passed the maintenance window check. The change counts as started once it
-        // is recorded, even before its step runs.
+        // A restart or removal passes the maintenance window check before it is written to the cluster record. From then on, the change
+        // counts as started, even if its step has not run yet.
         if (live.Record is { Intent: EtcdIntent.Update or EtcdIntent.Remove })
         {
             return true;
         }
 
-        // A restore or deletion is a separate change, even if restarts are still pending.
+        // A restore or cluster deletion needs its own maintenance window, even if a rolling restart has already started.
         return live.Record is { HasBegun: true } && !LeadsToStop(live, step);
     }
 

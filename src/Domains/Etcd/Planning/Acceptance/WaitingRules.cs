@@ -4,7 +4,8 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Tracks the members that do not run the accepted manifest yet. The list is updated whenever the cluster record is written.
+/// Tracks the members that do not run the accepted manifest yet. The cluster record lists these members, and every write of the record
+/// updates the list.
 /// </summary>
 internal static class WaitingRules
 {
@@ -41,7 +42,7 @@ internal static class WaitingRules
             return OutdatedMember.Is(desired, member, context.Hashes);
         }
 
-        // The StatefulSet was removed by hibernation or by a user, so only the cluster record shows which manifest the member ran.
+        // Hibernation or a user deleted the StatefulSet, so only the cluster record shows which manifest the member ran.
         var runs = RunsFormer(context, member.Index) ? context.Desired.Under(context.Record.Waiting!.Run, context.Live) : context.Accepted;
         return context.Hashes.Desired(runs, member.Index) != context.Hashes.Desired(desired, member.Index);
     }

@@ -11,9 +11,9 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class KeptSnapshots
 {
     /// <summary>Takes, verifies and records a snapshot that a pending change depends on.</summary>
-    /// <param name="file">The file name that identifies the purpose of the snapshot.</param>
-    /// <param name="what">The description of the snapshot for messages.</param>
-    /// <param name="or">The last clause of the remedy if the snapshot fails, such as "or revert spec.version".</param>
+    /// <param name="file">The snapshot's logical file name, which identifies its purpose.</param>
+    /// <param name="what">The text that describes the snapshot in messages.</param>
+    /// <param name="or">An alternative fix to suggest if the snapshot fails, such as "or revert spec.version".</param>
     /// <param name="noted">Returns the cluster record with the verified snapshot added.</param>
     public static Decision<EtcdStep> Keep(
         EtcdPlanningContext context,
@@ -67,8 +67,8 @@ internal static class KeptSnapshots
     }
 
     /// <summary>
-    /// Returns a message suffix that names the running container and its start time, so that users can see which phase is slow. Returns an
-    /// empty string if no running container is known.
+    /// Returns a message suffix that names the pod's running container and the container's start time, so that users can see which phase is
+    /// slow. Returns an empty string if no running container is known.
     /// </summary>
     public static string Doing(string name, SnapshotLive pod) =>
         pod.Running is var (container, since)
@@ -81,7 +81,10 @@ internal static class KeptSnapshots
     public static Act? EndStuck(SnapshotLive? pod) =>
         pod is { Terminating: true, CannotStart: true, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid) { IsForced = true }) : null;
 
-    /// <summary>Lets an on-demand or scheduled snapshot finish, and deletes the pod of any other snapshot.</summary>
+    /// <summary>
+    /// Handles a pod that is taking a different snapshot. An on-demand or scheduled snapshot is allowed to finish. Any other snapshot pod
+    /// is deleted.
+    /// </summary>
     private static Decision<EtcdStep> FinishOther(EtcdPlanningContext context, SnapshotLive pod) =>
         RequestedSnapshotRules.IsRequested(context) && pod.File == context.Live.AskedSnapshot
             ? RequestedSnapshotRules.TakeRequestedSnapshot(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
@@ -107,8 +110,8 @@ internal static class KeptSnapshots
         new(file, KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots), index, of, image);
 
     /// <summary>
-    /// Starts a snapshot. If the snapshot will overwrite a file, that file is first removed from the cluster record. The old snapshot is
-    /// lost even if the new snapshot fails.
+    /// Starts a snapshot. If the new snapshot will overwrite an older one, the older snapshot is first removed from the cluster record. The
+    /// older snapshot is lost even if the new snapshot fails.
     /// </summary>
     public static Decision<EtcdStep> Begin(EtcdPlanningContext context, EtcdStep.TakeSnapshot take)
     {
@@ -126,7 +129,8 @@ internal static class KeptSnapshots
     }
 
     /// <summary>
-    /// Returns the cluster record with the verified snapshot as the newest entry, followed by the earlier snapshots on the same PVC.
+    /// Returns the cluster record with the verified snapshot added as the newest entry. Older entries are kept if their snapshots are on
+    /// the same PVC.
     /// </summary>
     public static EtcdRecord WithKept(EtcdPlanningContext context, SnapshotLive verified, EtcdVersion of)
     {
@@ -177,8 +181,9 @@ internal static class KeptSnapshots
             : null;
 
     /// <summary>
-    /// Returns instructions for replacing the snapshot PVC, or an empty remedy if there is no PVC. Retrying the snapshot does not help if
-    /// the volume is full or its node is lost. The caller appends the text to a sentence that has no final period.
+    /// Returns instructions for replacing the snapshot PVC, or empty text if there is no PVC. A replacement is needed if the volume is full
+    /// or its node is lost, because retrying the snapshot then cannot help. The text starts with a period, which ends the caller's
+    /// sentence.
     /// </summary>
     public static Remedy AnotherClaim(EtcdPlanningContext context)
     {

@@ -60,15 +60,15 @@ internal static class RequestedSnapshotRules
             : null;
 
     /// <summary>
-    /// Replaces the snapshot PVC if the last backup failed and a user has approved the replacement. Without this rule, the replacement
-    /// would wait until the next backup fails.
+    /// Replaces the snapshot PVC if the last backup failed and a user has approved the replacement. Without this rule, the PVC would not be
+    /// replaced until the next backup also failed.
     /// </summary>
     private static Act? ReplaceClaim(EtcdPlanningContext context) =>
         context is { Record.Scheduled.Fault: not null, Live: { Snapshot: null, SnapshotClaim.Terminating: false } }
             ? KeptSnapshots.ReplaceClaim(context)
             : null;
 
-    /// <summary>Starts the snapshot. Prefers a healthy follower as the source, ideally one that is not about to restart.</summary>
+    /// <summary>Starts the snapshot. The preferred source is a healthy follower that is not about to restart.</summary>
     private static Decision<EtcdStep>? Begin(EtcdPlanningContext context, string file)
     {
         var member = context
@@ -85,8 +85,8 @@ internal static class RequestedSnapshotRules
     }
 
     /// <summary>
-    /// Deletes a pod that is taking a snapshot other than the requested one. If a version change needs the other snapshot, the pod is
-    /// allowed to finish unless that snapshot is blocked.
+    /// Deletes the snapshot pod if it is working on a snapshot other than the requested one. If a version change needs that other snapshot,
+    /// the pod is kept for as long as it can make progress.
     /// </summary>
     private static Decision<EtcdStep>? DeleteOtherSnapshotPod(EtcdPlanningContext context, SnapshotLive pod)
     {

@@ -14,7 +14,10 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class SnapshotRules
 {
-    /// <summary>Deletes a snapshot pod that is no longer needed, or cancels a pending snapshot whose change is no longer planned.</summary>
+    /// <summary>
+    /// Deletes a snapshot pod that is no longer needed. Also cancels a pending snapshot if the change that required the snapshot is no
+    /// longer planned.
+    /// </summary>
     public static Decision<EtcdStep>? SnapshotOver(EtcdPlanningContext context) =>
         context switch
         {

@@ -32,7 +32,7 @@ internal static class ClientEffects
         var judged = steps.Zip(actions, (step, action) => Judge(step, action, was, becomes)).ToArray();
         if (judged.Length > 0 && RefusedConnections(was.Tls, becomes.Tls) is { Length: > 0 } refused)
         {
-            // Members change one at a time, so the affected clients lose all access only at the last step.
+            // Members are updated one at a time, so the affected clients can still reach some members until the last step.
             var last = Array.FindLastIndex(judged, step => !step.Minor);
             last = last < 0 ? judged.Length - 1 : last;
             judged[last] = CutOff(judged[last], refused);

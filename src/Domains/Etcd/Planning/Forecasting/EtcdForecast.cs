@@ -68,7 +68,7 @@ public static class EtcdForecast
         };
     }
 
-    /// <summary>Returns the state immediately after a step.</summary>
+    /// <summary>Returns the simulated cluster state immediately after the given step.</summary>
     internal static EtcdLive After(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdStep step) =>
         HistoryChoice.Apply(desired, model.ApplyTo(live, step));
 
@@ -80,8 +80,9 @@ public static class EtcdForecast
         model.Advance(live) is var later && ReferenceEquals(later, live) ? live : HistoryChoice.Apply(desired, later);
 
     /// <summary>
-    /// Simulates the expiry of the grace period, so that the plan includes the repair of a member that cannot recover. A single observation
-    /// does not show how long a member has been unresponsive. Returns the input instance if the expiry would not lead to a step.
+    /// Simulates the expiry of the grace period for unresponsive members, so that the plan includes the repair of a member that cannot
+    /// recover. This is needed because a single observation does not show how long a member has been unresponsive. Returns the given state
+    /// unchanged if the expiry would not trigger a step.
     /// </summary>
     private static EtcdLive PastGrace(EtcdDesired desired, EtcdHashes hashes, EtcdLive live)
     {

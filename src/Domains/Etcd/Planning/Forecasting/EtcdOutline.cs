@@ -37,7 +37,9 @@ internal static class EtcdOutline
         return lines.ToImmutable();
     }
 
-    /// <summary>Classifies a step. A leadership transfer is grouped with the next step, because it prepares that step.</summary>
+    /// <summary>
+    /// Classifies a step for the summary. A leadership transfer only prepares for the next step, so the two steps are grouped together.
+    /// </summary>
     private static Work Kind((PlannedStep Said, EtcdStep Step)[] steps, int at) =>
         steps[at].Step switch
         {

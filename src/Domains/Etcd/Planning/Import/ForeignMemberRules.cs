@@ -60,9 +60,9 @@ internal static class ForeignMemberRules
     }
 
     /// <summary>
-    /// Records that original members of the imported cluster have left once they are missing from the etcd member list. An unplanned
-    /// departure must be confirmed by a quorum of all known members, because a member that was forced to form its own cluster lists only
-    /// itself.
+    /// Updates the cluster record when an original member of the imported cluster disappears from the etcd member list. If the operator did
+    /// not remove that member, a quorum of all known members must confirm the removal. One member's list is not enough, because a member
+    /// started with <c>--force-new-cluster</c> lists only itself.
     /// </summary>
     public static Decision<EtcdStep>? Departed(EtcdPlanningContext context)
     {
@@ -109,8 +109,8 @@ internal static class ForeignMemberRules
     }
 
     /// <summary>
-    /// Counts the known original members of the imported cluster, and how many of them confirm the trusted etcd member list. A member that
-    /// is missing from that list still counts as known, unless the operator removed it.
+    /// Returns two counts for the original members of the imported cluster: how many are known, and how many confirm the etcd member list.
+    /// A member that is missing from that list still counts as known, unless the operator removed the member.
     /// </summary>
     public static (int Known, int Confirming) Witnesses(EtcdPlanningContext context) =>
         context.Record.Import is { } import

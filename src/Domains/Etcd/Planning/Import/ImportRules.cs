@@ -10,11 +10,11 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
 /// Imports a running, externally managed cluster without downtime. The operator's members join the cluster one at a time. Once they are all
-/// voters, the original members are removed one at a time. To etcd and to clients, it remains the same cluster.
+/// voters, the original members are removed one at a time. etcd and its clients see the same cluster throughout.
 /// </summary>
 /// <remarks>
-/// Before any change, the record lists the foreign members by their etcd IDs. The operator contacts them at the addresses in etcd's member
-/// list, and the quorum gate counts them as ordinary voters.
+/// Before making any change, the operator stores the etcd IDs of the original members in the cluster record. The operator contacts these
+/// members at the addresses in the etcd member list. The quorum safety checks count them as ordinary voters.
 /// </remarks>
 internal static class ImportRules
 {
@@ -80,8 +80,8 @@ internal static class ImportRules
     }
 
     /// <summary>
-    /// Returns the lowest index that is higher than the index in any existing member name. A member is identified by name when it first
-    /// starts, so names must be unique.
+    /// Returns the first member index after all indexes that the source cluster's member names already use. Names must be unique, because
+    /// etcd identifies a member by name when the member first starts.
     /// </summary>
     private static int FreeIndex(EtcdPlanningContext context, ImportLive import) =>
         import.Members.Select(m => context.Names.IndexOfMember(m.Member.Name) + 1 ?? 0).Max();
@@ -159,7 +159,7 @@ internal static class ImportRules
 
         if (IsUnrequested(context.Desired, context.Record))
         {
-            // Keep recording departures even while the import is blocked. The import is complete when the last original member has left.
+            // Record the departure of original members even while the import is blocked. The import is complete when the last one has left.
             return ForeignMemberRules.Departed(context) is Act departed ? departed : BlockUnrequestedImport(context, import.From);
         }
 
@@ -191,7 +191,10 @@ internal static class ImportRules
     public static bool IsUnrequested(EtcdDesired desired, EtcdRecord record) =>
         record.Import is { } import && !desired.RequestsImport(import);
 
-    /// <summary>Detects members that an instance of this operator manages as part of another cluster.</summary>
+    /// <summary>
+    /// Detects whether GitOps Operator already manages the source cluster under another name. If so, returns the problem and a suggested
+    /// fix.
+    /// </summary>
     private static (string Why, string Remediation)? FindManaged(EtcdPlanningContext context, MembershipLive list) =>
         list
             .Entries.Select(entry => EtcdNames.ClusterOfPeerUrl(entry.PeerUrl))
@@ -219,8 +222,8 @@ internal static class ImportRules
             : null;
 
     /// <summary>
-    /// Returns whether a tombstone was added during an import, which reverts the import. The operator's members then leave the source
-    /// cluster. Original members that have already been removed are not restored.
+    /// Returns true if the import must be reverted because a user added a tombstone annotation before the import finished. The operator's
+    /// members then leave the source cluster. Original members that have already been removed are not restored.
     /// </summary>
     public static bool IsUndone(EtcdPlanningContext context) =>
         context.Live.Record is { Import: not null, Deleted: null } record && context.Desired.Tombstone == record.Incarnation;
@@ -249,7 +252,7 @@ internal static class ImportRules
             : null;
     }
 
-    /// <summary>Resumes the import if the tombstone is removed before the revert is complete.</summary>
+    /// <summary>Resumes the import if a user removes the tombstone annotation before the import has been fully reverted.</summary>
     public static Decision<EtcdStep>? Continue(EtcdPlanningContext context) =>
         context.Record.Import is { IsGivenBack: true } import && context.Intent is not EtcdIntent.Remove
             ? Write(
@@ -262,7 +265,7 @@ internal static class ImportRules
             )
             : null;
 
-    /// <summary>Describes the progress of the import for the status. Returns null if no import is in progress.</summary>
+    /// <summary>Describes the progress of the import for the cluster's status report. Returns null if no import is in progress.</summary>
     public static string? Progress(EtcdPlanningContext context)
     {
         if (context.Live.Record?.Import is not { } import)

@@ -6,8 +6,8 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Builds the plan for a pull request that imports an etcd cluster, without contacting that cluster before the merge. Otherwise anyone who
-/// can push a branch could make the operator connect to an arbitrary address.
+/// Builds the plan for a pull request that imports an etcd cluster. The operator does not contact the source cluster before the merge.
+/// Otherwise anyone who can push a branch could make the operator connect to an arbitrary address.
 /// </summary>
 internal static class ProposedImport
 {

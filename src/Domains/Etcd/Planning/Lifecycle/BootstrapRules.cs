@@ -11,9 +11,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Bootstraps a cluster from its first member, the seed. All other members join as learners. The seed uses the initial cluster state
-/// <c>new</c> only until the cluster ID is recorded. If the seed kept that state and lost its volume, it would create an empty cluster with
-/// the same ID.
+/// Bootstraps a cluster from its first member, which is called the seed. All other members join as learners. The seed uses
+/// <c>--initial-cluster-state=new</c> only until the operator has recorded the cluster ID. If the seed kept that setting and lost its
+/// volume, it would create an empty cluster with the same ID.
 /// </summary>
 internal static class BootstrapRules
 {
@@ -170,8 +170,8 @@ internal static class BootstrapRules
 
     /// <summary>
     /// Returns whether the cluster's first member may hold data, even if a stale cluster record indicates otherwise. The member may hold
-    /// data if it responds to the operator or the kubelet, or if its boot ConfigMap is sealed. The operator seals that ConfigMap only after
-    /// the member has formed its cluster or received a snapshot.
+    /// data if it responds, its pod is ready, or its boot ConfigMap is sealed. A sealed ConfigMap allows a start only from existing data.
+    /// The operator seals the ConfigMap only after the member has formed its cluster or received a snapshot.
     /// </summary>
     private static bool HasStarted(MemberLive seed, EtcdIntent.Bootstrap founding) =>
         !NeedsNewRestore(seed, founding)
@@ -184,15 +184,15 @@ internal static class BootstrapRules
 
     /// <summary>
     /// Returns whether the first member's volume holds only a snapshot that was restored for an older manifest. Clients cannot reach the
-    /// member before the bootstrap completes, so the volume has no newer writes even if the member responds.
+    /// member before the bootstrap completes. The volume therefore contains no client writes, even if the member is already running.
     /// </summary>
     private static bool NeedsNewRestore(MemberLive seed, EtcdIntent.Bootstrap founding) =>
         founding is { From: not null, IsRestored: false, EmptyClaim: { } former } && seed.Claim?.Uid == former;
 
     /// <summary>
-    /// Accepts a newer manifest during bootstrap, before any further bootstrap step runs. The previous manifest may contain the error that
-    /// prevents the bootstrap, such as a missing Secret or image. No data can be lost until the cluster ID is recorded. If the new cluster
-    /// replaces an earlier cluster through a restore, the manifest must pass the same checks as for a running cluster.
+    /// Accepts a newer manifest during bootstrap, before any further bootstrap step runs. The newer manifest may fix an error that prevents
+    /// the bootstrap, such as a missing Secret or image. Accepting it is safe, because the cluster has no data to lose before its ID is
+    /// recorded. If a restore is replacing an earlier cluster, the manifest must pass the same checks as for a running cluster.
     /// </summary>
     public static Decision<EtcdStep>? AcceptBeforeFounding(EtcdPlanningContext context)
     {
@@ -224,8 +224,8 @@ internal static class BootstrapRules
                 : null;
         }
 
-        // Keep the snapshot that is being restored, unless spec.restore names a new one. The manifest may never have named the current
-        // snapshot.
+        // Continue with the current snapshot unless spec.restore names a new one. The current snapshot does not necessarily come from
+        // spec.restore.
         var from =
             context.Desired.Spec.Restore is { } asked
             && (asked.IsSameDataAs(founding.From) || !asked.IsSameDataAs(context.Record.Accepted?.Spec.Restore))
@@ -234,7 +234,7 @@ internal static class BootstrapRules
         var isOutdated = OutdatedMember.Is(context.Desired.Under(context.Desired.Source, context.Live), seed, context.Hashes);
         var isKept = founding.IsRestored && from?.IsSameDataAs(founding.From) == true && (!isOutdated || SuitsRestored(context));
 
-        // A first member that has already started on the restored data may still respond before the operator stops it.
+        // If the first member has already started on the restored data, it may keep responding until the operator stops it.
         var isMadeAnew = !isKept && (isOutdated || (founding.IsRestored && seed is { StatefulSet: not null } or { Pod: not null }));
         return Write(
             context,
@@ -265,9 +265,9 @@ internal static class BootstrapRules
     }
 
     /// <summary>
-    /// Returns the unfinished bootstrap to keep in the cluster record during a deletion, so that the bootstrap can resume later. Returns
-    /// null if the bootstrap has completed. If the first member never started, its volume is marked for recreation, because the volume may
-    /// have caused the failure.
+    /// Returns the state of an unfinished bootstrap, or null if the bootstrap has completed. The cluster record keeps this state when the
+    /// cluster is deleted, so that the bootstrap can resume later. If the first member never started, its volume is marked for recreation,
+    /// because the volume may have caused the failure.
     /// </summary>
     public static EtcdIntent.Bootstrap? NotFounded(EtcdPlanningContext context)
     {
@@ -288,8 +288,8 @@ internal static class BootstrapRules
         context.Member(founding.Index) ?? new MemberLive(founding.Index);
 
     /// <summary>
-    /// Returns whether the cluster's first member has been unresponsive for a long time and its boot ConfigMap is unsealed. The member may
-    /// have formed its cluster with settings that prevent the operator from reaching it.
+    /// Returns whether the cluster's first member has been unresponsive for a long time and its boot ConfigMap is not sealed yet. Such a
+    /// member may be running with settings that make it unreachable for the operator.
     /// </summary>
     private static bool IsShut(MemberLive seed) => MemberHealth.IsUnresponsiveForLong(seed) && seed.Boot is not { Sealed: true };
 

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>
 /// Deletes a cluster if its manifest has a tombstone annotation with the cluster's current UID. The operator removes client access first
 /// and then deletes the members one at a time. Volumes are deleted only if the manifest requests their deletion. The cluster record is
-/// kept, because it lists the deleted objects and identifies the owner of the retained volumes.
+/// kept, because it lists the deleted objects and shows which cluster the retained volumes belong to.
 /// </summary>
 internal static class DeletionRules
 {
@@ -123,9 +123,9 @@ internal static class DeletionRules
     }
 
     /// <summary>
-    /// Brings back a deleted cluster after its tombstone is removed from the manifest. If the volumes were kept, the cluster restarts with
-    /// its data. Otherwise a new cluster is created. A new cluster is also created if the bootstrap never completed and the cluster record
-    /// lacks the details to resume it.
+    /// Recreates a deleted cluster after a user removes the tombstone annotation from the manifest. If the volumes were kept, the cluster
+    /// restarts with its data. Otherwise a new cluster is created. A new cluster is also created if the original bootstrap never completed
+    /// and cannot be resumed from the cluster record.
     /// </summary>
     private static Decision<EtcdStep> Live(EtcdPlanningContext context)
     {

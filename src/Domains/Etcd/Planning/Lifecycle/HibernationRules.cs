@@ -40,8 +40,8 @@ internal static class HibernationRules
             : null;
 
     /// <summary>
-    /// Returns whether hibernation can start. The manifest must be accepted, not rejected or postponed. The cluster must be healthy with no
-    /// change in progress, because hibernation would hide the problem until wake-up.
+    /// Returns whether hibernation can start. The operator must have accepted the manifest that requests hibernation. The cluster must also
+    /// be healthy and have no change in progress, because hibernation would hide any problem until wake-up.
     /// </summary>
     private static bool MayBegin(EtcdPlanningContext context) =>
         context.Accepted.Spec.Hibernate
@@ -70,8 +70,8 @@ internal static class HibernationRules
         };
         if (awake.Accepted is { Spec: { Hibernate: true } spec } accepted)
         {
-            // Clear the flag in the accepted manifest. Otherwise a restarted operator that cannot use the manifest in Git would hibernate
-            // the cluster again.
+            // Clear spec.hibernate in the accepted manifest too. Otherwise the operator would hibernate the cluster again if it restarted
+            // while the manifest in Git is unusable.
             awake = awake with
             {
                 Accepted = accepted.InPart(spec with { Hibernate = false }),

@@ -6,7 +6,7 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Retains the volume of a replaced voter until the replacement has become a voter.</summary>
+/// <summary>Retains the volume of a replaced voter until the new member has been promoted to voter.</summary>
 internal static class RetentionRules
 {
     /// <summary>Returns the cluster record with the replaced member's volume marked as retained.</summary>

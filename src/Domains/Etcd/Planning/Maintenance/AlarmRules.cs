@@ -7,14 +7,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Handles etcd alarms. etcd rejects all writes while an alarm is active. An alarm remains active until it is disarmed, even if its member
-/// has left the cluster (https://etcd.io/docs/v3.5/op-guide/maintenance/#space-quota).
+/// Handles etcd alarms. etcd rejects all writes while an alarm is active. An alarm remains active until it is disarmed, even if the
+/// affected member has left the cluster (https://etcd.io/docs/v3.5/op-guide/maintenance/#space-quota).
 /// </summary>
 internal static class AlarmRules
 {
     /// <summary>
-    /// The fraction of the quota that the database must shrink below before the operator disarms the NOSPACE alarm. With less headroom, the
-    /// next write would raise the alarm again.
+    /// The operator disarms the NOSPACE alarm only if the database is smaller than this fraction of the quota. With less headroom, the next
+    /// write would raise the alarm again.
     /// </summary>
     private const double FreeAgain = 0.9;
 
@@ -34,8 +34,8 @@ internal static class AlarmRules
             : null;
 
     /// <summary>
-    /// Replaces a corrupt member in the same way as a member that has lost its data. A quorum of the other members must have identical
-    /// data, because the operator cannot determine which of two differing members is correct.
+    /// Replaces a corrupt member, using the same procedure as for a member that has lost its data. The other members must form a quorum and
+    /// have identical data. If their data differs, the operator cannot determine which data is correct.
     /// </summary>
     public static Decision<EtcdStep>? CorruptMember(EtcdPlanningContext context)
     {
@@ -107,8 +107,8 @@ internal static class AlarmRules
     }
 
     /// <summary>
-    /// Waits for the data hashes of the given voters. The wait excludes voters that have been unresponsive beyond the grace period, because
-    /// the operator cannot replace them while the corruption alarm is active.
+    /// Waits for the given voters to report their data hashes. Voters that have been unresponsive beyond the grace period are skipped.
+    /// Waiting for them could take forever, because they cannot be replaced while the corruption alarm is active.
     /// </summary>
     private static Progress? Awaited(EtcdPlanningContext context, MemberLive[] voters)
     {
@@ -228,7 +228,8 @@ internal static class AlarmRules
     {
         var finding = corrupt.Length == 0 ? "inconsistent data between members" : $"corrupt data on {context.NamesOf(corrupt)}";
 
-        // Advise against deleting pods or PVCs. The member would still count toward quorum, and the alarm prevents its replacement.
+        // Advise against deleting pods or PVCs. A member without them would still count toward the quorum size, and the alarm prevents the
+        // operator from replacing that member.
         return new(
             EtcdBlockers.Corrupt,
             $"etcd is rejecting writes because it detected {finding}. {why}",

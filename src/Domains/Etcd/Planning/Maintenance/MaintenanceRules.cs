@@ -8,17 +8,19 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Reclaims unused space in the members' databases. etcd reuses this space but never releases it, and counts it against the quota
-/// (https://etcd.io/docs/v3.5/op-guide/maintenance/#defragmentation).
+/// Reclaims unused space in the members' databases. etcd reuses this space but never returns it to the file system. The unused space still
+/// counts against the quota (https://etcd.io/docs/v3.5/op-guide/maintenance/#defragmentation).
 /// </summary>
 internal static class MaintenanceRules
 {
-    /// <summary>The minimum unused space, in bytes, that justifies pausing a member. etcd soon reuses smaller amounts.</summary>
+    /// <summary>
+    /// The minimum unused space, in bytes, that justifies pausing a member for defragmentation. etcd soon reuses smaller amounts.
+    /// </summary>
     private const long LeastWaste = 16 * EtcdVolumeSizing.Mebibyte;
 
     /// <summary>
-    /// Frees space during a NOSPACE alarm by compacting and then defragmenting. etcd already rejects writes, so there is no benefit in
-    /// waiting. Returns null if neither action would help.
+    /// Frees space during a NOSPACE alarm by compacting and then defragmenting. Both actions run immediately, because etcd is already
+    /// rejecting writes. Returns null if neither action would help.
     /// </summary>
     public static Decision<EtcdStep>? MakeRoom(EtcdPlanningContext context)
     {
@@ -77,7 +79,8 @@ internal static class MaintenanceRules
     }
 
     /// <summary>
-    /// Defragments members one at a time on the manifest's schedule. The leader first transfers leadership if another voter is healthy.
+    /// Defragments members one at a time, according to the maintenance schedule in the manifest. Before the leader is defragmented,
+    /// leadership moves to another voter if a healthy one exists.
     /// </summary>
     public static Decision<EtcdStep>? Maintain(EtcdPlanningContext context)
     {

@@ -24,13 +24,13 @@ internal static class UpkeepRules
     public delegate IEnumerable<(Decision<EtcdStep> Decision, string Rule)> LaterRules(EtcdPlanningContext context);
 
     /// <summary>
-    /// Returns a step or wait that the running cluster needs before the restore continues. Returns null if the restore's own decision
-    /// applies.
+    /// Returns the decision of any other rule that takes precedence over the pending restore, such as a repair of the running cluster.
+    /// Returns null if no rule takes precedence.
     /// </summary>
     public static Decision<EtcdStep>? Before(EtcdPlanningContext context, Decision<EtcdStep> restoring, LaterRules rules)
     {
-        // A restart or removal in progress may continue outside the maintenance window. Finish that change first. Otherwise the restore
-        // would inherit the exemption and stop all members outside the window.
+        // Finish any restart or removal in progress before the restore. A started change may continue outside the maintenance window. The
+        // restore would otherwise inherit this exemption and stop all members outside the window.
         var wouldSlipIn =
             restoring is Act { Step: var step }
             && context.Intent is EtcdIntent.Update or EtcdIntent.Remove
@@ -68,8 +68,8 @@ internal static class UpkeepRules
     }
 
     /// <summary>
-    /// Returns a planning context without the pending restore. In that context, Git contains the accepted manifest and the first member of
-    /// the restored cluster does not exist.
+    /// Returns a planning context that hides the pending restore from the other rules. The context shows the accepted manifest as the
+    /// latest manifest in Git, and omits the first member of the restored cluster.
     /// </summary>
     private static EtcdPlanningContext WithoutRestore(EtcdPlanningContext context, SuccessorCluster successor) =>
         new(

@@ -8,8 +8,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Finishes adding a member before any other change starts. The cluster record identifies the member, but progress is derived from the etcd
-/// member list and the Kubernetes objects. The operator can therefore restart at any point and resume the addition.
+/// Finishes adding a member before any other change starts. The cluster record stores only which member is being added. Progress is derived
+/// from the etcd member list and the Kubernetes objects, so the operator can restart at any point and resume the addition.
 /// </summary>
 internal static class AdditionRules
 {
@@ -117,22 +117,19 @@ internal static class AdditionRules
         || MaintenanceRules.IsRoomToBeHad(context);
 
     /// <summary>
-    /// Returns whether the learner was created from a manifest that has since changed. A learner may deliberately run the previous etcd
-    /// release until the accepted release has been tested. In that case the result is false, because a replacement learner would be
-    /// identical.
+    /// Returns whether the learner was created from an outdated manifest. However, a learner may deliberately run the previous etcd release
+    /// until the accepted release has been tested. The result is false for such a learner, because its replacement would be identical.
     /// </summary>
     private static bool IsMadeFromFormer(EtcdPlanningContext context, MemberLive learner) =>
         context.IsOutdated(learner)
         && learner.StatefulSet?.DesiredHash
             != context.Hashes.Desired(context.Accepted.Starting(context.Live, learner.Index), learner.Index);
 
-    /// <summary>
-    /// Returns whether the cluster has enough voters without the learner, and has no outdated voter for the learner to replace.
-    /// </summary>
+    /// <summary>Returns true if the learner is no longer needed: the cluster already has enough voters, and no voter is outdated.</summary>
     private static bool IsSurplus(EtcdPlanningContext context) =>
         context.Voters.Length >= context.Size && !context.Voters.Any(context.IsOutdated);
 
-    /// <summary>Returns whether the newest manifest could be accepted if this addition were not in progress.</summary>
+    /// <summary>Returns true if only the ongoing member addition prevents the operator from accepting the newest manifest.</summary>
     private static bool IsNewerWaiting(EtcdPlanningContext context) =>
         AcceptanceRules.AcceptDesired(context with { Live = context.Live with { Record = context.Record with { Intent = null } } })
             is Act { Step: EtcdStep.WriteRecord { Record.Accepted: var accepted } }

@@ -8,16 +8,16 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Handles a member that is missing from the etcd member list. One member's list does not prove a removal, because a member that was forced
-/// to form its own cluster lists only itself. The operator deletes the missing member's objects only after a quorum of all known members
-/// reports the same list, or after a user approves the deletion.
+/// Handles a member that is missing from the etcd member list. A list from a single member does not prove a removal, because a member
+/// started with <c>--force-new-cluster</c> lists only itself. The operator deletes the missing member's Kubernetes objects only after a
+/// quorum of all known members reports the same list, or after a user approves the deletion.
 /// </summary>
 internal static class DepartureRules
 {
     /// <summary>
-    /// Waits or blocks until the removal of every member that is missing from the etcd member list is confirmed. This rule runs before all
-    /// rules that rely on that list. An unconfirmed list could come from a diverged copy of the cluster, so it must not cause any addition,
-    /// restart or removal.
+    /// If a member is missing from the etcd member list, waits or blocks until the member's removal is confirmed. This rule runs before all
+    /// rules that rely on that list. An unconfirmed list could come from a diverged copy of the cluster, so the operator must not add,
+    /// restart or remove members based on it.
     /// </summary>
     public static Decision<EtcdStep>? DepartureUnconfirmed(EtcdPlanningContext context) =>
         context
@@ -48,7 +48,7 @@ internal static class DepartureRules
     /// True if the cluster record shows that the operator is removing this member. The member then does not count toward the quorum.
     /// Without this exception, a cluster could never shrink from two members to one.
     /// </param>
-    /// <returns>A wait, a blocker or a step that discards diverged data. Null if the member has certainly left the cluster.</returns>
+    /// <returns>A decision to wait, to block or to discard diverged data. Null if the member's removal is confirmed.</returns>
     private static Decision<EtcdStep>? Unconfirmed(EtcdPlanningContext context, MemberLive gone, bool announced)
     {
         // If the StatefulSet, pod and volume are already deleted, there is no data left to protect.
@@ -105,7 +105,7 @@ internal static class DepartureRules
 
     /// <summary>
     /// Returns whether the responding members are behind the Raft log position in the cluster record. If so, their etcd member list is
-    /// wrong, and the members that are missing from it have not left the cluster.
+    /// wrong, and any member that the list omits still belongs to the cluster.
     /// </summary>
     private static bool IsBehind(EtcdPlanningContext context) =>
         context.Record.Reached is { } reached && Furthest(context) is { } furthest && furthest.IsBehind(reached);

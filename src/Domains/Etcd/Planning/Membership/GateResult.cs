@@ -3,10 +3,10 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>The result of one check of the quorum gate.</summary>
+/// <summary>The result of one quorum safety check.</summary>
 /// <param name="Rule">The rule that is checked. The planner reports this rule as the blocker if a failure is not transient.</param>
-/// <param name="Passes">True if a failure is transient. The planner then waits instead of reporting a blocker.</param>
-/// <param name="Says">The finding, as a sentence without a final period.</param>
+/// <param name="Passes">True if a failure of this check is transient. The planner then waits instead of reporting a blocker.</param>
+/// <param name="Says">A sentence that describes the result. The text has no trailing period.</param>
 public sealed record GateCheck(BlockerRule Rule, bool Ok, bool Passes, string Says)
 {
     public string Id => Rule.Id;
@@ -14,7 +14,9 @@ public sealed record GateCheck(BlockerRule Rule, bool Ok, bool Passes, string Sa
     public override string ToString() => $"{(Ok ? "ok  " : "stop")} {Id}: {Says}";
 }
 
-/// <summary>The results of all quorum gate checks for one step, so that a rejection can be explained check by check.</summary>
+/// <summary>
+/// The results of all quorum safety checks for one step. Each result is kept so that the operator can explain why the step is not allowed.
+/// </summary>
 public sealed record GateResult(ImmutableArray<GateCheck> Checks)
 {
     public bool Open => Checks.All(c => c.Ok);

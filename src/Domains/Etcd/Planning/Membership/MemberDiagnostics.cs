@@ -4,12 +4,12 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Builds the text that explains why members do not run, from their node status, pod status and termination messages.</summary>
+/// <summary>Explains why members are not running, based on node status, pod status and container termination messages.</summary>
 internal static class MemberDiagnostics
 {
     /// <summary>
-    /// Returns a message suffix with the reasons that Kubernetes reports for the members' failure, and etcd's fatal log line. Returns an
-    /// empty string if no reason is known.
+    /// Returns a message suffix that explains why the members failed. The suffix contains the reasons from Kubernetes and the fatal log
+    /// line from etcd. Returns an empty string if no reason is known.
     /// </summary>
     public static string Circumstances(IReadOnlyList<MemberLive> members) =>
         InParentheses([
@@ -38,7 +38,7 @@ internal static class MemberDiagnostics
             _ => null,
         };
 
-    /// <summary>Suggests a fix for the problem that prevents a member from starting, as a sentence without a final period.</summary>
+    /// <summary>Suggests a fix for the problem that prevents a member from starting. The text has no trailing period.</summary>
     public static string SuggestFix(MemberLive member) =>
         member.Pod switch
         {
@@ -93,7 +93,7 @@ internal static class MemberDiagnostics
         return line is { Length: > Longest } ? line[..Longest] + "…" : line;
     }
 
-    /// <summary>Recognizes a fatal log line in JSON format or with <c>log-format: console</c>.</summary>
+    /// <summary>Returns whether the etcd log line is fatal. Supports both the JSON and console log formats.</summary>
     private static bool IsFatal(string line) =>
         line.Contains("\"fatal\"", StringComparison.Ordinal) || line.Contains("\tfatal\t", StringComparison.Ordinal);
 

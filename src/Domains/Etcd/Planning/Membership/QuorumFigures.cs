@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Computes the quorum figures that a plan shows before and after a step.</summary>
+/// <summary>Computes the quorum-related numbers that a plan shows for the cluster before and after each step.</summary>
 internal static class QuorumFigures
 {
     public static ImmutableArray<PlanFigure> Compare(EtcdLive before, EtcdLive after)

@@ -60,8 +60,9 @@ internal static class QuorumGateChecks
 
     private static GateCheck NoAlarm(EtcdPlanningContext context, IGatedStep step)
     {
-        // A NOSPACE alarm does not block steps. The fix is a restart with a larger quota, and other changes are harmless meanwhile. A
-        // corrupt member could replicate its data to a new member, so it must be removed first. Removing a dead member is still allowed.
+        // A NOSPACE alarm does not block steps, because the fix is a restart with a larger quota and other changes are harmless. A corrupt
+        // member could replicate its data to a new member, so the corrupt member must be removed first. A dead member may be removed even
+        // during a corruption alarm.
         var raised = context
             .Voters.Concat(context.Learners)
             .Where(m =>
@@ -92,8 +93,9 @@ internal static class QuorumGateChecks
 
     private static GateCheck VotersAnswer(EtcdPlanningContext context, IGatedStep step)
     {
-        // Before 3.5.30, 3.6.11 and 3.7, etcd rejects an addition while any member is down, so the removal must come first. While a member
-        // is down, no other member is restarted and no healthy member is removed. The member that is down may be restarted or removed.
+        // Before 3.5.30, 3.6.11 and 3.7, etcd rejects a new member while any member is down, so the failed member must be removed first.
+        // While a member is down, no other member is restarted and no healthy member is removed. The member that is down may be restarted
+        // or removed.
         var silent = context.Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToArray();
         var foreign = context.ForeignVoters.Where(m => !m.IsHealthy).ToArray();
         var did = step.Effect switch
@@ -151,7 +153,8 @@ internal static class QuorumGateChecks
 
     private static GateCheck Settled(EtcdPlanningContext context, IGatedStep step)
     {
-        // A promotion does not wait. The latest change is the learner's own addition, and etcd checks that the learner has caught up.
+        // A promotion does not wait for the cluster to stabilize. The most recent change was the addition of this learner, and etcd itself
+        // checks that the learner has caught up.
         if (step.Effect == GatedEffect.Promotes)
         {
             return Ok(EtcdBlockers.Settled, "promoting a learner does not require a stabilization period");
@@ -168,9 +171,9 @@ internal static class QuorumGateChecks
     }
 
     /// <summary>
-    /// Returns whether a rolling restart may continue without waiting for the cluster to stabilize. The rollout waits before and after the
-    /// first restart, because a bad pod template causes a crash within seconds. For later restarts, one healthy observation is sufficient.
-    /// etcd requires a period of stability only for membership changes.
+    /// Returns whether a rolling restart may continue without waiting for the cluster to stabilize. The rollout waits only before and after
+    /// the first restart, because a bad pod template causes a crash within seconds. For later restarts, the cluster has to be observed as
+    /// healthy only once. etcd requires a period of stability only for membership changes.
     /// </summary>
     private static bool IsRollingOn(EtcdPlanningContext context, IGatedStep step) =>
         step.Effect is GatedEffect.Restarts or GatedEffect.MovesLeader

@@ -7,8 +7,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Finishes removing a member before any other change starts. The cluster record identifies the member, but progress is derived from the
-/// etcd member list and the Kubernetes objects. The operator can therefore restart at any point and resume the removal.
+/// Finishes removing a member before any other change starts. The cluster record stores only which member is being removed. Progress is
+/// derived from the etcd member list and the Kubernetes objects, so the operator can restart at any point and resume the removal.
 /// </summary>
 internal static class RemovalRules
 {
@@ -107,7 +107,7 @@ internal static class RemovalRules
             );
         }
 
-        // Check the quorum gate first, so that clients and leadership are moved only if the member can then be removed.
+        // Run the quorum safety checks first, so that clients and leadership are moved only if the member can then be removed.
         return Gated(context, new EtcdStep.RemoveMember(member.Index, remove.MemberId), () => NextStepOfRemoval(context, member, remove));
     }
 
@@ -133,7 +133,8 @@ internal static class RemovalRules
     }
 
     /// <summary>
-    /// Returns whether a learner that is being removed may join after all. The learner must respond, and no member may be corrupt.
+    /// Returns whether the operator can cancel the removal of a learner and let the learner finish joining. The learner must respond, and
+    /// no member may be corrupt.
     /// </summary>
     private static bool MayJoinAfterAll(EtcdPlanningContext context, MemberLive member) =>
         member.Entry is { IsLearner: true }
@@ -142,8 +143,8 @@ internal static class RemovalRules
         && !AlarmRules.IsUnknownMemberCorrupt(context);
 
     /// <summary>
-    /// Checks again whether a voter still has to be replaced. The voter may have recovered, or a restarted operator may not yet have
-    /// observed the voter for a full grace period. Returns null if the replacement should proceed.
+    /// Checks again whether a voter still has to be replaced. The voter may have recovered. Also, after an operator restart, the voter must
+    /// again be unresponsive for a full grace period. Returns null if the replacement should proceed.
     /// </summary>
     private static Decision<EtcdStep>? StillThere(EtcdPlanningContext context, MemberLive member, RemovalReason reason)
     {

@@ -7,8 +7,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Replaces a broken member by removing it before adding a new member. Many etcd releases reject an addition while a member is down. A dead
-/// member also makes quorum harder to reach while it remains in the etcd member list.
+/// Replaces a broken member. The broken member is removed before the new member is added, because many etcd releases reject an addition
+/// while a member is down. A dead member in the etcd member list also makes quorum harder to reach.
 /// </summary>
 internal static class RepairRules
 {
@@ -31,8 +31,8 @@ internal static class RepairRules
 
     // The operator replaces an unresponsive member automatically only if all other members respond. Several unresponsive members suggest a
     // temporary network problem. A member that the operator just restarted is not replaced, because a new member with the same settings
-    // would also fail. If the member's pod is ready, the member still has its data and only the operator cannot reach it. If Kubernetes
-    // cannot run the pod, the member has had no chance to respond, so a replacement requires an approval.
+    // would also fail. A member with a ready pod is not replaced either, because the member still has its data and is unreachable only for
+    // the operator. If Kubernetes cannot run the pod, the member has had no chance to respond, so a replacement requires an approval.
     public static Decision<EtcdStep>? ReplaceLost(EtcdPlanningContext context)
     {
         if (context.Hindered is { IsEmpty: false } hindered)
@@ -59,8 +59,8 @@ internal static class RepairRules
         bool isGivenUp = false
     )
     {
-        // Finish one removal before starting the next. If several broken members kept replacing each other in the cluster record, no
-        // removal would complete.
+        // Finish one removal before starting the next. The cluster record holds only one removal. If each new removal overwrote the
+        // previous one, no removal would complete.
         var inFlight =
             context.Intent
                 is EtcdIntent.Remove

@@ -89,7 +89,7 @@ internal static class UnrunnableMemberRules
 
     /// <summary>
     /// Returns the approval digest for the current outage of the member's node. The digest is not valid for a later outage. Returns null if
-    /// the node could not be read.
+    /// the operator could not read the Node object.
     /// </summary>
     private static string? NodeDigest(MemberLive lost) =>
         lost.Pod is { Node: { } node, Outage: { } outage } ? EtcdApprovals.AbandonNode(node, outage) : null;

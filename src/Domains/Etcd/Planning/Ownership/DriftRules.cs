@@ -8,16 +8,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Reverts drift of the live cluster. In <c>report</c> mode, drift is only reported.</summary>
+/// <summary>Reverts drift in the live cluster. In <c>report</c> mode, drift is only reported.</summary>
 /// <remarks>
-/// If an object has a pending update from Git, the operator reverts only the manually edited fields, and no fields of the pod template.
-/// Applying the whole object would roll out the pending update early.
+/// If an object has a pending update from Git, applying the whole object would roll out that update too early. The operator therefore
+/// reverts only the manually edited fields that are outside the pod template.
 /// </remarks>
 internal static class DriftRules
 {
-    /// <summary>
-    /// The rules for routine maintenance of certificates, backups and database files. These rules never respond to drift.
-    /// </summary>
+    /// <summary>The rules for routine maintenance of certificates, backups and database files. Drift never triggers these rules.</summary>
     internal static readonly ImmutableHashSet<string> Duties =
     [
         "certificates",
@@ -73,9 +71,10 @@ internal static class DriftRules
 
     /// <summary>
     /// Chooses a decision in <c>report</c> mode. Routine maintenance runs, and steps that would revert drift are only reported. Drift can
-    /// persist for months, so it normally does not block maintenance. However, a pending member replacement blocks all later rules.
+    /// persist for months, so it normally does not block maintenance. However, if a member needs to be replaced, all later rules are
+    /// blocked.
     /// </summary>
-    /// <param name="decisions">The decisions of the rules, in rule order.</param>
+    /// <param name="decisions">The decisions of the planner's rules, in evaluation order.</param>
     public static Decision<EtcdStep>? DecideInReportMode(
         EtcdPlanningContext context,
         IEnumerable<(Decision<EtcdStep> Decision, string Rule)> decisions
@@ -106,8 +105,9 @@ internal static class DriftRules
     }
 
     /// <summary>
-    /// Returns whether the trusted CA certificates have changed since a member's StatefulSet was applied. A renewal with the same keys
-    /// counts as a change. Without a restart, the member rejects all connections once the old CA certificates expire.
+    /// Returns whether the trusted CA certificates have changed since a member's StatefulSet was applied. Renewing a CA certificate counts
+    /// as a change, even if the key is the same. Unless the member is restarted, it rejects all connections once the old CA certificates
+    /// expire.
     /// </summary>
     private static bool HasOtherTrust(EtcdPlanningContext context) =>
         context.Accepted.Transport.TrustDigest is { } trusted
@@ -136,8 +136,8 @@ internal static class DriftRules
             : null;
 
     /// <summary>
-    /// Returns whether the desired manifest still has to be rolled out in <c>report</c> mode. A manifest that changes only the mode needs
-    /// no rollout, unless the previous rollout is incomplete.
+    /// Returns true if the cluster is in <c>report</c> mode and the desired manifest still has to be rolled out. A manifest that changes
+    /// only the mode needs no rollout, unless the previous rollout is incomplete.
     /// </summary>
     public static bool IsUnreached(EtcdPlanningContext context) =>
         context.Desired.Mode == DriftMode.Report

@@ -9,17 +9,20 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Applies the repository's policy to a cluster whose manifest was recovered from the cluster's record.</summary>
+/// <summary>
+/// Enforces the repository's policy when the operator uses the manifest stored in the cluster's record ConfigMap instead of the manifest in
+/// Git.
+/// </summary>
 /// <remarks>
-/// The policy is checked against the current record, which may have been edited. Imports need no check, because the operator contacts no
-/// external endpoint for a recovered manifest.
+/// The record may have been edited, so its current content is checked. Imports need no check, because the operator never contacts an
+/// external endpoint for a manifest that comes from the record.
 /// </remarks>
 internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live)
 {
     private readonly EtcdDesired _inForce = recalled.InForce(live);
 
     /// <summary>
-    /// Marks the objects that violate the policy as refused, so that the planner skips them. Returns the marked live state.
+    /// Returns a copy of the live state in which objects that violate the policy are marked as rejected. The planner skips these objects.
     /// </summary>
     public EtcdLive MarkRefused(EtcdHashes hashes)
     {

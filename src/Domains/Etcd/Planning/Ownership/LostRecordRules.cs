@@ -19,7 +19,7 @@ internal static class LostRecordRules
         + "rebuilds the record automatically if a quorum of the members responds";
 
     /// <summary>
-    /// Rebuilds the cluster record. An unfinished change loses no progress, because progress is always derived from the etcd member list
+    /// Rebuilds the cluster record. An unfinished change can still resume, because its progress is always derived from the etcd member list
     /// and the Kubernetes objects.
     /// </summary>
     public static Decision<EtcdStep>? RecordLost(EtcdPlanningContext context)
@@ -130,7 +130,7 @@ internal static class LostRecordRules
     }
 
     /// <summary>
-    /// Returns whether all members are stopped and only their volumes remain. Hibernation leaves this state, and so does a deletion that
+    /// Returns whether all members are stopped and only their volumes remain. This happens after hibernation, or after a deletion that
     /// keeps the volumes.
     /// </summary>
     private static bool AreStopped(EtcdPlanningContext context, MemberLive[] left) =>
@@ -169,9 +169,9 @@ internal static class LostRecordRules
     }
 
     /// <summary>
-    /// Returns an index that is higher than the index of any current or former member. A former member may still run on a lost node even
-    /// though its Kubernetes objects are gone. The status branch is untrusted, so the index stored there is ignored if it is implausibly
-    /// high.
+    /// Returns a member index that no current or former member has used. A former member may still run on a lost node even though its
+    /// Kubernetes objects are gone. The status branch in Git also stores the next index. That branch is untrusted, so an implausibly high
+    /// value is ignored.
     /// </summary>
     private static int NextIndex(EtcdPlanningContext context, string incarnation, MemberLive[] left) =>
         new[]

@@ -56,8 +56,8 @@ internal static class ObjectRules
             return context.Accepted.Spec.Clients is null ? null : new Blocked(PoliciesNotManaged());
         }
 
-        // Keep the current policy if the cluster record shows an import that Git does not request. The members of both clusters may still
-        // need to reach each other, but the record is not trusted to grant more access.
+        // Keep the current NetworkPolicy if the cluster record shows an import that Git does not request. The members of both clusters may
+        // still need to reach each other, but an entry in the record is not sufficient to grant more access.
         var isKept = policy.Hash is not null && ImportRules.IsUnrequested(context.Desired, context.Record);
         return isKept || policy.Hash == EtcdRendering.NetworkPolicyHash(context.Accepted)
             ? null
@@ -71,8 +71,8 @@ internal static class ObjectRules
             "Set etcd.networkPolicies: true in the operator's configuration, and grant the permissions in deploy/rbac.yaml"
         );
 
-    // Seal the boot ConfigMap as early as possible. Until then, a member that loses its data could rejoin under its old ID without
-    // remembering its votes.
+    // Seal the boot ConfigMap as early as possible, so that the member can start only from its existing data. Otherwise a member that loses
+    // its data could rejoin under its old ID without remembering its Raft votes.
     public static Act? Seal(EtcdPlanningContext context) =>
         context.Live.Members.FirstOrDefault(m => m is { Boot.Sealed: false } && HasStartedOnce(m)) is { } member
             ? new(new EtcdStep.SealMember(member.Index))
@@ -88,8 +88,8 @@ internal static class ObjectRules
 
     /// <summary>
     /// Returns whether the member has started at least once and should remain in the cluster. If the etcd member list is unavailable,
-    /// leaving and joining members are kept, because they may be voters that quorum depends on. The exception is a joining member whose
-    /// boot ConfigMap is unsealed or not written yet, which counts as never started.
+    /// leaving and joining members are kept, because they may be voters that quorum depends on. However, a joining member counts as never
+    /// started if its boot ConfigMap is not written or not sealed yet.
     /// </summary>
     private static bool IsKept(EtcdPlanningContext context, MemberLive member) =>
         !HistoryChoice.IsDiscarded(context.Desired, context.Record, member)
@@ -105,16 +105,17 @@ internal static class ObjectRules
 
     /// <summary>
     /// Returns whether a joining member may be waiting for its DNS name (<see cref="EtcdStep.StartMember"/>). Such a member has no boot
-    /// ConfigMap yet, and a sealed ConfigMap would prevent the member from joining. The result is false after the grace period, so that the
-    /// operator then restores a ConfigMap that was actually deleted.
+    /// ConfigMap yet. Recreating the ConfigMap in its sealed form would prevent the member from joining. After the grace period, the result
+    /// is false, so the operator treats the ConfigMap as deleted and recreates it.
     /// </summary>
     private static bool AwaitsFirstBoot(MemberLive member) =>
         member is { Boot: null, StatefulSet.HasPeerCertificates: true, Pod: null or { Phase: PodPhase.Pending } }
         && !MemberHealth.IsUnresponsiveForLong(member);
 
     /// <summary>
-    /// Returns whether a member that is being removed has certainly left, without using the etcd member list. etcd cannot raise the storage
-    /// version while any member runs an older minor release. A newer storage version on another member therefore proves the removal.
+    /// Returns true if the storage version proves that a member's removal from etcd is complete. This check does not need the etcd member
+    /// list. etcd cannot raise the storage version while any member runs an older minor release. If another member's storage version is
+    /// newer than this member's release, this member must have left.
     /// </summary>
     private static bool IsLeftBehind(EtcdPlanningContext context, MemberLive member)
     {
@@ -135,7 +136,9 @@ internal static class ObjectRules
     /// Deletes a member's StatefulSet, waits for the pod to terminate, and then deletes the volume if requested. Returns null if no object
     /// remains to be deleted.
     /// </summary>
-    /// <param name="whose">The phrase that describes the pod in the message about a pod without a StatefulSet.</param>
+    /// <param name="whose">
+    /// A phrase that describes the pod, such as "is still running". The phrase appears in the error message if the pod has no StatefulSet.
+    /// </param>
     public static Decision<EtcdStep>? DeleteObjects(EtcdPlanningContext context, MemberLive member, bool withClaim, string whose) =>
         member switch
         {

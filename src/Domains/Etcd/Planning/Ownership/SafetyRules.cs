@@ -19,9 +19,9 @@ internal static class SafetyRules
         + "(nodeSelector, image, resources), correct it in Git. The operator then restarts those members";
 
     /// <summary>
-    /// Rejects a manifest that was written for another operator if that operator still runs the cluster. A second cluster would be empty,
-    /// and clients could reach either cluster. Once a cluster record exists, this operator owns the cluster's name and treats a Service
-    /// with that name as an alias.
+    /// Rejects a manifest that was written for another operator if that operator still runs the cluster. Applying the manifest would create
+    /// a second, empty cluster, and clients could reach either cluster. The check is skipped once a cluster record exists. This operator
+    /// then owns the cluster's name and treats a Service with that name as an alias.
     /// </summary>
     public static Refused? ClusterOfOtherOperator(EtcdPlanningContext context)
     {
@@ -119,8 +119,9 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// Blocks while <c>spec.suspend</c> is set. The field is read from Git instead of the accepted manifest, so that a user can also
-    /// suspend a change in progress. The cluster record stores the value in case the operator restarts while the manifest is unusable.
+    /// Blocks while <c>spec.suspend</c> is set. The field is read from the latest manifest in Git, not from the accepted manifest, so that
+    /// a user can also suspend a change in progress. The cluster record keeps a copy of the value, in case the operator restarts while the
+    /// manifest in Git is unusable.
     /// </summary>
     public static Decision<EtcdStep>? Suspended(EtcdPlanningContext context)
     {
@@ -181,9 +182,9 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// Reverts edits to the accepted spec in the cluster's record ConfigMap by restoring the spec from Git. Otherwise anyone who can edit
-    /// ConfigMaps could start members with an image or flags that bypass the policy. If no change is in progress, the normal acceptance
-    /// rule overwrites the edit instead.
+    /// Reverts manual edits to the spec that is stored in the cluster's record ConfigMap. The original spec is restored from Git. Without
+    /// this rule, anyone who can edit ConfigMaps could start members with an image or flags that bypass the policy. If no change is in
+    /// progress, the rule that accepts new manifests overwrites the edit instead.
     /// </summary>
     public static Decision<EtcdStep>? AcceptedEdited(EtcdPlanningContext context) =>
         context.Intent is not null
@@ -228,8 +229,8 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// Blocks if etcd requires a user that the operator does not have, because etcd then rejects membership changes. etcd checks
-    /// permissions after the linearizable read, so an authentication error proves quorum.
+    /// Blocks if etcd authentication is enabled and the operator has no etcd user, because etcd then rejects membership changes. etcd
+    /// checks permissions after the linearizable read, so an authentication error proves that the cluster has quorum.
     /// </summary>
     public static Blocked? AuthenticationEnabled(EtcdPlanningContext context) =>
         context.Live.Members.Any(m => m.Endpoint is EndpointLive.Closed or EndpointLive.Reachable { Status.NeedsUser: true })

@@ -12,7 +12,9 @@ internal static class HistoryChoice
 {
     /// <summary>One of the diverged Raft histories that a user can choose to keep.</summary>
     /// <param name="Followers">The members that share this history.</param>
-    /// <param name="Others">The IDs in this history's etcd member list, and the members that are discarded if this history is kept.</param>
+    /// <param name="Others">
+    /// The members to discard if this history is kept. Also holds the IDs from this history's etcd member list.
+    /// </param>
     internal sealed record Side(ImmutableArray<MemberLive> Followers, DiscardedHistory Others);
 
     /// <summary>Groups the members by the Raft history that they share, largest group first.</summary>
@@ -26,7 +28,8 @@ internal static class HistoryChoice
 
     /// <summary>
     /// Returns the option to keep the data of the unresponsive members and discard the responding members. This option is needed if the
-    /// responding members were forced to form their own cluster. The etcd member list of the unresponsive members is unknown.
+    /// responding members were started with <c>--force-new-cluster</c>. The option contains no member IDs, because the unresponsive members
+    /// cannot report their etcd member list.
     /// </summary>
     public static Side CreateUnresponsiveSide(EtcdLive live)
     {
@@ -52,7 +55,8 @@ internal static class HistoryChoice
         InForce(desired, record) is { } discarded && discarded.Members.Any(volume => volume.IsOf(member));
 
     /// <summary>
-    /// Returns a copy of the live state in which the discarded members are unresponsive. Their etcd member lists are ignored.
+    /// Returns a copy of the live state in which the members of the discarded Raft history appear unresponsive. The etcd member lists that
+    /// they report are ignored.
     /// </summary>
     public static EtcdLive Apply(EtcdDesired desired, EtcdLive live)
     {

@@ -8,15 +8,15 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Handles members that share one cluster ID but have diverged Raft histories. A member diverges if it was forced to form its own cluster
-/// or runs on an older copy of its volume. Such a member still returns an etcd member list and serves reads. The operator cannot determine
-/// which history clients have written to, so a user must decide.
+/// Handles members that share one cluster ID but have diverged Raft histories. A member diverges if it is started with
+/// <c>--force-new-cluster</c> or from an older copy of its volume. Such a member still returns an etcd member list and serves reads. The
+/// operator cannot determine which history clients have written to, so a user must decide.
 /// </summary>
 internal static class HistoryRules
 {
     /// <summary>
-    /// Limits how often the cluster record is written only to update the Raft log position. Such a write happens once the current index
-    /// exceeds <c>2 * (recorded index + PositionStep)</c>.
+    /// Limits how often the operator writes the cluster record for the sole purpose of updating the Raft log position. Such a write happens
+    /// once the current Raft index exceeds <c>2 * (recorded index + PositionStep)</c>.
     /// </summary>
     private const ulong PositionStep = 1_000;
 
@@ -103,9 +103,9 @@ internal static class HistoryRules
         );
 
     /// <summary>
-    /// Removes the members whose Raft history a user chose to discard. These members are stopped first, because a member that was forced to
-    /// form its own cluster would notify its peers that they were removed. A discarded member's volume is deleted once the remaining
-    /// members agree that the member has left.
+    /// Removes the members whose Raft history a user chose to discard. These members are stopped first, because a member started with
+    /// <c>--force-new-cluster</c> would notify its peers that they had been removed. A discarded member's volume is deleted once the
+    /// remaining members agree that the member has left.
     /// </summary>
     public static Decision<EtcdStep>? DiscardHistory(EtcdPlanningContext context)
     {
@@ -206,8 +206,8 @@ internal static class HistoryRules
     }
 
     /// <summary>
-    /// Writes the cluster record only to update the Raft log position. Every write of the record includes the position, so this rule is
-    /// needed only after a long period without other writes.
+    /// Updates the Raft log position in the cluster record. Every other write of the record also updates the position, so this rule is
+    /// needed only after a long period without writes.
     /// </summary>
     public static Decision<EtcdStep>? PositionBehind(EtcdPlanningContext context) =>
         context.Intent is null

@@ -8,14 +8,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Handles a cluster that has lost all of its data. The operator does not create an empty replacement without approval, because that would
-/// hide the loss.
+/// Handles a cluster that has lost all of its data. The operator does not create an empty replacement without approval, because an empty
+/// cluster would hide the data loss.
 /// </summary>
 internal static class LossRules
 {
     /// <summary>
-    /// Handles a cluster whose record ConfigMap, members and volumes are gone, although the status branch or the operator shows that the
-    /// cluster existed.
+    /// Handles a cluster whose record ConfigMap, members and volumes are all gone. The operator knows that the cluster existed, either from
+    /// the status branch in Git or from an earlier observation.
     /// </summary>
     public static Decision<EtcdStep>? ClusterLost(EtcdPlanningContext context)
     {
@@ -112,12 +112,13 @@ internal static class LossRules
     }
 
     /// <summary>
-    /// Returns whether the manifest approves discarding all data of the cluster. The cluster record is not sufficient proof of approval.
+    /// Returns whether the manifest in Git approves discarding all data of the cluster. An entry in the cluster record is not sufficient
+    /// proof of approval.
     /// </summary>
     public static bool MayStartOver(EtcdPlanningContext context) =>
         context.Desired.Approvals.Contains(context.Digests.DiscardAllData(context.Record.Incarnation));
 
-    /// <param name="bringBack">The instructions for recovering the cluster, as a sentence without a final period.</param>
+    /// <param name="bringBack">The instructions for recovering the cluster. The text has no trailing period.</param>
     private static Decision<EtcdStep> Lost(EtcdPlanningContext context, string uid, BlockerRule rule, string reason, string bringBack)
     {
         var digest = context.Digests.ReplaceLostCluster(uid);

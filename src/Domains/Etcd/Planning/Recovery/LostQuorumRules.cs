@@ -31,15 +31,19 @@ internal static class LostQuorumRules
         );
     }
 
-    /// <summary>Returns the same text as <see cref="Ways"/>, but with a leading period and without a final period.</summary>
+    /// <summary>
+    /// Describes the recovery options, to be appended to an unfinished sentence. Unlike the text from <see cref="Ways"/>, this text starts
+    /// with a period and has no trailing period.
+    /// </summary>
     public static Remedy Further(EtcdPlanningContext context) => Offer(context) is { } offer ? $". {offer}" : Remedy.None;
 
     /// <summary>
-    /// Describes the recovery options as complete sentences to append to a remedy. The result is empty if there are no options.
+    /// Describes the recovery options in complete sentences, to be appended to a suggested fix. The result is empty if there are no
+    /// options.
     /// </summary>
     public static Remedy Ways(EtcdPlanningContext context) => Offer(context) is { } offer ? $" {offer}." : Remedy.None;
 
-    /// <summary>Describes the recovery options without a final period. Returns null if there are no options.</summary>
+    /// <summary>Describes the recovery options. The text has no trailing period. Returns null if there are no options.</summary>
     private static Remedy? Offer(EtcdPlanningContext context)
     {
         var ways = ListRecoveryOptions(context).Select(way => By(way.With, way.Digest)).ToList();
@@ -116,8 +120,8 @@ internal static class LostQuorumRules
     }
 
     /// <summary>
-    /// Returns the newest snapshot if it comes from a newer etcd minor version than the accepted version, for example during a downgrade.
-    /// Otherwise returns null.
+    /// Returns the newest snapshot if its etcd minor version is newer than the version in the accepted manifest. This can happen during a
+    /// downgrade. Otherwise returns null.
     /// </summary>
     private static KeptSnapshot? NewerSnapshot(EtcdPlanningContext context) =>
         context.Record.Snapshot is { } kept && kept.Of.IsOfNewerMinorThan(context.Accepted.Spec.Version) ? kept : null;
@@ -145,8 +149,8 @@ internal static class LostQuorumRules
     }
 
     /// <summary>
-    /// Returns the object store that holds the snapshot. The manifest's current settings are preferred if they name the bucket and endpoint
-    /// that were recorded with the snapshot.
+    /// Returns the settings for the object store that holds the snapshot. The settings in the manifest are used if they still point to the
+    /// snapshot's bucket and endpoint. Otherwise the settings that were recorded with the snapshot are used.
     /// </summary>
     private static EtcdObjectStore? StoreOf(EtcdPlanningContext context, KeptSnapshot kept)
     {

@@ -58,8 +58,9 @@ internal static class RestoreRequest
     }
 
     /// <summary>
-    /// Returns a warning to append to a message if the cluster record does not list the requested file on the cluster's snapshot PVC. The
-    /// restore is still allowed, because a user may have copied the file to the PVC.
+    /// Returns a warning if the manifest requests an unknown file from the cluster's snapshot PVC. A file is unknown if the cluster record
+    /// does not list it. The restore is still allowed, because a user may have copied the file to the PVC. The caller appends the warning
+    /// to a message.
     /// </summary>
     private static string Unlisted(EtcdPlanningContext context, EtcdRestore from)
     {
@@ -131,8 +132,8 @@ internal static class RestoreRequest
         + (KeptSnapshots.Find(context, from) is { Taken: { } taken } ? $" (taken {Shown(taken)})" : "");
 
     /// <summary>
-    /// Returns the approval digest for a restore. Snapshot file names are reused in rotation, so the digest includes the purpose and time
-    /// of the snapshot. Names in an object store are never reused.
+    /// Returns the approval digest for a restore. Snapshot rotation reuses file names on the PVC, so the digest includes the purpose and
+    /// time of the snapshot. These details are not needed for an object store, where names are never reused.
     /// </summary>
     public static string Digest(EtcdPlanningContext context, EtcdRestore from) =>
         context.Digests.Restore(context.Record.Incarnation, from, from.Store is null ? KeptSnapshots.Find(context, from) : null);

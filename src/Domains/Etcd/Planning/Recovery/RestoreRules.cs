@@ -12,7 +12,7 @@ internal static class RestoreRules
 {
     /// <param name="seed">The index of the new cluster's first member.</param>
     /// <param name="incarnation">The UID of the new cluster.</param>
-    /// <param name="or">The last clause of the remedy if the restore fails, such as "or name another one in spec.restore".</param>
+    /// <param name="or">An alternative fix to suggest if the restore fails, such as "or specify another snapshot in spec.restore".</param>
     /// <param name="done">Returns the decision that follows a successful restore.</param>
     public static Decision<EtcdStep> Restore(
         EtcdPlanningContext context,
@@ -90,7 +90,7 @@ internal static class RestoreRules
             ? EtcdVersionRules.CheckSnapshot(of, GetRestoringSpec(context).Spec.Version)
             : null;
 
-    /// <summary>Returns the manifest of the cluster that starts from the snapshot.</summary>
+    /// <summary>Returns the manifest that the restored cluster will run.</summary>
     private static AcceptedSpec GetRestoringSpec(EtcdPlanningContext context) =>
         context.Record.Successor?.Accepted ?? context.Accepted.Source;
 

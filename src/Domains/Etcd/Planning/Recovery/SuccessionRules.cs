@@ -9,20 +9,19 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Replaces a cluster with a new cluster that is restored from a snapshot, either to recover from a permanent loss of quorum or to return
-/// to earlier data. The replacement always requires a user's approval. The restored cluster has its own etcd IDs and volumes. The operator
-/// restores the data, stops all old members, and only then starts the first new member. The two clusters therefore never serve clients at
-/// the same time.
+/// Replaces a cluster with a new cluster that is restored from a snapshot. Users do this to recover from a permanent loss of quorum or to
+/// return to earlier data. The replacement always requires a user's approval. The restored cluster has its own etcd IDs and volumes. The
+/// operator restores the data, stops all old members, and only then starts the first new member. The two clusters therefore never serve
+/// clients at the same time.
 /// </summary>
 /// <remarks>
-/// The new incarnation also has its own member indexes, so an old member can neither join it nor be mistaken for a new member. The old
-/// volumes are kept until a user deletes them.
+/// The restored cluster also uses new member indexes, so an old member can neither join the restored cluster nor be mistaken for a new
+/// member. The old volumes are kept until a user deletes them.
 /// </remarks>
 internal static class SuccessionRules
 {
     /// <summary>
-    /// Continues the restore that the cluster record shows as in progress. Otherwise records a new restore if the manifest requests and
-    /// approves one.
+    /// Continues a restore that is in progress. If no restore is in progress, starts one when the manifest both requests and approves it.
     /// </summary>
     public static Decision<EtcdStep>? Succeed(EtcdPlanningContext context)
     {
@@ -55,7 +54,7 @@ internal static class SuccessionRules
 
     /// <summary>
     /// Accepts a newer manifest for the restored cluster, because the newer manifest may fix a failing restore. Returns null if there is no
-    /// newer manifest or the restored cluster could not start with it.
+    /// newer manifest or the newer manifest would prevent the restored cluster from starting.
     /// </summary>
     private static Decision<EtcdStep>? Correct(EtcdPlanningContext context, SuccessorCluster successor)
     {
@@ -68,12 +67,12 @@ internal static class SuccessionRules
         var newest = context.Desired.Source;
         var isSame = from.IsSameDataAs(newest.Spec.Restore);
 
-        // Without quorum, a new version can be checked only against the snapshot's version. RestoreRequest.Unfit has made that check if the
-        // cluster record lists the snapshot.
+        // Without quorum, a new etcd version can be checked only against the snapshot's version. RestoreRequest.Unfit performs that check,
+        // but only for snapshots that the cluster record lists.
         var isVersionJudged = !successor.OnlyWithoutQuorum || KeptSnapshots.Find(context, from) is not null;
         var spec = isVersionJudged ? newest.Spec : AcceptanceRules.WithVersion(context, was.Version);
 
-        // A different snapshot requires its own approval after the cluster has recovered.
+        // If spec.restore now names a different snapshot, finish the current restore first. The other snapshot needs its own approval.
         spec = isSame ? spec : spec with { Restore = was.Restore };
         if (spec == was || spec.Storage is not EtcdStorage.Persistent)
         {
@@ -115,7 +114,8 @@ internal static class SuccessionRules
             () => PutInPlace(context, successor, from)
         );
 
-        // The snapshot PVC may be limited to one node at a time, so a backup continues only while the restore is not reading the PVC.
+        // The snapshot PVC may be mountable on only one node at a time, so a backup continues only while the restore is not reading the
+        // PVC.
         var isReading = next is Progress or Act { Step: EtcdStep.RestoreSnapshot };
         var isBackup = RequestedSnapshotRules.IsRequested(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
         return isBackup && !isReading && !successor.OnlyWithoutQuorum ? next : EndSnapshot(context) ?? next;
@@ -131,7 +131,7 @@ internal static class SuccessionRules
             return refused;
         }
 
-        // The source etcd has kept accepting writes while the restore was waiting, so copy the data again.
+        // The source etcd cluster has kept accepting writes while the restore was waiting, so copy the data again.
         if (from.Etcd is not null && context.Live is { IsRestoreOld: true, Restore.Uid: var old })
         {
             return new Act(new EtcdStep.EndRestore(old) { PrecedesDisruption = true });
@@ -202,8 +202,8 @@ internal static class SuccessionRules
         && !from.IsSameDataAs(context.Desired.Spec.Restore);
 
     /// <summary>
-    /// Returns whether the snapshot file was overwritten after the approval. This can happen if the file belongs to another cluster that
-    /// keeps taking snapshots. A file without a recorded time is assumed to be unchanged.
+    /// Returns whether the snapshot file was overwritten after the restore was approved. This can happen if the file belongs to another
+    /// cluster that keeps taking snapshots. If the snapshot's time was not recorded, the result is false.
     /// </summary>
     private static bool IsOtherFile(EtcdPlanningContext context, SuccessorCluster successor) =>
         successor is { OnlyWithoutQuorum: false, IsRestored: false, From: { } from }

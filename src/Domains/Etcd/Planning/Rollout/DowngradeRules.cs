@@ -9,9 +9,9 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
 /// Downgrades a cluster to the previous minor release (https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/). etcd migrates the data while
-/// all members still run the newer release, and a normal rolling restart follows. Once one member runs the older release, the cluster
-/// version remains at that release even if the downgrade is canceled. New members cannot join while a downgrade is enabled, so the operator
-/// cancels the downgrade if a member has to join.
+/// all members still run the newer release, and a normal rolling restart follows. Once any member runs the older release, canceling the
+/// downgrade no longer raises the etcd cluster version. New members cannot join while a downgrade is enabled, so the operator cancels the
+/// downgrade if a member has to join.
 /// </summary>
 internal static class DowngradeRules
 {
@@ -37,7 +37,8 @@ internal static class DowngradeRules
     }
 
     /// <summary>
-    /// Returns the step or wait that must precede a restart with an older minor release. Returns null if the data of all members is ready.
+    /// Prepares the members' data before any member restarts with an older minor release. Returns a decision to enable the downgrade, to
+    /// wait or to block. Returns null if the data of all members is ready.
     /// </summary>
     public static Decision<EtcdStep>? ReadyFirst(EtcdPlanningContext context)
     {
@@ -47,8 +48,8 @@ internal static class DowngradeRules
             return null;
         }
 
-        // Count an unresponsive member that last ran the older release. The member may still be running, which keeps the cluster version at
-        // that release.
+        // Include unresponsive members that last ran the older release. Such a member may still be running, and etcd then cannot raise the
+        // cluster version.
         var isKept = Target(context) is not null || !IsLeftByAll(VersionChangeRules.Versions(context), to);
         var unready = Unready(context);
         if (isKept && unready.Length == 0)
@@ -84,7 +85,7 @@ internal static class DowngradeRules
 
     /// <summary>
     /// Returns the value of <c>DowngradedFrom</c> to record when the desired manifest is accepted. If a second downgrade directly follows
-    /// the first, the value is the target release of the first downgrade.
+    /// the first, the value is the release that the first downgrade reached.
     /// </summary>
     /// <inheritdoc cref="EtcdRecord.DowngradedFrom"/>
     public static FormerRelease? From(EtcdPlanningContext context) =>
@@ -94,7 +95,9 @@ internal static class DowngradeRules
             && EtcdReleases.Find(version)?.Downgrade is not null
         );
 
-    /// <summary>Returns the accepted spec, or the previous spec if no member has received the accepted minor release yet.</summary>
+    /// <summary>
+    /// Returns the accepted spec. If no member has been updated to that spec's minor release yet, returns the previous spec instead.
+    /// </summary>
     private static EtcdSpec Reached(EtcdPlanningContext context)
     {
         var accepted = context.Accepted.Spec;
@@ -156,8 +159,8 @@ internal static class DowngradeRules
     }
 
     /// <summary>
-    /// Returns whether all members run a newer minor release than the given one. If so, no member keeps the etcd cluster version at the
-    /// given release.
+    /// Returns whether all members run a newer minor release than the given one. If so, etcd can raise the cluster version above the given
+    /// release.
     /// </summary>
     private static bool IsLeftByAll(EtcdVersion[] running, EtcdVersion minor) =>
         running.Length > 0 && running.All(version => version.IsOfNewerMinorThan(minor));

@@ -7,12 +7,12 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Checks whether a running cluster can move to another etcd version one member at a time.</summary>
 public static class EtcdVersionRules
 {
-    /// <param name="running">The versions that the members report. There are several during a version change. Must not be empty.</param>
+    /// <param name="running">The versions that the members report, which differ during a version change. Must not be empty.</param>
     /// <returns>A blocker, or null if the change is allowed.</returns>
     public static Blocker? Check(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired)
     {
-        // The cluster version is the lowest minor version of any member. It limits which versions can join and which upgrades can be
-        // reverted.
+        // The etcd cluster version is the lowest minor version of any member. The cluster version determines which etcd versions can join
+        // and which upgrades can be reverted.
         var lowest = running.Min();
         var highest = running.Max();
         if (EtcdReleases.Find(desired) is not { } release || EtcdReleases.Find(lowest) is null)
@@ -52,7 +52,10 @@ public static class EtcdVersionRules
         return null;
     }
 
-    /// <summary>Checks whether a cluster can start from a snapshot of another version. Returns null if it can.</summary>
+    /// <summary>
+    /// Checks whether a cluster can start from a snapshot that was taken with another etcd version. Returns null if the versions are
+    /// compatible.
+    /// </summary>
     /// <param name="of">The version of the member that the snapshot was taken from.</param>
     public static Blocker? CheckSnapshot(EtcdVersion of, EtcdVersion desired) =>
         of.IsOfNewerMinorThan(desired)
@@ -136,7 +139,7 @@ public static class EtcdVersionRules
                 hops.Add($"{at} or later");
             }
 
-            // Choose an intermediate version from which the next minor version can be reached.
+            // Choose a patch release that is recent enough to be upgraded to the next minor version.
             var next = EtcdReleases.Known.FirstOrDefault(r => r.Major == release.Major && r.Minor == release.Minor + 1);
             at = release.Minor == to.Minor ? to : next?.Floor ?? new(release.Major, release.Minor, 0);
             hops.Add(release.Minor == to.Minor ? to.ToString() : $"{at} or later");
@@ -153,7 +156,7 @@ public static class EtcdVersionRules
             "Use a supported etcd version, or install an operator release that supports your version"
         );
 
-    /// <param name="without">The newest release on the path that cannot migrate its data to the previous minor version.</param>
+    /// <param name="without">The newest release on the downgrade path that lacks downgrade support.</param>
     private static Blocker Downgrade(EtcdVersion from, EtcdVersion to, EtcdRelease without) =>
         new(
             EtcdBlockers.VersionDowngrade,

@@ -8,8 +8,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Recovers members that fail to start, either after a restart by the operator or because Kubernetes cannot run their pods. These members
-/// are restarted with the currently accepted manifest, which may contain a fix.
+/// Recovers members that fail to start. This covers members that the operator has restarted and members whose pods Kubernetes cannot run.
+/// The operator restarts them with the currently accepted manifest, which may contain a fix.
 /// </summary>
 internal static class FailedRestartRules
 {
@@ -30,7 +30,8 @@ internal static class FailedRestartRules
             return IsAtFormerAddress(context, member) ? new Act(RollingRestartRules.Update(context, member)) : null;
         }
 
-        // This member is missing from the etcd member list. It may have shut down because a peer was forced to form its own cluster.
+        // This member is missing from the etcd member list. The member may have shut down because a peer was started with
+        // --force-new-cluster.
         if (context.Live.Membership is not null && member.Entry is null)
         {
             return null;
@@ -129,9 +130,9 @@ internal static class FailedRestartRules
     }
 
     /// <summary>
-    /// Continues the restart of an unresponsive member with the currently accepted manifest. A member without a running process is always
-    /// safe to restart. A running member must pass the quorum gate, which requires the etcd member list. If that list is unavailable, a
-    /// running member is restarted only if its pod is not ready or the cluster has no other member.
+    /// Continues the restart of an unresponsive member, using the currently accepted manifest. A member without a running process is always
+    /// safe to restart. Restarting a running member requires the quorum safety checks, which need the etcd member list. If that list is
+    /// unavailable, a running member is restarted only if its pod is not ready or the cluster has no other member.
     /// </summary>
     private static Decision<EtcdStep>? RestartUnresponsive(EtcdPlanningContext context, MemberLive member)
     {
@@ -150,17 +151,18 @@ internal static class FailedRestartRules
 
     /// <summary>
     /// Recreates a stopped, outdated member from the accepted manifest, because the previous manifest may have prevented the member from
-    /// running. The member keeps its volume and its sealed boot ConfigMap. No vote or write can be lost, so neither the quorum gate nor the
-    /// etcd member list is needed. The next member is recreated once this member responds or fails to start again.
+    /// running. The member keeps its volume and its sealed boot ConfigMap. No Raft vote or write can be lost, so the operator needs neither
+    /// the quorum safety checks nor the etcd member list. The operator moves on to the next member once this member responds or has failed
+    /// again.
     /// </summary>
     public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) =>
         MayGiveUpIntent(context) ? RecreateStopped(context) : null;
 
     /// <summary>
-    /// Returns whether the recorded member change may be dropped in order to restart a stopped member. Without quorum, an addition or
-    /// removal cannot proceed. The operator detects that change again once the etcd member list is available. A recorded restart may be
-    /// dropped if the restarted member responds. A removal from a two-member cluster is never dropped, because the operator could not
-    /// determine later which member had left.
+    /// Returns whether the operator may cancel the member change in the cluster record in order to restart a stopped member. An addition or
+    /// removal may be canceled if quorum is lost, because the change cannot proceed anyway. The operator plans the change again once the
+    /// etcd member list is available. A restart may be canceled if the restarted member responds. A removal from a two-member cluster is
+    /// never canceled, because the operator could not determine later which member had left.
     /// </summary>
     private static bool MayGiveUpIntent(EtcdPlanningContext context) =>
         context.Intent switch

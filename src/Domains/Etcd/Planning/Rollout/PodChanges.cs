@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class PodChanges
 {
     /// <summary>
-    /// The maximum combined length of the old and new value. For longer values, the plan names only the field and the Git diff shows the
-    /// rest.
+    /// The maximum combined length of a field's old and new values in a plan. If the values are longer, the plan shows only the field name.
+    /// The values are still visible in the Git diff.
     /// </summary>
     private const int LongestShown = 120;
 

@@ -9,13 +9,14 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
 /// Rolls out changes to the pod template, such as the version, image or resources. Followers restart first. Leadership then moves to an
-/// updated member, and the previous leader restarts last. Each restart waits until the previous member is healthy, caught up and up to
-/// date.
+/// updated member, and the previous leader restarts last. Each restart waits until the last restarted member is healthy, has caught up and
+/// runs the new template.
 /// </summary>
 /// <remarks>
-/// The record names the member that is being restarted. If that member does not recover, the operator knows that its own change is the
-/// cause. It stops the rollout and reports the member's log line until a commit reverts or corrects the change. The settle time applies
-/// before and after the first restart. Later restarts wait only until every voter responds, is ready and has caught up with the leader.
+/// The cluster record names the member that is being restarted. If that member does not recover, the operator knows that the rollout is the
+/// cause. The operator then stops the rollout and reports the member's error log line until a commit reverts or corrects the change. The
+/// operator waits for the cluster to stabilize before and after the first restart. Later restarts wait only until every voter responds, is
+/// ready and has caught up with the leader.
 /// </remarks>
 internal static class RollingRestartRules
 {
@@ -76,8 +77,9 @@ internal static class RollingRestartRules
     }
 
     /// <summary>
-    /// Returns whether the cluster must grow before members restart. An undersized cluster with an even number of voters has lost a member
-    /// or is partway through scaling up. One or two voters tolerate no failure, and four voters tolerate no more failures than three.
+    /// Returns whether members must be added before a rolling restart. This applies if the cluster is below its desired size and has one
+    /// voter or an even number of voters. Such a cluster has lost a member or is still scaling up. Growing first is safer: one or two
+    /// voters tolerate no failure, and four voters tolerate only as many failures as three.
     /// </summary>
     private static bool IsGrownFirst(EtcdPlanningContext context) =>
         context.Voters.Length < context.Size && (context.Voters.Length <= 2 || context.Voters.Length % 2 == 0);
@@ -162,15 +164,17 @@ internal static class RollingRestartRules
         );
 
     /// <summary>
-    /// Handles a member that became the leader after the operator recorded the decision to restart it. The member has not been stopped yet,
-    /// so another member can restart first.
+    /// Handles a member that became the leader after the operator selected it for a restart. The member has not been stopped yet, so
+    /// another member can restart first.
     /// </summary>
     private static Decision<EtcdStep> LeadsNow(EtcdPlanningContext context, MemberLive member) =>
         Updated(context, member) is { Entry: { } to } successor
             ? Gated(context, new EtcdStep.MoveLeader(member.Index, member.Entry!.Id, successor.Index, to.Id))
             : Write(context, context.Record with { Intent = null }, $"{context.Name(member.Index)} became leader and will restart later");
 
-    /// <summary>Returns whether the member is outdated, or the cluster record requests a restart of the member's current pod.</summary>
+    /// <summary>
+    /// Returns true if the member is outdated. Also returns true if the cluster record requests a restart of the member's current pod.
+    /// </summary>
     public static bool IsToRestart(EtcdPlanningContext context, MemberLive member) =>
         context.IsOutdated(member)
         || (context.Intent is EtcdIntent.Update { Pod: { } uid } && member.Pod is { Terminating: false } pod && pod.Uid == uid);

@@ -6,11 +6,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Rejects manifest changes that are not allowed, and determines the member versions that the checks require.</summary>
+/// <summary>
+/// Rejects manifest changes that are not allowed. Also determines each member's etcd version, which is needed to validate a version change.
+/// </summary>
 internal static class VersionChangeRules
 {
     /// <summary>
-    /// Returns the first rejection of the desired manifest, or null if the manifest is allowed. No part of a rejected manifest is applied.
+    /// Returns the first reason to reject the desired manifest, or null if the manifest is allowed. No part of a rejected manifest is
+    /// applied.
     /// </summary>
     public static Refused? ChangeRefused(EtcdPlanningContext context)
     {
@@ -32,8 +35,8 @@ internal static class VersionChangeRules
             : null;
 
     /// <summary>
-    /// Rejects a manifest that enables a feature that the operator is not configured to manage. A running cluster keeps its current
-    /// settings, and repairs continue.
+    /// Rejects a manifest that enables TLS or a NetworkPolicy if the operator is not configured to manage that feature. A running cluster
+    /// keeps its current settings, and repairs continue.
     /// </summary>
     private static Refused? NotManaged(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
     {
@@ -54,8 +57,8 @@ internal static class VersionChangeRules
     }
 
     /// <summary>
-    /// Rejects a direct switch between plain text and required TLS. The operator can migrate members without downtime, but it does not
-    /// control clients, which need time to migrate.
+    /// Rejects a direct switch between plain text and required TLS. The operator could migrate the members without downtime, but clients
+    /// are outside its control and need time to migrate.
     /// </summary>
     private static Refused? CutOff(EtcdPlanningContext context, TlsMode accepted, TlsMode desired)
     {
@@ -107,8 +110,8 @@ internal static class VersionChangeRules
             : null;
 
     /// <summary>
-    /// Blocks a version change if a member reports a version that is not an etcd release. All members respond at this point, so waiting
-    /// would not help.
+    /// Blocks a version change if a member reports a version that is not an etcd release. This rule runs only when all members respond, so
+    /// waiting would not help.
     /// </summary>
     public static Blocked? VersionUnsaid(EtcdPlanningContext context)
     {
@@ -156,9 +159,9 @@ internal static class VersionChangeRules
             : [.. Listed(context).Select(m => VersionOfData(context, m)).OfType<EtcdVersion>()];
 
     /// <summary>
-    /// Returns the etcd version that the member runs. For a restarted member that does not respond yet, returns the version from before the
-    /// restart. However, a newer storage version on any member proves that every member has run the accepted version. In that case, returns
-    /// the accepted version.
+    /// Returns the etcd version that the member runs. If the member is restarting and does not respond yet, normally returns the version
+    /// from before the restart. If any member's storage version is newer than that, every member must already have run the accepted
+    /// version. In that case, returns the accepted version.
     /// </summary>
     public static EtcdVersion? VersionOfData(EtcdPlanningContext context, MemberLive member)
     {
@@ -185,8 +188,8 @@ internal static class VersionChangeRules
         ?? (member.StatefulSet?.Image is { } image ? EtcdImage.VersionOf(image) ?? VersionByDocument(context, member, image) : null);
 
     /// <summary>
-    /// Looks up the etcd version of an image in the known manifests, for an image tag that contains no version. Returns null if no known
-    /// manifest uses the image.
+    /// Finds the etcd version of an image whose tag contains no version. The version is taken from the accepted or previous manifest that
+    /// uses the image. Returns null if neither manifest uses the image.
     /// </summary>
     private static EtcdVersion? VersionByDocument(EtcdPlanningContext context, MemberLive member, string image)
     {

@@ -15,7 +15,9 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class VolumeRules
 {
-    /// <summary>Expands a PVC that is too small. The expansion stops no member, and a stopped member may need the space to start.</summary>
+    /// <summary>
+    /// Expands a PVC that is too small. The expansion does not interrupt any member, and a stopped member may need the space to start.
+    /// </summary>
     public static Act? Grow(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent { Size: var wanted }
         && context.Live.Members.FirstOrDefault(m =>
@@ -30,7 +32,7 @@ internal static class VolumeRules
 
     /// <summary>
     /// Recreates a StatefulSet that has an outdated PVC template, without deleting the pod or the volume. If the member needs a different
-    /// volume, cancels the member's pending restart so that the member is replaced instead.
+    /// volume, this rule cancels the member's pending restart so that the member is replaced instead.
     /// </summary>
     public static Decision<EtcdStep>? OtherTemplate(EtcdPlanningContext context)
     {
@@ -88,7 +90,7 @@ internal static class VolumeRules
         && member.StatefulSet is { } set
         && !EtcdVolume.Keeps(member.Claim, set.Storage, wanted);
 
-    /// <summary>Returns whether the member keeps its volume but its StatefulSet has an outdated PVC template.</summary>
+    /// <summary>Returns true if the member can keep its volume but the PVC template in its StatefulSet is outdated.</summary>
     private static bool HasOtherTemplate(EtcdPlanningContext context, MemberLive member) =>
         member.StatefulSet is { ClaimSize: not null } set
         && context.Accepted.Spec.Storage is EtcdStorage.Persistent wanted
@@ -127,7 +129,7 @@ internal static class VolumeRules
             : Refuse($"{change}: the volume would be too small for {context.Name(large.Index)}'s data and write-ahead log");
     }
 
-    /// <summary>Returns whether no voter has a volume yet, so that a switch to persistent storage can still be reverted.</summary>
+    /// <summary>Returns true if no voter has a persistent volume yet. A switch to persistent storage can then still be reverted.</summary>
     private static bool AreAllEphemeral(EtcdPlanningContext context)
     {
         var voters = VersionChangeRules.Listed(context);

@@ -10,8 +10,7 @@ internal static class AllowedClients
     private const string UnlistedClients = "all clients that are not listed in spec.networkPolicy.clients";
 
     /// <summary>
-    /// Describes the clients that the previous NetworkPolicy peers allowed and the new peers do not. The result is empty if no client loses
-    /// access.
+    /// Describes the clients that lose access when the NetworkPolicy peers change. The result is empty if no client loses access.
     /// </summary>
     /// <param name="was">The previous peers as a JSON array, or null if all clients were allowed.</param>
     public static ImmutableArray<string> FindRefused(string? was, string? becomes)
@@ -48,7 +47,9 @@ internal static class AllowedClients
             && IsSubset(wide["podSelector"], narrow["podSelector"]);
     }
 
-    /// <summary>Compares two namespace selectors. A peer without a namespace selector matches only the cluster's namespace.</summary>
+    /// <summary>
+    /// Compares two namespace selectors. A NetworkPolicy peer without a namespace selector matches only the etcd cluster's namespace.
+    /// </summary>
     private static bool CoversNamespaces(JsonNode? wide, JsonNode? narrow)
     {
         if (wide is null)

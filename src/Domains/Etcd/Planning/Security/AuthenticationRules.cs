@@ -8,7 +8,7 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Keeps etcd's users and roles in sync with the manifest. The operator creates them before it enables authentication, because
+/// Keeps etcd's users and roles in sync with the manifest. The operator creates the users and roles before enabling authentication, because
 /// authentication locks out every client that has no etcd user.
 /// </summary>
 internal static class AuthenticationRules
@@ -22,8 +22,8 @@ internal static class AuthenticationRules
     public static bool IsToBeOff(EtcdPlanningContext context) => context.Accepted.Spec.Auth is null && context.Record.HasAuth;
 
     /// <summary>
-    /// Disables authentication that the operator enabled, once the manifest no longer configures authentication. This rule runs before
-    /// members are changed, because a member that accepts plain text cannot identify clients by certificate.
+    /// Disables etcd authentication if the operator enabled it and the manifest no longer configures it. This rule runs before members are
+    /// updated, because a member that accepts plain text cannot identify clients by certificate.
     /// </summary>
     public static Decision<EtcdStep>? DisableIfUnconfigured(EtcdPlanningContext context)
     {
@@ -43,7 +43,7 @@ internal static class AuthenticationRules
     }
 
     /// <summary>
-    /// Returns whether authentication may be enabled in the data that a new cluster is restored from. The new cluster record does not
+    /// Returns true if the snapshot that a new cluster is restored from might have authentication enabled. The new cluster record does not
     /// contain this information, so the operator must query etcd.
     /// </summary>
     public static bool MayBeOn(EtcdPlanningContext context, EtcdIntent.Bootstrap founding) =>

@@ -35,8 +35,8 @@ internal static class AuthorityRules
     }
 
     /// <summary>
-    /// Stops trusting a previous CA once no certificate from that CA is in use and the period for trusting both CAs has ended. A member
-    /// would be disconnected if it presented a certificate that its peers do not trust.
+    /// Stops trusting a previous CA. This happens once all certificates from that CA have been replaced and the overlap period for the old
+    /// and new CAs has ended. Removing the CA earlier would disconnect any member that still presents a certificate from that CA.
     /// </summary>
     public static Decision<EtcdStep>? RetireAuthority(EtcdPlanningContext context)
     {

@@ -6,8 +6,8 @@ using GitOpsOperator.Domains.Etcd.Steps;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Determines which members and clients need a new certificate or trust bundle. A certificate is issued only after all members and clients
-/// that will verify the certificate trust the signing CA.
+/// Determines which members and clients need a new certificate or trust bundle. A certificate is issued only after its signing CA is
+/// trusted by every member and client that has to verify the certificate.
 /// </summary>
 internal sealed class CertificateNeeds
 {
@@ -42,11 +42,11 @@ internal sealed class CertificateNeeds
             .Live.Members.Select(member => member.Index)
             .Union(context.Intent is EtcdIntent.Add or EtcdIntent.Bootstrap ? [context.Intent.Index] : []);
 
-    /// <summary>Returns the users that have their own certificate.</summary>
+    /// <summary>Returns the etcd users that have their own certificate.</summary>
     public static IEnumerable<string> Users(EtcdPlanningContext context) =>
         context.Accepted.Spec.Auth?.Users.Select(user => user.Name).Where(name => name != EtcdAuth.Client) ?? [];
 
-    /// <summary>Whether the current CA is trusted by any member or has signed the certificate of any member or client.</summary>
+    /// <summary>True if any member trusts the current CA, or if any member or client has a certificate from that CA.</summary>
     public bool IsAuthorityInUse =>
         Holders.Any(holder => holder.Has(_certificates)?.Issuer == _authority.KeyId)
         || _context.Live.Members.Any(member =>
@@ -88,8 +88,8 @@ internal sealed class CertificateNeeds
         _authority.Fault is null && Holders.FirstOrDefault(IsReplaced) is { } holder ? Current(holder) : null;
 
     /// <summary>
-    /// Returns whether the holder's certificate can be replaced now. If authentication is about to be disabled, clients keep their
-    /// certificates until then, because an externally issued certificate does not identify an etcd user.
+    /// Returns whether the holder's certificate can be replaced now. If authentication is about to be disabled, client certificates are
+    /// replaced only afterward, because an externally issued certificate does not identify an etcd user.
     /// </summary>
     private bool IsReplaced(CertificateHolder holder) =>
         IsOfFormer(holder)
@@ -97,8 +97,8 @@ internal sealed class CertificateNeeds
         && (holder is CertificateHolder.Member || !AuthenticationRules.IsToBeOff(_context));
 
     /// <summary>
-    /// Returns a step that gives the holder a certificate that all verifying members and clients trust. Returns null if no such certificate
-    /// is available yet.
+    /// Returns a step that provides the holder with a certificate. The certificate must be trusted by every member and client that has to
+    /// verify it. Returns null if no such certificate is available yet.
     /// </summary>
     public EtcdStep.IssueCertificate? Accepted(CertificateHolder holder)
     {
@@ -171,8 +171,8 @@ internal sealed class CertificateNeeds
 
     /// <summary>
     /// Returns whether the issuer is trusted by all members and clients that will verify the holder's certificate. A member connects to
-    /// itself, so it must trust the issuer of its own certificate. This requirement does not apply to a member without a certificate,
-    /// because that member must restart anyway.
+    /// itself, so the member must also trust the issuer of its own certificate. A member that has no certificate yet is exempt, because
+    /// that member must restart anyway.
     /// </summary>
     private bool IsAccepted(string issuer, CertificateHolder holder)
     {

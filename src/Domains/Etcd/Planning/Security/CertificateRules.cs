@@ -15,7 +15,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class CertificateRules
 {
     /// <summary>
-    /// Issues missing certificates and renews expiring ones. These steps do not change etcd, so they skip the quorum gate.
+    /// Issues missing certificates and renews expiring ones. These steps do not change etcd, so they skip the quorum safety checks.
     /// </summary>
     public static Decision<EtcdStep>? Certificates(EtcdPlanningContext context)
     {
@@ -74,8 +74,8 @@ internal static class CertificateRules
             : null;
 
     /// <summary>
-    /// Handles a member for which no trusted certificate can be issued. If the member has not started to join, its addition is postponed so
-    /// that it does not block other changes.
+    /// Handles a member for which no trusted certificate can be issued. If the member has not started to join, the operator postpones
+    /// adding the member, so that other changes can proceed.
     /// </summary>
     private static Decision<EtcdStep> WithoutCertificate(EtcdPlanningContext context, AuthorityLive authority, int index) =>
         context.Intent is EtcdIntent.Add { Index: var joining } && joining == index && context.IntentIsUntouched
@@ -90,7 +90,7 @@ internal static class CertificateRules
             : AuthorityRules.Unusable(context, authority);
 
     /// <summary>
-    /// Returns a wait or a blocker if a new member cannot get a certificate that the other members accept. Otherwise returns null.
+    /// Returns a decision to wait or block if a new member cannot get a certificate that the other members accept. Otherwise returns null.
     /// </summary>
     public static Decision<EtcdStep>? NewcomerRefused(EtcdPlanningContext context)
     {

@@ -24,7 +24,7 @@ public abstract record CertificateHolder
     /// <param name="issued">The new certificate, or null to remove the certificate.</param>
     internal abstract CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? issued);
 
-    /// <summary>A member, which uses its certificate both for serving and for connecting to peers.</summary>
+    /// <summary>An etcd member. The member uses the same certificate as a server and as a client of its peers.</summary>
     public sealed record Member(int Index) : CertificateHolder
     {
         internal override string Secret(EtcdNames names) => names.MemberCertificate(Index);

@@ -14,7 +14,7 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record CreateAuthority : EtcdStep
     {
-        /// <summary>Whether the step replaces an existing CA that is unusable or not yet in use.</summary>
+        /// <summary>True if the step replaces an existing CA because that CA is unusable or not yet in use.</summary>
         public bool Anew { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>

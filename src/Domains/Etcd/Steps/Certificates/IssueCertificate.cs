@@ -19,7 +19,8 @@ public abstract partial record EtcdStep
         public bool ByFormer { get; init; }
 
         /// <summary>
-        /// The Secret from which an externally issued certificate and its key are copied. Null if the cluster's CA signs the certificate.
+        /// The name of the Secret that holds an externally issued certificate and its key. The step copies both from this Secret. Null if
+        /// the cluster's CA signs the certificate.
         /// </summary>
         public string? From { get; init; }
 
@@ -65,7 +66,7 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"Secret {source} does not contain a certificate and its private key");
             }
 
-            // Validate the certificate again, because the Secret may have changed since the observation.
+            // Validate the certificate again, because the Secret may have changed after the operator last read it.
             if (
                 From is not null
                 && ExternalCertificateValidator.Check(stored, Holder is CertificateHolder.Member, execution.Now).Fault is { } fault

@@ -10,8 +10,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Removes previous CAs from the trust bundle, which causes another restart of each member. This step runs once no certificate from
-    /// those CAs is in use and the period for trusting both old and new CAs has ended.
+    /// Removes previous CAs from the trust bundle. The removal causes a rolling restart. This step runs once all certificates from those
+    /// CAs have been replaced and the overlap period for the old and new CAs has ended.
     /// </summary>
     /// <param name="Keys">The key IDs of the CAs, in the format of <see cref="AuthorityLive.Leaving"/>.</param>
     public sealed record RetireAuthority(string Keys) : EtcdStep
@@ -46,8 +46,7 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"Secret {names.OperatorCertificate} does not contain a certificate and its private key");
             }
 
-            // Delete the previous CA's private key first. After the trust history marks the CA as retired, no later step would delete that
-            // key.
+            // Delete the previous CA's private key first. Once the CA is marked as retired, no later step would delete that key.
             if (
                 desired.Spec.Tls?.Outside is null
                 && await OwnedObjects.FindAsync(secrets, execution.Key(names.Authority), cancellationToken) is { } stored

@@ -9,9 +9,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>The context in which a step runs: the active desired state, the observation and the API clients.</summary>
+/// <summary>The context in which a step runs: the desired state, the observed live state and the API clients.</summary>
 /// <param name="Desired">
-/// The last accepted desired state. A separate step accepts a newer commit, so this state never changes in the middle of an operation.
+/// The desired state from the last manifest that the operator accepted. Accepting a newer commit is a separate step, so this state never
+/// changes in the middle of an operation.
 /// </param>
 internal sealed record EtcdExecution(
     EtcdDesired Desired,
@@ -69,8 +70,8 @@ internal sealed record EtcdExecution(
             .Concat(Live.ForeignVoters.Where(member => member.IsHealthy).Select(member => Endpoints.At(member.Url)));
 
     /// <summary>
-    /// Returns whether the cluster record is unchanged since it was observed. To check this, the method rewrites the record with the
-    /// observed resource version.
+    /// Returns true if the cluster record has not changed after the operator last read it. To check this, the method rewrites the record
+    /// with the resource version from that read.
     /// </summary>
     public async Task<bool> IsRecordCurrentAsync(CancellationToken cancellationToken)
     {
@@ -139,9 +140,8 @@ internal sealed record EtcdExecution(
     }
 
     /// <summary>
-    /// Sets the role label on a member's pod template and pod. Only the label is patched, because applying the full rendered object could
-    /// introduce unrelated changes. The template is patched first, so that a pod that is created between the two patches gets the new
-    /// label.
+    /// Sets the role label on a member's pod template and pod. Only the label is patched, because applying the whole StatefulSet could
+    /// introduce unrelated changes. The template is patched first, so that any pod created between the two patches gets the new label.
     /// </summary>
     /// <param name="role">The label's value, or null to remove the label.</param>
     public async Task SetVoterRoleAsync(int index, string? role, CancellationToken cancellationToken)

@@ -12,13 +12,15 @@ public sealed record EtcdExecutorOptions
     public string Writer { get; init; } = RecordWriters.NewName();
 
     /// <summary>
-    /// The maximum age of an observation that the operator may use to change etcd. The age is checked right before the request is sent.
-    /// Observing a cluster with unresponsive members takes up to three timeouts of 2 seconds. The default is 10 seconds.
+    /// The operator changes etcd only if its last observation of the cluster is at most this old. The age is checked right before the
+    /// request is sent. Observing a cluster with unresponsive members can take up to 6 seconds (three timeouts of 2 seconds each). The
+    /// default is 10 seconds.
     /// </summary>
     public TimeSpan Freshness { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The leader election state. The executor checks it before a step starts and again right before each change is sent.
+    /// The state of the operator's leader election. The executor verifies leadership before a step starts and again right before each
+    /// change is sent.
     /// </summary>
     public ILeadership Leadership { get; init; } = Reconcile.Writing.Leadership.Unconditional;
 }

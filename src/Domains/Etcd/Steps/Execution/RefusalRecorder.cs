@@ -49,7 +49,9 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Rememb
         }
     }
 
-    /// <summary>Records the rejection and returns the step's outcome. Returns null if the rejection blocks the cluster.</summary>
+    /// <summary>
+    /// Records the rejection and returns the step's outcome. Returns null if the rejection blocks further changes to the cluster.
+    /// </summary>
     private StepOutcome.NotYet? RecordRefusal(EtcdStep step, string message, Blocker why)
     {
         switch (step)

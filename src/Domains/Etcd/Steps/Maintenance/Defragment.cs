@@ -11,8 +11,8 @@ public abstract partial record EtcdStep
     public sealed record Defragment(int Index) : EtcdStep, IStep<EtcdLive>, IGatedStep
     {
         /// <summary>
-        /// The step's time limit. The limit slightly exceeds the deadline of the etcd call, so that a timeout is reported with the error
-        /// from that call.
+        /// The step's time limit. The limit slightly exceeds the deadline of the etcd call, so that the call times out first and its error
+        /// is reported.
         /// </summary>
         private static readonly TimeSpan Limit = EtcdEndpoint.LongDeadline + TimeSpan.FromSeconds(10);
 
@@ -20,7 +20,7 @@ public abstract partial record EtcdStep
 
         int? IGatedStep.Subject => Index;
 
-        // The member is unresponsive during defragmentation, so the quorum gate treats this step as a restart.
+        // The member is unresponsive during defragmentation, so the quorum safety checks treat this step as a restart.
         GatedEffect IGatedStep.Effect => GatedEffect.Restarts;
 
         public override StepDescription Describe(EtcdLive before) =>
@@ -38,8 +38,8 @@ public abstract partial record EtcdStep
             };
 
         /// <remarks>
-        /// The step notes the defragmentation in the cluster record. An operator instance that takes over then knows that the unresponsive
-        /// member still has its data.
+        /// The step stores the defragmentation in the cluster record. If another operator instance takes over, the record shows that the
+        /// unresponsive member still has its data.
         /// </remarks>
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Adds a learner with the member's peer URL by calling MemberAdd. The step rereads the etcd member list first, to avoid repeating a
-    /// request that was sent before an operator restart. If two operators race, etcd rejects the duplicate peer URL.
+    /// Adds a learner with the member's peer URL by calling MemberAdd. The step rereads the etcd member list first, because the operator
+    /// may already have sent the request before a restart. If two operators race, etcd rejects the duplicate peer URL.
     /// </summary>
     public sealed record AddLearner(int Index) : EtcdStep, IGatedStep
     {
@@ -31,7 +31,8 @@ public abstract partial record EtcdStep
             };
 
         /// <summary>
-        /// Returns whether the cluster has fewer voters than the cluster record expects, which means that a voter was lost.
+        /// Returns true if the new member replaces a lost voter. This is the case if the cluster has fewer voters than the cluster record
+        /// expects.
         /// </summary>
         private static bool IsReplacement(EtcdLive before) =>
             before is { Record.Voters: var had, Membership: { } members } && members.Entries.Count(entry => !entry.IsLearner) < had;

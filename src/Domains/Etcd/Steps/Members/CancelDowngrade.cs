@@ -7,10 +7,12 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Cancels a downgrade that is in progress. Members that already run the older release keep running it. While any such member remains,
-    /// the data of all members remains compatible with that release.
+    /// Cancels a downgrade that is in progress. Members that already run the older release keep running it. As long as such a member
+    /// exists, etcd keeps the data of all members compatible with the older release.
     /// </summary>
-    /// <param name="Why">The reason for the cancellation, as a clause that completes the step's description.</param>
+    /// <param name="Why">
+    /// The reason for the cancellation, such as "so that a new member can join". The text is appended to the step's description.
+    /// </param>
     public sealed record CancelDowngrade(EtcdVersion To, string Why) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

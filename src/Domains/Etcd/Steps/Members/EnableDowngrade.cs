@@ -8,7 +8,8 @@ public abstract partial record EtcdStep
 {
     /// <summary>
     /// Enables an etcd downgrade, which converts each member's data to the format of the previous minor release. That release cannot start
-    /// on unconverted data. The step waits for a maintenance window, because no member can join until the subsequent restarts are complete.
+    /// on unconverted data. The step waits for a maintenance window, because no new member can join until all members have restarted with
+    /// the older release.
     /// </summary>
     /// <param name="From">The version that the members currently run.</param>
     public sealed record EnableDowngrade(EtcdVersion From, EtcdVersion To) : EtcdStep

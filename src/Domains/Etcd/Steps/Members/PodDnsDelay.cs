@@ -4,9 +4,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
-/// Gives DNS time to publish the name of a joining member's pod. The operator does not query DNS, because the operator may run outside the
-/// Kubernetes cluster. An early query would also cache a negative response, which the member's peers would then receive. If the operator
-/// restarts, the wait simply starts again.
+/// Waits a fixed time for the DNS name of a joining member's pod to be published. The operator does not query DNS, because the operator may
+/// run outside the Kubernetes cluster. Also, the DNS server would cache the negative response to an early query and return it to the
+/// member's peers. If the operator restarts, the wait starts again.
 /// </summary>
 internal sealed class PodDnsDelay(TimeProvider time)
 {

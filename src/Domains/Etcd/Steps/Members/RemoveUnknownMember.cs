@@ -7,8 +7,8 @@ public abstract partial record EtcdStep
 {
     /// <summary>
     /// Removes a member that the operator did not add and that has never started. If the member's peer URL matches the cluster's naming
-    /// scheme, the step first verifies that the cluster record has not changed since the observation. This check protects a member that
-    /// another operator instance has just added.
+    /// scheme, another operator instance may have just added the member. In that case, the step first verifies that the cluster record has
+    /// not changed after the operator last read it.
     /// </summary>
     public sealed record RemoveUnknownMember(ulong MemberId, string PeerUrl) : EtcdStep, IGatedStep
     {

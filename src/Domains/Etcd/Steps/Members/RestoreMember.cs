@@ -7,8 +7,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Recreates the sealed boot ConfigMap and the StatefulSet of a member that has run before. The ConfigMap is applied first, so that the
-    /// member can never start with an unsealed configuration.
+    /// Recreates the boot ConfigMap and the StatefulSet of a member that has run before. The ConfigMap is sealed, which means that the
+    /// member can start only from its existing data. The ConfigMap is applied first, so that the member never starts with an unsealed
+    /// configuration.
     /// </summary>
     public sealed record RestoreMember(int Index, bool VoterRole) : EtcdStep
     {

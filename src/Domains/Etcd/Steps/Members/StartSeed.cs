@@ -13,8 +13,8 @@ public abstract partial record EtcdStep
     public sealed record StartSeed(int Index) : EtcdStep
     {
         /// <summary>
-        /// True if the cluster's first member starts from restored data. The boot ConfigMap is then sealed immediately, so that the member
-        /// can never create an empty cluster.
+        /// True if the cluster's first member starts from restored data. The boot ConfigMap then requires existing data from the first
+        /// start, so that the member can never create an empty cluster.
         /// </summary>
         public bool IsRestored { get; init; }
 

@@ -59,8 +59,8 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"{names.Member(Index)} has no StatefulSet");
             }
 
-            // Query the member again, because a leader must transfer leadership before it restarts. An election may have happened since the
-            // observation, and even a member that was down may be the leader now.
+            // Query the member again, because a leader must transfer leadership before it restarts. An election may have happened after the
+            // last observation, and even a member that was down may be the leader now.
             var voters = execution.Live.Membership?.Entries.Count(entry => !entry.IsLearner) ?? 0;
             var now = MemberHealth.IsHealthyVoter(member)
                 ? await execution.Endpoint(Index).StatusAsync(cancellationToken)
@@ -86,7 +86,8 @@ public abstract partial record EtcdStep
             var desired = execution.Desired.Moved(Index);
             if (desired != execution.Desired && member.Entry is { } entry)
             {
-                // The other members keep their existing connections to this member until its restart, which follows immediately.
+                // Changing the peer URL does not close the existing peer connections. They last until this member restarts, which happens
+                // next.
                 if ((execution.Voter(except: Index) ?? execution.Voter()) is not { } voter)
                 {
                     return NoVoter;
@@ -171,8 +172,8 @@ public abstract partial record EtcdStep
             };
 
         /// <summary>
-        /// Returns whether the member's data may be too new for the target version. The planner's check is not sufficient, because the
-        /// storage version may have changed since the observation. The member may also have been unresponsive at that time.
+        /// Returns whether the member's data may be too new for the target version. The planner has already checked this, but the storage
+        /// version may have changed in the meantime. The member may also have been unresponsive during the planner's check.
         /// </summary>
         private bool IsTooNew(EndpointStatus now, bool wasSilent) =>
             now.StorageVersion?.IsOfNewerMinorThan(To) == true
@@ -188,8 +189,8 @@ public abstract partial record EtcdStep
             };
 
         /// <summary>
-        /// Returns a clause for the step's description that explains how the restart affects rollback. It is empty if rollback is
-        /// unaffected.
+        /// Returns a clause that explains how the restart affects rollback. The clause is appended to the step's description. Returns an
+        /// empty string if rollback is unaffected.
         /// </summary>
         private string Turn(EtcdLive before)
         {

@@ -29,7 +29,7 @@ public sealed partial record EtcdModel
             && live.Voters.All(ReportsAuthState)
         )
         {
-            // The observer queries etcd's users only if the manifest or the cluster record refers to authentication.
+            // The operator queries etcd's users only if the manifest or the cluster record refers to authentication.
             return live with { Auth = AuthLive.Untouched };
         }
 
@@ -104,7 +104,7 @@ public sealed partial record EtcdModel
                     && !MemberHealth.IsUnresponsiveForLong(member)
                     && MayRun(live, member)
                     && MayStart(live, member) => Run(live, member),
-            // A new member responds shortly before its name appears in the member list.
+            // A new member responds shortly before its name appears in the etcd member list.
             { Entry: { Started: false } nameless, Endpoint: EndpointLive.Reachable } => List(
                 live,
                 nameless with
@@ -112,7 +112,7 @@ public sealed partial record EtcdModel
                     Name = Names(live).Member(index),
                 }
             ),
-            // A promoted member learns of its promotion shortly after the other members.
+            // A promoted member sees its own promotion slightly later than the other members do.
             { Entry.IsLearner: false, Endpoint: EndpointLive.Reachable { Status: { IsLearner: true } behind } } => Change(
                 live,
                 index,
@@ -198,7 +198,9 @@ public sealed partial record EtcdModel
         return sitting == 0 ? up[0].Id : sitting;
     }
 
-    /// <summary>Replicates the log in two halves, so that the model includes a learner that has only partly caught up.</summary>
+    /// <summary>
+    /// Replicates the Raft log in two halves, so that the simulation includes a state in which a learner has only partly caught up.
+    /// </summary>
     private static ulong HalfWay(ulong has, ulong longest) => has < longest / 2 ? longest / 2 : longest;
 
     private static ulong LongestLog(EtcdLive live) =>
@@ -211,7 +213,8 @@ public sealed partial record EtcdModel
             .Max();
 
     /// <summary>
-    /// Returns the Raft term for a starting member, which is the highest term in the members' status or the cluster record.
+    /// Returns the Raft term for a member that is starting. The result is the highest term that any member reports or that the cluster
+    /// record stores.
     /// </summary>
     private static ulong TermOf(EtcdLive live) =>
         live

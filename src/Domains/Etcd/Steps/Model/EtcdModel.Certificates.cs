@@ -86,8 +86,8 @@ public sealed partial record EtcdModel
     }
 
     /// <summary>
-    /// Returns the previous CAs that no longer have to be trusted alongside the current CA. The model has no clock, so the overlap period
-    /// ends within a plan only if its duration is zero.
+    /// Returns the previous CAs that no longer have to be trusted alongside the current CA. Old and new CAs are both trusted for an overlap
+    /// period. The model has no clock, so that period ends during a simulation only if its duration is zero.
     /// </summary>
     private static string? Leaving(AuthorityLive authority, EtcdTls? tls) =>
         tls is { TimeToChangeOver.Ticks: 0 } && !authority.Replaced.IsEmpty ? string.Join(',', authority.Replaced.Keys) : authority.Leaving;

@@ -6,9 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 /// <summary>Models etcd's rules for clusters with mixed versions (server/etcdserver/version/monitor.go).</summary>
 public sealed partial record EtcdModel
 {
-    /// <summary>
-    /// The first minor version of etcd 3 that reports its storage version and can convert its data for the previous minor version.
-    /// </summary>
+    /// <summary>The first etcd 3.x minor version that reports its storage version and can convert its data for a downgrade.</summary>
     private const int FirstWithDowngrade = 6;
 
     /// <summary>Sets the downgrade target on all members that support downgrades.</summary>

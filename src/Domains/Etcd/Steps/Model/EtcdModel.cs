@@ -20,7 +20,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
 
     internal static ulong NewMemberId(int index) => 0x1000 + (ulong)index;
 
-    /// <summary>Returns the active desired state.</summary>
+    /// <summary>Returns the desired state from the last manifest that the operator accepted.</summary>
     internal EtcdDesired Accepted(EtcdLive live) => Desired.InForce(live);
 
     internal StatefulSetLive Set(EtcdLive live, int index, bool voter) => Set(Accepted(live).Starting(live, index), index, voter);
@@ -82,7 +82,8 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         );
 
     /// <summary>
-    /// Transfers leadership. The new leader has the complete log afterward, even if it appeared to lag in the last observation.
+    /// Transfers leadership. Afterward, the new leader has the complete Raft log, even if that member appeared to lag in the last
+    /// observation.
     /// </summary>
     internal static EtcdLive HandOver(EtcdLive live, ulong to)
     {
@@ -158,7 +159,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         var before = live.Members.FirstOrDefault(m => m.Index == index) ?? new MemberLive(index);
         var after = change(before);
         var others = live.Members.Where(m => m.Index != index);
-        // A member exists only while it has an entry in the member list or at least one Kubernetes object.
+        // A member exists only while it has an entry in the etcd member list or at least one Kubernetes object.
         var exists = after.Entry is not null || MemberHealth.HasObjects(after);
         return RetainedClaims.SetApart(live with { Members = [.. (exists ? others.Append(after) : others).OrderBy(m => m.Index)] });
     }

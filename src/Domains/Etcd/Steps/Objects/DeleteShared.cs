@@ -6,8 +6,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Deletes the shared objects of a cluster that is being deleted. The first run deletes the client Service and the PodDisruptionBudget.
-    /// The final run, with <c>Peers</c> set, deletes the NetworkPolicy, the certificates and the peer Service.
+    /// Deletes the Kubernetes objects that all members share, as part of deleting the cluster. The step runs twice. The first run deletes
+    /// the client Service and the PodDisruptionBudget. The second run has <c>Peers</c> set and deletes the NetworkPolicy, the certificates
+    /// and the peer Service.
     /// </summary>
     public sealed record DeleteShared(bool Peers) : EtcdStep
     {
@@ -45,7 +46,7 @@ public abstract partial record EtcdStep
 
                 await DeleteCertificatesAsync(execution, cancellationToken);
 
-                // Delete the peer Service last, because its presence signals to the planner that the cleanup is incomplete.
+                // Delete the peer Service last, because the planner repeats this step for as long as that Service exists.
                 await objects.DeleteAsync(
                     objects.Kinds.Services,
                     execution.Key(names.PeerService),

@@ -11,20 +11,20 @@ public abstract partial record EtcdStep
     public sealed record WriteRecord(EtcdRecord Record, string Why) : EtcdStep
     {
         /// <summary>
-        /// The name of another operator instance that also writes this cluster record. This write flags the conflict for that instance.
-        /// Null if no conflict exists.
+        /// The name of another operator instance that also writes this cluster record. The step flags the conflict in the record, so that
+        /// the other instance detects the conflict too. Null if no conflict exists.
         /// </summary>
         public string? Contender { get; init; }
 
         /// <summary>
-        /// True if this write requests a fresh snapshot before a disruptive step. The write then waits for the same maintenance window as
-        /// the disruptive step.
+        /// True if this update of the cluster record requests a fresh snapshot before a disruptive step. The update then waits for the same
+        /// maintenance window as the disruptive step.
         /// </summary>
         public bool PrecedesDisruption { get; init; }
 
         /// <summary>
-        /// Whether this write records the decision to restart a member with a different etcd version, or requests the snapshot right before
-        /// that restart.
+        /// True if this update of the cluster record schedules a member restart with a different etcd version. Also true if the update
+        /// requests the snapshot that precedes such a restart.
         /// </summary>
         internal bool BeginsAnotherVersion =>
             PrecedesDisruption || (Record is { Intent: EtcdIntent.Update { From: { } from }, Accepted.Spec.Version: var to } && from != to);
@@ -41,7 +41,7 @@ public abstract partial record EtcdStep
                 return StopMembers(before);
             }
 
-            // Once a restart is recorded, the planner no longer treats the member as lost if it is unresponsive.
+            // Once a restart is recorded, the planner does not treat the restarting member as lost, even if the member is unresponsive.
             var announced = Announced(before);
             return new()
             {
@@ -134,7 +134,7 @@ public abstract partial record EtcdStep
 
         /// <summary>
         /// Clears the observed etcd state if this write replaces the cluster with a new one or finishes reverting an import. In both cases,
-        /// the observer stops querying the previous members.
+        /// the operator stops querying the previous members.
         /// </summary>
         private EtcdLive Unasked(EtcdLive live) =>
             live.Record is null
@@ -148,9 +148,9 @@ public abstract partial record EtcdStep
                 };
 
         /// <summary>
-        /// Returns the snapshot that is pending after this write. An on-demand snapshot is pending until its result is recorded. A
-        /// scheduled snapshot is pending until backups are disabled. The first backup is due immediately. Later backups are not simulated,
-        /// because the model has no clock.
+        /// Returns the snapshot that is still pending in the simulation after this write. An on-demand snapshot remains pending until its
+        /// result is recorded. A scheduled snapshot remains pending unless backups are disabled. The first scheduled snapshot is due
+        /// immediately. Later ones are not simulated, because the model has no clock.
         /// </summary>
         private string? GetPendingSnapshot(EtcdLive live)
         {

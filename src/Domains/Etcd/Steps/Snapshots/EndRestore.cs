@@ -9,8 +9,9 @@ public abstract partial record EtcdStep
     public sealed record EndRestore(string PodUid) : EtcdStep
     {
         /// <summary>
-        /// True if the pod is deleted in order to repeat an outdated restore right before the cluster's data is replaced. This step then
-        /// waits for the same maintenance window as the replacement.
+        /// True if the restored data is outdated and the pod is deleted so that the restore can run again. The repeated restore must
+        /// directly precede the replacement of the cluster's data. This step therefore waits for the same maintenance window as the
+        /// replacement.
         /// </summary>
         public bool PrecedesDisruption { get; init; }
 

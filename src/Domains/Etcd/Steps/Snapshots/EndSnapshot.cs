@@ -9,8 +9,8 @@ public abstract partial record EtcdStep
     public sealed record EndSnapshot(string PodUid) : EtcdStep
     {
         /// <summary>
-        /// Whether the pod is force-deleted because its node does not confirm termination. This is safe even if the pod still writes,
-        /// because a snapshot is accepted only after verification.
+        /// True if the pod is force-deleted because its node does not confirm the termination. This is safe even if the pod is still
+        /// writing the snapshot file, because a snapshot is accepted only after verification.
         /// </summary>
         public bool IsForced { get; init; }
 

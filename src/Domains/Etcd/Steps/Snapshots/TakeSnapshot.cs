@@ -17,8 +17,8 @@ public abstract partial record EtcdStep
     public sealed record TakeSnapshot(string File, string Place, int Index, EtcdVersion Of, string Image) : EtcdStep
     {
         /// <summary>
-        /// The image of the target etcd version. The pod tests this image on a copy of the snapshot before any member runs the image. If
-        /// null, the pod tests the copy with the member's current image.
+        /// The image of the target etcd version. The snapshot pod tests this image on a copy of the snapshot before any member runs the
+        /// image. If null, the pod tests the member's current image instead.
         /// </summary>
         public string? ServedBy { get; init; }
 
@@ -55,8 +55,8 @@ public abstract partial record EtcdStep
                     }
                     catch (KubernetesCallException refused) when (RefusedWrite.By(refused, key.Namespace) is not null)
                     {
-                        // Ignore the rejected expansion. The snapshot may still fit on the PVC, and the snapshot pod reports an error if it
-                        // does not.
+                        // Continue even though the PVC could not be expanded. The snapshot may still fit. If the snapshot does not fit, its
+                        // pod reports an error.
                     }
                 }
             }
