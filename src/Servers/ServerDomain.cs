@@ -11,9 +11,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Servers;
 
-/// <summary>
-/// The base class for workloads that consist of servers that load configuration files, such as Prometheus and Alertmanager.
-/// </summary>
+/// <summary>The base class for Prometheus, Alertmanager and any other workload whose servers load configuration files.</summary>
 /// <typeparam name="TDesired">The desired state of a cluster, built from its manifest.</typeparam>
 /// <typeparam name="TLive">The observed state of a cluster.</typeparam>
 public abstract class ServerDomain<TDesired, TLive>(DomainServices services, KubernetesView view)

@@ -23,8 +23,8 @@ public sealed record DataEffect(string Name, string Before, string Loss);
 /// </summary>
 public static class ApprovalDigest
 {
-    /// <param name="incarnation">The UIDs of the objects that store the data.</param>
-    /// <param name="used">The number of approvals that the cluster has already used.</param>
+    /// <param name="incarnation">The UIDs of the Kubernetes objects that store the cluster's data.</param>
+    /// <param name="used">The number of data loss approvals that the cluster has already used.</param>
     public static string Compute(ClusterKey cluster, IEnumerable<string> incarnation, IEnumerable<DataEffect> effects, int used) =>
         ContentDigest.Compute([
             cluster.ToString(),

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Reconcile.Checking;
 
 /// <summary>
 /// The CPU and memory limits for parsing a server configuration. The operator rejects a configuration that exceeds these limits, because
-/// the server would need the same resources on every reload.
+/// the server would need just as much CPU and memory on every reload.
 /// </summary>
 /// <param name="Memory">The memory limit in bytes.</param>
 public sealed record ReadingCost(TimeSpan ProcessorTime, long Memory);
@@ -42,8 +42,7 @@ public static partial class ConfigurationTool
     private static readonly ConcurrentDictionary<string, SemaphoreSlim> RunsByAccount = [];
 
     /// <summary>
-    /// The wall-clock timeout of a tool run. A timeout means that the machine is overloaded, so it does not show whether the configuration
-    /// is valid.
+    /// The wall-clock timeout of a tool run. A run that times out indicates an overloaded machine, not an invalid configuration.
     /// </summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
@@ -58,7 +57,7 @@ public static partial class ConfigurationTool
     /// <summary>Exit codes of this value or higher mean that a signal terminated the process before it produced a result.</summary>
     private const int Signal = 128;
 
-    /// <summary>Lists the folders that contain the program.</summary>
+    /// <summary>Lists the version subfolders that contain the program.</summary>
     internal static IEnumerable<string> FoldersOf(string folder, string program) =>
         Directory.Exists(folder)
             ? Directory

@@ -13,7 +13,8 @@ public static partial class SecretMask
     public const string Mark = "(secret)";
 
     /// <summary>
-    /// The minimum length of a redacted string. Shorter strings would match throughout the message and reveal little about a secret.
+    /// The minimum length of a string that is redacted. A shorter string would match unrelated text in the message, and reveals little
+    /// about a secret.
     /// </summary>
     private const int Shortest = 3;
 
@@ -23,8 +24,8 @@ public static partial class SecretMask
     /// <param name="words">The message, which <see cref="Shorten"/> may have truncated.</param>
     public static string Hide(string words, IReadOnlyCollection<string> secrets)
     {
-        // Redact every value in a type mismatch error. The value may be a secret in the wrong field, and the list of known secrets would
-        // not contain it.
+        // Redact every value in a type mismatch error. A user may have put a secret in the wrong field, and such a secret is not in the
+        // list of known secrets.
         words = TypeMismatchValue().Replace(words, Mark);
         var all = secrets.Where(secret => secret.Length >= Shortest).ToList();
         var forms = all.SelectMany(Forms).Where(form => form.Length >= Shortest).Distinct().OrderByDescending(form => form.Length).ToList();

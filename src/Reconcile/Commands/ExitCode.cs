@@ -15,7 +15,7 @@ public enum ExitCode
     /// <summary>The command failed, had invalid arguments or was interrupted.</summary>
     Error = 2,
 
-    /// <summary>The change is waiting for something else to happen first.</summary>
+    /// <summary>The change cannot continue yet, because the operator is waiting for a condition to be met.</summary>
     Progressing = 3,
 
     /// <summary>A validation error or a rule blocks the change. The message explains the fix.</summary>

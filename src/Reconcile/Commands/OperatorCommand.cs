@@ -19,7 +19,7 @@ public sealed class OperatorCommand : Command
         Description = $"{description}\n\nExit codes:\n{string.Join('\n', Exits.Select(exit => $"  {(int)exit.Key}: {exit.Value}"))}";
     }
 
-    /// <summary>The description without the exit codes.</summary>
+    /// <summary>The command's description, without the list of exit codes.</summary>
     public string Text { get; }
 
     public ImmutableSortedDictionary<ExitCode, string> Exits { get; }
@@ -37,7 +37,8 @@ public sealed class OperatorCommand : Command
         );
 
     /// <summary>
-    /// Runs the command. Prints only the message for an error that the user can fix, and the stack trace for any other error.
+    /// Runs the command. If the command fails with an error that the user can fix, prints only the error message. For any other error,
+    /// prints the stack trace.
     /// </summary>
     private static async Task<ExitCode> RunAsync(Func<Task<ExitCode>> run)
     {

@@ -29,13 +29,12 @@ internal sealed class PodAddresses(IKubernetes client)
             };
 
     /// <summary>
-    /// Returns whether the pod's DNS name resolves locally to the pod's IP address. This is true only inside the network of the pod's
-    /// Kubernetes cluster.
+    /// Returns true if the pod's DNS name resolves on this machine to the pod's IP address. The name resolves this way only inside the
+    /// network of the pod's Kubernetes cluster.
     /// </summary>
     /// <returns>Null if the check is inconclusive. For example, a pod that is not ready may have no DNS record.</returns>
     /// <remarks>
-    /// The check resolves the pod's name because reaching its IP address would prove nothing. Many networks use the same private address
-    /// ranges.
+    /// Connecting to the pod's IP address would not be a reliable check, because many networks use the same private address ranges.
     /// </remarks>
     public async Task<bool?> IsKnownHereAsync(ObjectKey key, TimeSpan within, TimeProvider time, CancellationToken cancellationToken)
     {

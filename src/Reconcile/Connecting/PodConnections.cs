@@ -42,10 +42,10 @@ public sealed class PodConnections : IDisposable
     /// <param name="serverName">
     /// The name in the API server's certificate, or null if that name matches the host in the server's URL.
     /// </param>
-    /// <param name="isInPod">Whether the program runs in a pod of the Kubernetes cluster that it connects to.</param>
+    /// <param name="isInPod">True if this process runs in a pod of the Kubernetes cluster that it connects to.</param>
     /// <param name="goesOn">
-    /// True if the program observes the cluster repeatedly. Such a program can wait until a pod is ready before it chooses between direct
-    /// connections and port forwarding. A CLI command cannot wait, because it observes the cluster only once.
+    /// True for a long-running process, which can wait for a ready pod before choosing between direct connections and port forwarding.
+    /// False for a CLI command, which observes the cluster only once and cannot wait.
     /// </param>
     public PodConnections(Kubernetes client, string? serverName, bool isInPod, TimeProvider time, bool goesOn = false) =>
         (_addresses, _forwarding, _isInPod, _time, _goesOn) = (new(client), new(client, serverName), isInPod, time, goesOn);
@@ -97,8 +97,8 @@ public sealed class PodConnections : IDisposable
     }
 
     /// <summary>
-    /// Throws only if port forwarding fails for all members, for example because a permission is missing. Programs that observe a cluster
-    /// repeatedly call this method instead of <see cref="EnsureReached"/>.
+    /// Throws only if port forwarding fails for all members, for example because a permission is missing. Long-running processes call this
+    /// method instead of <see cref="EnsureReached"/>.
     /// </summary>
     /// <exception cref="CommandException">No member has been reached, and the cause is not specific to one pod.</exception>
     public void EnsurePortForwardingWorks()
@@ -174,10 +174,10 @@ public sealed class PodConnections : IDisposable
     }
 
     /// <summary>
-    /// Clears the cached choice between direct connections and port forwarding, so that the next connection chooses again. The choice can
-    /// become outdated because it depends on DNS records, which appear and disappear with their pods.
+    /// Clears the cached choice between direct connections and port forwarding, so that the next connection chooses again. The choice is
+    /// based on the DNS records of pods, so it can become outdated when pods are created or deleted.
     /// </summary>
-    /// <param name="answer">The cached result to clear. If another result has replaced it, the cache is not cleared.</param>
+    /// <param name="answer">The cached choice to clear. If a newer choice is already cached, the newer choice is kept.</param>
     private void Forget(Task<bool?>? answer)
     {
         lock (_gate)

@@ -17,7 +17,9 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
 
     private readonly byte[] _buffer = new byte[32 * 1024];
 
-    /// <summary>The number of bytes of the port prefix that remain to be skipped on each channel.</summary>
+    /// <summary>
+    /// For each WebSocket channel, the number of leading bytes that still have to be skipped. These bytes contain the port number.
+    /// </summary>
     private readonly int[] _port = [PortLength, PortLength];
 
     private ReadOnlyMemory<byte> _unread;

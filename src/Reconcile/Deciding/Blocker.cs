@@ -36,8 +36,8 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     public bool NeedsApproval() => Approval is not null || Kind == ReconcileBlockers.NeedsApproval;
 
     /// <summary>
-    /// Returns whether an approval is one of the possible fixes. Searches the remediation text, because a deserialized report has no
-    /// <c>Cures</c>.
+    /// Returns true if approving the change is one way to clear this blocker. The method searches the remediation text, because
+    /// <c>Cures</c> is empty in a deserialized report.
     /// </summary>
     public bool OffersApproval() => NeedsApproval() || Remediation.Contains(ClusterDocument.ApprovalAnnotation, StringComparison.Ordinal);
 
@@ -48,8 +48,8 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     public string Rule => Kind.Id;
 
     /// <summary>
-    /// Compares two blockers, ignoring <c>Cures</c>. That array would be compared by reference, and the remediation text already contains
-    /// the same information.
+    /// Compares two blockers by all properties except <c>Cures</c>. That array would be compared by reference, and the remediation text
+    /// already contains the same annotations and commands.
     /// </summary>
     public bool Equals(Blocker? other) =>
         other is not null && (Kind, Reason, Remediation, Approval) == (other.Kind, other.Reason, other.Remediation, other.Approval);

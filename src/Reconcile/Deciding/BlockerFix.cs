@@ -4,7 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>
-/// An annotation or command that the user can copy to clear a blocker. A <see cref="Remedy"/> embeds it in the remediation text.
+/// An annotation or command that the user can copy to clear a blocker. A <see cref="Remedy"/> embeds the annotation or command in the
+/// blocker's remediation text.
 /// </summary>
 public abstract record BlockerFix
 {
@@ -18,7 +19,7 @@ public abstract record BlockerFix
     /// <param name="Digest">One or more digests, separated by commas.</param>
     public sealed record Approve(string Digest) : BlockerFix
     {
-        /// <summary>The members that would lose their data. Empty if the loss affects all members or no member.</summary>
+        /// <summary>The members that would lose their data. Empty if the data loss is not limited to specific members.</summary>
         public ImmutableArray<string> Members { get; init; } = [];
 
         /// <inheritdoc/>

@@ -9,11 +9,11 @@ public abstract record Decision<TStep>
     /// <summary>The reason why the operator cannot proceed. Null unless the decision is <c>Blocked</c> or <c>Refused</c>.</summary>
     public virtual Blocker? Blocker => null;
 
-    /// <summary>Execute this one step, then observe again.</summary>
+    /// <summary>The operator executes this step and then observes the cluster again.</summary>
     public sealed record Act(TStep Step) : Decision<TStep>;
 
-    /// <summary>Wait for an event that is expected to occur without intervention.</summary>
-    /// <param name="Expected">The expected event, as text without a period.</param>
+    /// <summary>The operator waits for an event that is expected to occur without user intervention.</summary>
+    /// <param name="Expected">A description of the expected event. The text has no trailing period.</param>
     public sealed record Progress(string Expected) : Decision<TStep>;
 
     /// <summary>No step is safe until an external condition changes.</summary>
@@ -31,7 +31,7 @@ public abstract record Decision<TStep>
     /// <summary>The live state matches the desired state.</summary>
     public sealed record Converged : Decision<TStep>;
 
-    /// <summary>A rule forbids the desired state. Waiting does not change this decision.</summary>
+    /// <summary>A rule forbids the desired state. Unlike <c>Blocked</c>, this decision does not clear over time.</summary>
     public sealed record Refused(Blocker By) : Decision<TStep>
     {
         public Refused(BlockerRule rule, string reason, string remediation)

@@ -2,7 +2,7 @@ namespace GitOpsOperator.Reconcile.Deciding;
 
 public static class DecisionText
 {
-    /// <summary>Formats a decision as one line. If the decision is not to execute a step, the line includes the reason.</summary>
+    /// <summary>Formats a decision as one line. If the operator waits or is blocked, the line includes the reason.</summary>
     /// <param name="sentence">Returns the step as an imperative sentence without a period.</param>
     public static string Format<TStep>(Decision<TStep> decision, Func<TStep, string> sentence) =>
         decision switch

@@ -12,7 +12,7 @@ public sealed record Rule<TContext, TStep>(string Id, Func<TContext, Decision<TS
 /// </summary>
 public sealed class RuleTable<TContext, TStep>(params ImmutableArray<Rule<TContext, TStep>> rules)
 {
-    /// <summary>The ID that is reported if no rule applies.</summary>
+    /// <summary>The rule ID that is reported if no planner rule applies.</summary>
     public const string Converged = "converged";
 
     /// <summary>The rule IDs in evaluation order.</summary>

@@ -5,26 +5,26 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Loop;
 
 /// <summary>
-/// Decides whether a step may run now. A planner considers only one cluster. This check also considers changes to other clusters,
-/// maintenance windows, and whether a user has stopped all changes.
+/// Decides whether a step may run now. Unlike a planner, which considers only its own cluster, this check considers maintenance windows and
+/// changes to other clusters. It also checks whether a user has stopped all changes.
 /// </summary>
 public interface IAdmission
 {
-    /// <summary>Signaled when a postponed step may be able to run.</summary>
+    /// <summary>Signaled when a step that was postponed might now be allowed to run.</summary>
     ChangeSignal Changes { get; }
 
     /// <returns>The reason why the step must wait, or null if it may run.</returns>
     Denied? Admit(StepRequest step);
 
     /// <summary>
-    /// Extends the cluster's disruption slot after a completed step. The slots limit how many clusters undergo a disruptive change at the
-    /// same time.
+    /// Renews the cluster's disruption slot after a completed step. A cluster needs one of a limited number of slots to make a disruptive
+    /// change.
     /// </summary>
     void Renew(ClusterKey cluster);
 
     /// <summary>
-    /// Releases the disruption slot of a cluster that has finished its change or cannot continue, so that another cluster can start a
-    /// change.
+    /// Releases the cluster's disruption slot, so that another cluster can start a disruptive change. Called when the cluster has finished
+    /// its change or cannot continue.
     /// </summary>
     void Release(ClusterKey cluster);
 }

@@ -21,7 +21,7 @@ internal sealed class PassSchedule(
     /// <summary>The number of consecutive failed reconcile passes.</summary>
     public int Failures { get; private set; }
 
-    /// <summary>Whether consecutive failures have increased the backoff to its maximum.</summary>
+    /// <summary>True if so many consecutive reconcile passes have failed that the retry backoff has reached its maximum.</summary>
     public bool HasFailedForLong => Failures > 0 && Pause >= timing.Failure.Max;
 
     /// <summary>The maximum delay before the next reconcile pass.</summary>
@@ -57,7 +57,8 @@ internal sealed class PassSchedule(
     }
 
     /// <summary>
-    /// Schedules the next reconcile pass after the resync interval. Used when the cluster is converged, blocked or refused.
+    /// Schedules the next reconcile pass after the resync interval. Called when the cluster has converged, or when its change is blocked or
+    /// refused.
     /// </summary>
     /// <param name="isPostponed">True if <c>IAdmission</c> has postponed the step.</param>
     public void AfterRest(bool isPostponed) => Set(timing.Resync, waits: 0, isPostponed);
@@ -89,7 +90,8 @@ internal sealed class PassSchedule(
             wakers.Add(cluster.WaitAsync(_seen.Cluster, stop.Token));
         }
 
-        // Only clusters with a postponed step listen for admission changes. This avoids waking every cluster.
+        // Wake this cluster on a signal from IAdmission only if the cluster has a postponed step. Otherwise, each signal would wake every
+        // cluster.
         if (_isPostponed)
         {
             wakers.Add(admission.WaitAsync(_seen.Admission, stop.Token));

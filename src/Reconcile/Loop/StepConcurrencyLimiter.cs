@@ -13,7 +13,8 @@ public sealed class StepConcurrencyLimiter(int most, TimeProvider? time = null)
 #pragma warning restore CA1001
 {
     /// <summary>
-    /// The default limit. It is high enough to keep the API server busy and low enough for each step to finish within its timeout.
+    /// The default number of concurrent steps. This number is high enough to keep the API server busy, and low enough for each step to
+    /// finish within its timeout.
     /// </summary>
     public const int Usual = 64;
 

@@ -101,8 +101,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     /// <summary>
     /// Rebuilds the desired state from the last accepted manifest, which is stored in Kubernetes. The reconcile loop calls this method if
-    /// the manifest in Git has been unusable ever since the operator started. A cluster that was suspended in Git remains suspended.
-    /// Returns null if no manifest is stored.
+    /// the operator has not found a usable manifest in Git after starting. A cluster that was suspended in Git remains suspended. Returns
+    /// null if no manifest is stored.
     /// </summary>
     /// <param name="source">The information about the cluster that is available without the manifest.</param>
     protected internal virtual TDesired? Accepted(ClusterKey cluster, DocumentSource source) => null;
@@ -120,8 +120,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal virtual PolicyViolations? JudgeRecalled(DocumentPolicy policy, TDesired recalled, TLive live) => null;
 
     /// <summary>
-    /// Checks the last accepted manifest against the repository's policy and adds the violations to the live state. The planner can then
-    /// avoid forbidden steps.
+    /// Checks the last accepted manifest against the repository's policy and adds the violations to the live state. The planner uses the
+    /// violations to avoid steps that the policy forbids.
     /// </summary>
     protected internal virtual TLive MarkRefused(DocumentPolicy policy, TDesired recalled, TLive live) => live;
 
@@ -147,8 +147,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal abstract (Decision<TStep> Decision, string Rule) Decide(TDesired desired, TLive live);
 
     /// <summary>
-    /// Makes an alternative decision while a disruptive step is postponed, for example until a maintenance window opens. The result is
-    /// either an independent step that may run now, or an additional blocker. Returns null if there is no such step or blocker.
+    /// Decides how to proceed while a disruptive step is postponed, for example until a maintenance window opens. Returns either a step
+    /// that does not depend on the postponed step, or an additional blocker to report. Returns null if there is no such step or blocker.
     /// </summary>
     /// <param name="mayRun">Returns true if <c>IAdmission</c> allows a step to run now.</param>
     protected internal virtual (Decision<TStep> Decision, string Rule)? DecideWhilePostponed(
@@ -167,10 +167,14 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         CancellationToken cancellationToken
     );
 
-    /// <summary>Returns whether the cluster is degraded and therefore takes priority over other clusters.</summary>
+    /// <summary>
+    /// Returns true if the cluster is degraded. The steps of a degraded cluster do not wait for changes to other clusters.
+    /// </summary>
     protected internal abstract bool IsUrgent(TLive live);
 
-    /// <summary>Returns whether a step repairs a degraded cluster. Steps that are unrelated to the repair do not get priority.</summary>
+    /// <summary>
+    /// Returns true if the step repairs a degraded cluster. Only such a step may run without waiting for changes to other clusters.
+    /// </summary>
     protected internal virtual bool IsUrgent(TLive live, TStep step) => IsUrgent(live);
 
     /// <summary>
@@ -180,14 +184,17 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal virtual bool HasBegun(TLive live, TStep step) => false;
 
     /// <summary>
-    /// Returns the time until a pending timeout expires and changes the observed state. Returns null if no timeout is pending.
+    /// Returns how long it takes until the cluster's next timer expires, such as the wait for the cluster to stabilize. Returns null if no
+    /// timer is running.
     /// </summary>
     protected internal virtual TimeSpan? DueIn(TLive live) => null;
 
     /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
     protected internal abstract ClusterReport Report(TDesired desired, TLive live, Decision<TStep> decision, string? note);
 
-    /// <summary>Adds to each drift entry the action that the operator takes. The action depends on the cluster's drift mode.</summary>
+    /// <summary>
+    /// Annotates each drift entry with the operator's response to that drift. The response depends on the cluster's drift mode.
+    /// </summary>
     protected internal abstract ImmutableArray<DriftEntry> ExplainDrift(TDesired desired, ImmutableArray<DriftEntry> entries);
 
     protected abstract PlanForecast Plan(TDesired desired, TLive live);
@@ -196,7 +203,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected virtual IEnumerable<string> ListUnresponsive(TLive live) => [];
 
     /// <summary>
-    /// Returns the inputs of a decision, which are written to the recording of the reconcile pass. The result must not contain secrets.
+    /// Returns the inputs of a decision, so that they can be saved in the file that records reconcile passes. The result must not contain
+    /// secrets.
     /// </summary>
     protected internal abstract object Facts(TDesired desired, TLive live, Decision<TStep> decision);
 
@@ -335,7 +343,10 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// </summary>
     protected string? DescribeUnresponsive(TLive live) => Services.Connections?.DescribeUnresponsive([.. ListUnresponsive(live)]);
 
-    /// <summary>Returns the plan, with <see cref="DescribeUnresponsive"/> added as a warning.</summary>
+    /// <summary>
+    /// Returns the cluster's plan. If members did not respond through port forwarding, the plan includes the warning from
+    /// <see cref="DescribeUnresponsive"/>.
+    /// </summary>
     protected internal PlanForecast PlanWithNote(TDesired desired, TLive live)
     {
         var plan = Times.Estimate(Plan(desired, live));
@@ -367,7 +378,10 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         Reset(cluster);
     }
 
-    /// <summary>Discards the state that is kept between observations of a cluster. Called when the cluster's reconcile loop ends.</summary>
+    /// <summary>
+    /// Discards the in-memory data that the operator keeps about a cluster between observations. Called when the cluster's reconcile loop
+    /// ends.
+    /// </summary>
     protected virtual void Reset(ClusterKey cluster) { }
 
     /// <summary>

@@ -39,7 +39,9 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// </summary>
     private (ClusterDocument Document, DocumentSource Source)? _applied;
 
-    /// <summary>The Git source that was current when <see cref="_target"/> was rebuilt from the last accepted manifest.</summary>
+    /// <summary>
+    /// The Git revision that was current when the operator rebuilt <see cref="_target"/> from the last accepted manifest.
+    /// </summary>
     private DocumentSource? _kept;
     private volatile PassTarget<TDesired>? _target;
     private volatile PassTarget<TDesired>? _reported;
@@ -78,8 +80,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     public TDesired? Desired => _target?.Desired;
 
     /// <summary>
-    /// The last observation of the cluster, which is reused to compute plans for proposed manifests. Null if there is no reliable
-    /// observation.
+    /// The last observation of the cluster. The operator reuses this observation to compute plans for pull requests. Null if there is no
+    /// reliable observation.
     /// </summary>
     public TLive? Observed => _last?.Observed;
 
@@ -189,7 +191,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
-                // An error in one cluster must not terminate its loop or the loops of other clusters.
+                // An error must not terminate the reconcile loop of this cluster or of any other cluster.
                 Fail(target, error);
             }
             finally
@@ -235,7 +237,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         _services.Connections?.EnsurePortForwardingWorks();
         var live = target.Policy is { } policy ? _domain.MarkRefused(policy, desired, observed) : observed;
 
-        // Add drift to the live state, so that the planner handles it like any other observed fact.
+        // Add the detected drift to the live state, because the planner reads all observations from the live state.
         live = _domain.WithDrifts(live, _drifts.Take(_domain.DriftsOf(live)));
         var (decision, rule) = _domain.Decide(desired, live);
         var pass = new Pass<TDesired, TLive, TStep>(target, observedAt, live, decision) { Observed = observed };
@@ -286,8 +288,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         _schedule.AfterFailure();
         if (_schedule.HasFailedForLong)
         {
-            // Let another cluster use the disruption slot only after repeated failures. After a single failure, this cluster keeps the slot
-            // so that it can finish its change.
+            // Let another cluster start a disruptive change only after this cluster has failed repeatedly. After a single failure, this
+            // cluster keeps its disruption slot so that it can finish its change.
             _services.Admission.Release(_cluster);
         }
 

@@ -42,8 +42,8 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
 
     /// <summary>
     /// Writes a new manifest location to the annotations of a cluster's objects, and retries until the write succeeds. If a user has
-    /// stopped the operator's changes, this method waits. Without this write, the objects would keep the old location until their next
-    /// update. A restarted operator would then assign the cluster to the previous repository.
+    /// stopped all changes, this method waits. Without this write, the annotations would keep the old location until the objects were next
+    /// updated. After a restart, the operator would therefore assume that the cluster still belongs to its previous repository.
     /// </summary>
     public async Task WriteAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken)
     {

@@ -3,7 +3,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <summary>A template for a new manifest.</summary>
 /// <param name="Domain">The type of workload (etcd, Prometheus or Alertmanager) that the manifest defines.</param>
 /// <param name="Name">The name of the cluster in the template.</param>
-/// <param name="Text">Returns manifests with explanatory comments that are ready to commit.</param>
+/// <param name="Text">Returns ready-to-commit manifests that include explanatory comments.</param>
 /// <param name="Schema">Returns the JSON Schema for editors. Null if another project publishes the schema.</param>
 public sealed record DocumentTemplate(string Domain, string Name, Func<string> Text, Func<string>? Schema)
 {

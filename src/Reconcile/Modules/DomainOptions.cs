@@ -12,12 +12,15 @@ public sealed record DomainOptions(string Section, object Values)
     /// </summary>
     public Func<IEnumerable<string>> Errors { get; init; } = () => [];
 
-    /// <summary>Returns the files in <c>deploy/</c> that grant the additional permissions that the configured options require.</summary>
+    /// <summary>
+    /// Returns the RBAC files in <c>deploy/</c> that are needed for the configured options. These files grant additional permissions.
+    /// </summary>
     public Func<IEnumerable<string>> FurtherRoles { get; init; } = () => [];
 
     /// <summary>
-    /// The Boolean options that a plan treats as enabled if neither a configuration file nor a running operator is available. In that case,
-    /// the plan assumes that the user intends to apply every manifest.
+    /// The Boolean options that a plan treats as enabled if the operator's configuration is unknown. The configuration is unknown if
+    /// neither a configuration file nor a running operator is available. In that case, the plan assumes that the user intends to apply
+    /// every manifest.
     /// </summary>
     public ImmutableArray<string> Assumed { get; init; } = [];
 }

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>The services that the code for etcd, Prometheus and Alertmanager shares.</summary>
+/// <summary>The services that are shared by the etcd, Prometheus and Alertmanager modules.</summary>
 public sealed record DomainServices(
     IKubernetes Kubernetes,
     KubernetesCache Cache,
@@ -24,7 +24,7 @@ public sealed record DomainServices(
     /// <summary>How long a member may be unresponsive before it is considered lost and may be replaced. Default: 60 s.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>How long a cluster has to be unchanged before its next disruptive step. Default: 10 s.</summary>
+    /// <summary>How long a cluster must be stable before the operator runs the next disruptive step. Default: 10 s.</summary>
     public TimeSpan Settle { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Decides whether a step may run now.</summary>

@@ -53,8 +53,8 @@ public interface IClusterDomain
         Task.FromResult(ImmutableArray<CertificateReport>.Empty);
 
     /// <summary>
-    /// Returns true if the manifest's spec differs from the last accepted spec of the live cluster. Returns false if this workload type
-    /// does not store the accepted spec.
+    /// Returns true if the manifest's spec differs from the spec that the operator last accepted for the cluster. Returns false if this
+    /// workload type does not store the accepted spec.
     /// </summary>
     bool IsChange(ClusterDocument document) => false;
 
@@ -97,7 +97,7 @@ public interface IClusterControl
     /// <summary>The cluster's last report. Null before the first reconcile pass.</summary>
     ClusterReport? Report { get; }
 
-    /// <summary>Whether <see cref="Report"/> describes the currently active manifest.</summary>
+    /// <summary>True if <see cref="Report"/> is based on the manifest that the operator currently uses.</summary>
     bool IsCurrent { get; }
 
     /// <summary>
@@ -121,13 +121,15 @@ public interface IClusterControl
     bool KeepAccepted(DocumentSource source);
 
     /// <summary>
-    /// Runs reconcile passes until canceled. On cancellation, a running step finishes first. The exception is a step that defines its own
-    /// time limit, which is canceled immediately.
+    /// Runs reconcile passes until canceled. On cancellation, a running step normally finishes first. However, a step that defines its own
+    /// time limit is canceled immediately.
     /// </summary>
     Task RunAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>The origin of a manifest, and other information about the cluster from the same revision.</summary>
+/// <summary>
+/// The repository and commit that a manifest comes from, together with other information about the cluster from the same Git revision.
+/// </summary>
 /// <param name="Commit">The last commit that changed the manifest.</param>
 /// <param name="Mode">The drift mode to use if the manifest does not specify one.</param>
 public sealed record DocumentSource(string Repository, string Commit, DriftMode Mode = DriftMode.Correct)
@@ -135,8 +137,8 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     private static readonly Func<ClusterReport?> Nothing = () => null;
 
     /// <summary>
-    /// True if the manifest is not committed to Git. In that case, a plan omits the step that would only record the commit on an otherwise
-    /// matching cluster.
+    /// True if the manifest is not committed to Git. If the cluster already matches such a manifest, the plan omits the step that records
+    /// the commit.
     /// </summary>
     public bool IsDraft { get; init; }
 
@@ -155,7 +157,9 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// <summary>The plan that reviewers saw for this change. Null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
 
-    /// <summary>The cluster's identity from its last status in Git, or null if no identity is recorded there.</summary>
+    /// <summary>
+    /// The cluster's UID and related identifiers, read from the cluster's last status in Git. Null if the status does not record them.
+    /// </summary>
     public RecordedClusterStatus? Known { get; init; }
 
     /// <summary>Reads the cluster's last status from Git. Returns null if no status exists.</summary>
@@ -168,7 +172,7 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     public ImmutableArray<string> Approvals { get; init; } = [];
 
     /// <summary>
-    /// Maps the path of each file that contains a selected resource, such as a monitor or rule, to the last commit that changed the file.
+    /// The last commit that changed each file, keyed by path. Covers the files that contain a selected resource, such as a monitor or rule.
     /// </summary>
     public ImmutableDictionary<string, string> PartCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
 
@@ -179,7 +183,8 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     public string? Note { get; init; }
 
     /// <summary>
-    /// A copy of this source without the fields that change whenever the operator writes the status. No decision depends on those fields.
+    /// A copy of this source that is suitable for comparison. The copy omits the fields that change whenever the operator writes the
+    /// cluster's status, because no decision depends on those fields.
     /// </summary>
     internal DocumentSource Decisive => this with { Written = Nothing, Known = Known is null ? null : new(Known.Uid, Known.NextMember) };
 
@@ -199,7 +204,7 @@ public sealed record RecordedClusterStatus(string Uid, string? NextMember)
     /// <summary>The last commit that changed the cluster's active manifest.</summary>
     public string? Revision { get; init; }
 
-    /// <summary>Whether the manifest suspended all changes to the cluster.</summary>
+    /// <summary>True if the manifest had suspended all changes to the cluster when the status was written.</summary>
     public bool IsSuspended { get; init; }
 }
 

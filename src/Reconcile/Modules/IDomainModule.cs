@@ -13,13 +13,14 @@ namespace GitOpsOperator.Reconcile.Modules;
 public interface IDomainModule
 {
     /// <summary>
-    /// The manifest kinds that this module reads. The first kind in the list always defines clusters. Other kinds may also define clusters.
+    /// The manifest kinds that this module reads. A manifest of the first kind in the list always defines a cluster. Manifests of the other
+    /// kinds may also define clusters.
     /// </summary>
     ImmutableArray<DocumentKind> Kinds { get; }
 
     /// <summary>
-    /// The manifest kinds of other operators that this module can also read. Such a kind is read only if a repository's configuration lists
-    /// the kind's API group.
+    /// The custom resource kinds of other operators that this module can also read. The module reads such a kind only if the repository's
+    /// configuration lists the kind's API group.
     /// </summary>
     ImmutableArray<DocumentKind> KindsOfOthers => [];
 
@@ -47,10 +48,10 @@ public interface IDomainModule
     /// <summary>The template for new manifests, or null if this module has no template.</summary>
     DocumentTemplate? Template => null;
 
-    /// <summary>Explains manifests without a live cluster. Null if this module does not support this feature.</summary>
+    /// <summary>The component that explains manifests without a live cluster. Null if this module has no such component.</summary>
     IDocumentExplainer? Explainer => null;
 
-    /// <summary>Validates manifests with an external tool. Null if this module has no such tool.</summary>
+    /// <summary>The check that validates manifests with an external tool, such as promtool. Null if this module has no such tool.</summary>
     IDocumentCheck? Check => null;
 
     /// <summary>

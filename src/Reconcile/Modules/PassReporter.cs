@@ -65,8 +65,8 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     }
 
     /// <summary>
-    /// Returns the reason why the newest manifest is not active, or null if that manifest is active. The reason also lists the repairs that
-    /// the repository's policy forbids while the cluster uses its last accepted manifest.
+    /// Returns the reason why the newest manifest in Git is not active, or null if that manifest is active. If the repository's policy
+    /// forbids repairs under the last accepted manifest, the result also lists those repairs.
     /// </summary>
     private Blocker? ExplainNewer(Pass<TDesired, TLive, TStep> pass) =>
         pass.Target is { Newer: { } newer, Policy: { } policy }
@@ -74,7 +74,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             ? ReconcileBlockers.WithForbiddenRepairs(newer, violations)
             : pass.Target.Newer;
 
-    /// <summary>Returns the steps that are planned for when the postponed step is allowed to run.</summary>
+    /// <summary>Returns the steps that the operator plans to run after the postponement ends.</summary>
     private ImmutableArray<string> Remaining(Pass<TDesired, TLive, TStep> pass, TStep postponed) =>
         domain.Report(pass.Target.Desired, pass.Live, new Decision<TStep>.Act(postponed), note: null).Remaining;
 

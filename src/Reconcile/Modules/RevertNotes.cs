@@ -3,7 +3,7 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Records attempts to revert drift, so that an object that cannot be reverted does not block other steps.</summary>
+/// <summary>Records attempts to revert drift, so that a revert that keeps failing does not block the cluster's other steps.</summary>
 internal static class RevertNotes
 {
     /// <param name="failure">The reason why the revert failed, or null if it succeeded.</param>

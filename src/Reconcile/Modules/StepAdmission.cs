@@ -27,8 +27,8 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     public Pass<TDesired, TLive, TStep> Admit(Pass<TDesired, TLive, TStep> pass) => CheckAdmission(CheckPolicy(pass));
 
     /// <summary>
-    /// Renews the cluster's disruption slot after a completed step. The slots limit how many clusters undergo a disruptive change at the
-    /// same time. Releases the slot if the cluster is converged, blocked or refused.
+    /// Renews the cluster's disruption slot after a completed step. A cluster needs one of a limited number of slots to make a disruptive
+    /// change. Releases the slot if the cluster has converged, or if its change is blocked or refused.
     /// </summary>
     public void UpdateSlot(Pass<TDesired, TLive, TStep> pass)
     {
@@ -43,8 +43,8 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     }
 
     /// <summary>
-    /// Blocks a step that the repository's policy forbids. Independent steps, such as renewing a certificate, run before the cluster is
-    /// reported as blocked.
+    /// Blocks a step that the repository's policy forbids. Before reporting the cluster as blocked, the operator runs any steps that do not
+    /// depend on the forbidden step, such as a certificate renewal.
     /// </summary>
     private Pass<TDesired, TLive, TStep> CheckPolicy(Pass<TDesired, TLive, TStep> pass)
     {
@@ -77,8 +77,8 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
             : null;
 
     /// <summary>
-    /// Checks whether <c>IAdmission</c> allows the step now. If the step is postponed, the reconcile pass runs an alternative step, waits
-    /// or is blocked.
+    /// Checks whether <c>IAdmission</c> allows the step now. If the step is postponed, the operator runs an alternative step, waits, or
+    /// reports the cluster as blocked.
     /// </summary>
     private Pass<TDesired, TLive, TStep> CheckAdmission(Pass<TDesired, TLive, TStep> pass)
     {

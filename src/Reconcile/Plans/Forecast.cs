@@ -27,8 +27,8 @@ public sealed record Forecast<TLive, TStep>(
 public static class Forecast
 {
     /// <summary>
-    /// The base limit on the number of decisions in one plan. A change to a cluster with 1 to 7 members takes about 100 decisions, so
-    /// exceeding the limit indicates a planner defect.
+    /// The maximum number of planner decisions in one plan, before the allowance for large clusters is added. A change to a cluster with 1
+    /// to 7 members takes about 100 decisions, so exceeding the limit indicates a bug in the planner.
     /// </summary>
     private const int MaxDecisions = 5000;
 
@@ -82,8 +82,8 @@ public static class Forecast
                 case Decision<TStep>.Refused refused:
                     return End(PlanVerdict.Refused, refused.By);
                 case Decision<TStep>.Converged:
-                    // The simulated cluster may have converged only by waiting, without any step. In that case, report the wait, because
-                    // the real cluster has not converged yet.
+                    // The simulated cluster may converge without any step, just by waiting. In that case, the plan must report that the
+                    // operator is waiting, because the real cluster has not converged yet.
                     if (steps.Count > 0)
                     {
                         return End(PlanVerdict.Changes, null);

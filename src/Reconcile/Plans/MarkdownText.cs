@@ -8,7 +8,8 @@ namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>
 /// Escapes untrusted text from manifests and servers for use in the operator's Markdown. Escaping disables markup, mentions, issue
-/// references, links and bidirectional control characters. It also prevents the text from imitating the operator's comment markers.
+/// references, links and bidirectional control characters. Escaped text also cannot imitate the markers that identify the operator's pull
+/// request comments.
 /// </summary>
 public static partial class MarkdownText
 {
@@ -63,7 +64,8 @@ public static partial class MarkdownText
             };
         }
 
-        // A reference to an issue or merge request would create a backlink there. A zero-width space before the number prevents this.
+        // A reference such as #123 would create a backlink in that issue or merge request. A zero-width space before the number prevents
+        // the backlink.
         var text = Reference().Replace(escaped.ToString(), "$0\u200b");
         return escaped.Clear().Append(text);
     }

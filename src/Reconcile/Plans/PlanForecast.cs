@@ -20,11 +20,12 @@ public sealed record PlanForecast(
     Blocker? Stop
 )
 {
-    /// <summary>The diffs of the files that pods read, without secrets.</summary>
+    /// <summary>The diffs of the configuration files that the pods mount. The diffs contain no secrets.</summary>
     public ImmutableArray<TextDiff> Diffs { get; init; } = [];
 
     /// <summary>
-    /// A summary that combines identical steps, as sentences without periods. Empty if this workload type does not provide a summary.
+    /// A summary of the plan in which identical steps are combined. Each entry is a sentence without a trailing period. Empty if this
+    /// workload type does not provide a summary.
     /// </summary>
     public ImmutableArray<string> Outline { get; init; } = [];
 
@@ -32,12 +33,12 @@ public sealed record PlanForecast(
     public ImmutableArray<string> Warnings { get; init; } = [];
 
     /// <summary>
-    /// The selected resources that the operator skips because they are invalid. Each entry contains the location, name and error, without a
-    /// period. The entries also appear in <see cref="Warnings"/>.
+    /// The selected resources, such as monitors, that the operator skips because they are invalid. Each entry contains the resource's
+    /// location, name and error, with no trailing period. The entries also appear in <see cref="Warnings"/>.
     /// </summary>
     public ImmutableArray<SkippedResource> LeftOut { get; init; } = [];
 
-    /// <summary>Whether the change needs another commit, because a manifest is rejected or an approval is missing.</summary>
+    /// <summary>True if the user must commit a fix, because a manifest is rejected or an approval is missing.</summary>
     public bool NeedsCommit => Verdict == PlanVerdict.Refused || Stop?.Approval is not null || !LeftOut.IsEmpty;
 
     /// <summary>
@@ -45,7 +46,9 @@ public sealed record PlanForecast(
     /// </summary>
     public FaultCheck? Faults { get; init; }
 
-    /// <summary>Whether the number of restarted pods depends on the number of nodes, which can change without a commit.</summary>
+    /// <summary>
+    /// True if the number of pods to restart depends on the number of nodes, as for a DaemonSet. That number can change without a commit.
+    /// </summary>
     public bool FollowsNodes { get; init; }
 
     /// <summary>The noun for the items that the summary counts, such as <c>member</c> or <c>replica</c>.</summary>
@@ -54,8 +57,9 @@ public sealed record PlanForecast(
     public IEnumerable<PlannedStep> MajorSteps => Steps.Where(s => !s.Minor);
 
     /// <summary>
-    /// Adjusts the plan of a cluster that uses an older commit because the newest commit is postponed. Any steps for the older commit
-    /// remain in the plan. If there are no such steps, the plan reports that the cluster is waiting, instead of reporting no changes.
+    /// Adjusts the plan for a cluster that still uses an older commit because the newest commit is postponed. If the plan has steps for the
+    /// older commit, those steps are kept. Otherwise, the plan reports that the cluster is waiting, instead of reporting that no changes
+    /// are needed.
     /// </summary>
     internal PlanForecast NotNewest(Blocker newer) =>
         Verdict == PlanVerdict.NothingToDo
@@ -83,7 +87,7 @@ public enum PlanVerdict
 {
     NothingToDo,
 
-    /// <summary>The steps reach the desired state.</summary>
+    /// <summary>The plan has steps that bring the cluster to the desired state.</summary>
     Changes,
 
     /// <summary>A rule forbids the desired state.</summary>

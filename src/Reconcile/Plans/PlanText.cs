@@ -92,8 +92,8 @@ public static class PlanText
         foreach (var step in shown)
         {
             text.Append($"  {step.Symbol} {++number, 2}. {Printable(step.Sentence)}\n");
-            // If the step changes any value, such as the quorum size, show all values before and after the step. The reader can then see
-            // which values do not change.
+            // If the step changes any figure, such as the quorum size, show all figures before and after the step. Users can therefore also
+            // see which figures are unaffected.
             var changes = step.Figures.Any(f => f.Before != f.After);
             var figures = step.Figures.Select(f => changes ? $"{f.Name} {f.Before} -> {f.After}" : $"{f.Name} {f.Before}");
             text.Append($"        {string.Join(", ", figures)}\n");
@@ -116,7 +116,8 @@ public static class PlanText
     }
 
     /// <summary>
-    /// Shortens a commit hash to eight characters. Text that contains a space is a description instead of a hash, and is not shortened.
+    /// Shortens a commit hash to eight characters. If the text contains a space, it is a description rather than a hash and is returned in
+    /// full.
     /// </summary>
     public static string ShortCommit(string commit) =>
         commit.Length > 8 && !commit.Contains(' ', StringComparison.Ordinal) ? commit[..8] : commit;

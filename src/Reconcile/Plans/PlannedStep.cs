@@ -25,7 +25,8 @@ public sealed record PlannedStep(
 )
 {
     /// <summary>
-    /// How long steps of this kind have recently taken, including the wait after each step. Null if no such step has been executed.
+    /// The estimated duration of the step, including the wait after the step. The estimate is based on recent steps of the same kind. Null
+    /// if the operator has not executed such a step.
     /// </summary>
     public TimeSpan? Takes { get; init; }
 

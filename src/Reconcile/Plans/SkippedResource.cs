@@ -9,7 +9,7 @@ public sealed record SkippedResource(string Message)
     /// </summary>
     public string? Name { get; init; }
 
-    /// <summary>The error in the manifest. Null in a report from the status API.</summary>
+    /// <summary>The error in the resource's manifest. Null if this object was read from the operator's status API.</summary>
     public string? Error { get; init; }
 
     /// <summary>True if the configuration still includes the resource's last known good version.</summary>

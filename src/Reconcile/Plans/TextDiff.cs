@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>The diff of one section of a file that pods read.</summary>
+/// <summary>The diff of one section of a configuration file.</summary>
 /// <param name="Title">The name of the section.</param>
 /// <param name="Lines">
 /// The lines of a unified diff, without secrets. Each line starts with <c>+</c>, <c>-</c>, a space or <c>@@</c>.

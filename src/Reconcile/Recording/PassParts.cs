@@ -1,7 +1,8 @@
 namespace GitOpsOperator.Reconcile.Recording;
 
 /// <summary>
-/// Splits an observation of a cluster into named parts, so that recorded reconcile passes can be compared with the planner's model.
+/// Splits an observation of a cluster into named parts. The parts are used to compare recorded reconcile passes with the simulated cluster
+/// that the planner uses for plans.
 /// </summary>
 public static class PassParts
 {

@@ -14,7 +14,10 @@ namespace GitOpsOperator.Reconcile.Recording;
 /// </summary>
 public sealed partial class PassRecorder : IDisposable
 {
-    /// <summary>The maximum file size. It is enough to record a changing cluster for about a day, or an idle cluster for weeks.</summary>
+    /// <summary>
+    /// The maximum size of a recording file. A file of this size holds about one day of passes for a cluster that is changing, or several
+    /// weeks for an idle cluster.
+    /// </summary>
     public const long MaxBytes = 64 * 1024 * 1024;
 
     /// <summary>The JSON serializer settings for the lines of a recording.</summary>

@@ -7,8 +7,8 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
-/// Watches the Kubernetes objects that manifests can select, such as ServiceMonitors, for as long as a cluster needs them. If the API
-/// server is unreachable, the last known objects remain selected, and the operator does not render a new configuration.
+/// Watches the Kubernetes objects that manifests can select, such as ServiceMonitors. The watch runs as long as any cluster needs the
+/// objects. If the API server is unreachable, the last known objects remain selected, and the operator does not render a new configuration.
 /// </summary>
 public sealed class ClusterObjects : ISelectableObjects
 {
@@ -25,7 +25,7 @@ public sealed class ClusterObjects : ISelectableObjects
     /// <summary>The YAML text of each object. All instances of this class that watch the same kind share the text.</summary>
     private static readonly ConditionalWeakTable<CustomObject, SourceFile> Files = [];
 
-    /// <summary>The object versions that differ from their previous version only in the status.</summary>
+    /// <summary>The cached objects whose last update changed only their status.</summary>
     private static readonly ConditionalWeakTable<CustomObject, SourceFile> Unchanged = [];
 
     private readonly CachedKind<V1Namespace>? _namespaces;
@@ -158,7 +158,10 @@ public sealed class ClusterObjects : ISelectableObjects
         );
     }
 
-    /// <summary>Caches the object as text and discards its parsed spec. If only the status changed, the previous text is reused.</summary>
+    /// <summary>
+    /// Caches the object as YAML text and discards the parsed spec. If an update changed only the object's status, the previously cached
+    /// text is reused.
+    /// </summary>
     private CustomObject Keep(DocumentKind kind, CustomObject item)
     {
         var metadata = item.Metadata;

@@ -61,7 +61,10 @@ internal static partial class CustomObjectYaml
         static char Unit(string digits) => (char)int.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Matches every escape sequence, so that an escaped backslash is not read as the beginning of the next one.</summary>
+    /// <summary>
+    /// Matches every escape sequence, so that the second character of an escaped backslash is not mistaken for the start of another
+    /// sequence.
+    /// </summary>
     [GeneratedRegex(@"\\(?:u(?<high>[dD][89abAB][0-9a-fA-F]{2})\\u(?<low>[dD][c-fC-F][0-9a-fA-F]{2})|.)", RegexOptions.CultureInvariant)]
     private static partial Regex Escape();
 }

@@ -9,8 +9,8 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
-/// A copy of a cluster's last active manifest. The copy is stored in Kubernetes, so that a restarted operator can use it if Git is
-/// unreachable or the manifest in Git is invalid.
+/// A copy of the manifest that the operator last applied to a cluster. The copy is stored in Kubernetes. After a restart, the operator uses
+/// the copy if Git is unreachable or the manifest in Git is invalid.
 /// </summary>
 public sealed record FollowedDocument(
     string Kind,

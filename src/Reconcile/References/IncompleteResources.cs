@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
-/// Tracks how long selected resources, such as monitors, have referenced a missing object. Users and tools may replace a Secret by deleting
-/// and recreating it. That brief absence should not remove scrape targets or alert receivers.
+/// Tracks how long a selected resource, such as a monitor, has referenced a missing object. Users and tools may replace a Secret by
+/// deleting and recreating it. The operator must not remove scrape targets or alert receivers just because the Secret is briefly missing.
 /// </summary>
 public sealed class IncompleteResources(TimeProvider time)
 {
@@ -16,8 +16,8 @@ public sealed class IncompleteResources(TimeProvider time)
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The clause that messages use to state how long an object may be missing before the operator skips the resource that references the
-    /// object.
+    /// A clause for user messages that states the grace period for a missing object. After this period, the operator skips the resource
+    /// that references the object.
     /// </summary>
     public static readonly string Deadline = $"if the referenced object is still missing after {Grace.TotalMinutes} minutes";
 

@@ -100,8 +100,8 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         };
 
     /// <summary>
-    /// Returns the blocker that prevents the operator from adopting a replica that it cannot query. Without this blocker, the operator
-    /// would treat the replica as down and restart it without waiting for the other replicas.
+    /// Returns the blocker that prevents the operator from adopting a replica that does not respond to queries. Without this blocker, the
+    /// operator would treat the replica as down and restart it without waiting for the other replicas.
     /// </summary>
     /// <param name="certificate">
     /// The Secret or ConfigMap entry that should contain the replica's certificate. Set only if that entry cannot be read.
@@ -158,7 +158,7 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         }
     }
 
-    /// <summary>Returns null if the object does not exist.</summary>
+    /// <summary>Reads an object from the API server. Returns null if the object does not exist.</summary>
     private static async Task<T?> FindAsync<T>(Func<Task<T>> read)
     {
         try

@@ -23,8 +23,9 @@ public readonly record struct ReferencedObject(bool IsSecret, string Namespace, 
 }
 
 /// <summary>
-/// Reads objects by name and caches them briefly, because the operator does not watch user-managed Secrets. The operator still sees a
-/// changed password sooner than the kubelet would update a mounted Secret. Missing objects are not cached.
+/// Reads user-managed Secrets and ConfigMaps by name, because the operator does not watch these objects. Results are cached briefly. Even
+/// with this cache, the operator sees a changed password sooner than the kubelet would update a mounted Secret. Missing objects are not
+/// cached.
 /// </summary>
 public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : IReferencedObjects
 {

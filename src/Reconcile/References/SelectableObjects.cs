@@ -13,7 +13,7 @@ public sealed record SelectableObjects(
     ImmutableDictionary<string, IReadOnlyDictionary<string, string>> NamespaceLabels
 )
 {
-    /// <summary>The location that messages show for these objects instead of a file and line.</summary>
+    /// <summary>The text that messages show instead of a file and line if an object comes from Kubernetes.</summary>
     public const string Place = "in the cluster";
 
     public static readonly SelectableObjects None = new([], [], ImmutableDictionary<string, IReadOnlyDictionary<string, string>>.Empty);
@@ -30,8 +30,8 @@ public sealed record SelectableObjects(
         };
 
     /// <summary>
-    /// Returns a virtual file path for a Kubernetes object. The path includes the namespace, because the namespace may be unreadable from
-    /// an object that fails to parse.
+    /// Returns a virtual file path for a Kubernetes object. The path includes the namespace, so that the namespace is known even if the
+    /// object cannot be parsed.
     /// </summary>
     internal static string PathOf(string kind, string @namespace, string name) => $"{kind} {@namespace}/{name}.yaml";
 

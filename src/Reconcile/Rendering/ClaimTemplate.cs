@@ -11,7 +11,8 @@ namespace GitOpsOperator.Reconcile.Rendering;
 public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
 {
     /// <summary>
-    /// The template's labels and annotations, as canonical text for comparison. Changing them does not require a new volume.
+    /// The template's labels and annotations, as canonical text for comparison. A change to the labels or annotations does not require a
+    /// new volume.
     /// </summary>
     public string Metadata { get; init; } = "";
 

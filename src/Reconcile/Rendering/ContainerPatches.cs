@@ -7,8 +7,8 @@ namespace GitOpsOperator.Reconcile.Rendering;
 
 /// <summary>
 /// Applies <c>spec.containers</c> in the same way as prometheus-operator. If an entry has the name of a generated container, the entry is
-/// merged into that container (see <see cref="StrategicMerge"/>). Any other entry is added as a new container if it has an image. The
-/// remaining entries are skipped, because they patch containers that only prometheus-operator creates.
+/// merged into that container (see <see cref="StrategicMerge"/>). An entry with another name and an image is added as a new container. An
+/// entry with another name and no image is skipped, because it patches a container that only prometheus-operator creates.
 /// </summary>
 public static class ContainerPatches
 {

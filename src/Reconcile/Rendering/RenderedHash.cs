@@ -8,7 +8,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>Hashes rendered objects to detect whether a live object matches the current rendering.</summary>
+/// <summary>
+/// Hashes the Kubernetes objects that the operator renders. The hash shows whether a live object matches the object that the operator would
+/// render now.
+/// </summary>
 public static class RenderedHash
 {
     private const int ShownBytes = 8;

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// <param name="Due">The time when the next backup is due. Null before the first backup.</param>
 public sealed record BackupReport(DateTimeOffset? Kept, DateTimeOffset? Due)
 {
-    /// <summary>Describes the backup state as text without a period.</summary>
+    /// <summary>Describes the state of the backups. The text has no trailing period.</summary>
     public string Text(DateTimeOffset now)
     {
         if (Kept is not { } kept)

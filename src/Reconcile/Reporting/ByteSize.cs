@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>Formats sizes in the units of Kubernetes' quantities.</summary>
+/// <summary>Formats byte counts with the suffixes of Kubernetes quantities.</summary>
 public static class ByteSize
 {
     private static readonly string[] Units = ["B", "Ki", "Mi", "Gi", "Ti"];

@@ -4,7 +4,8 @@ using System.Globalization;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// Reports the earliest expiry time among a cluster's certificates. Without the operator, the cluster can run only until that time.
+/// Reports the earliest expiry time among a cluster's certificates. If the operator stops renewing certificates, the cluster works only
+/// until that time.
 /// </summary>
 public static class CertificateValidity
 {

@@ -41,7 +41,7 @@ public enum ClusterEventKind
     /// <summary>A healthy member failed, and the operator did not cause the failure.</summary>
     MemberLost,
 
-    /// <summary>The lost member is healthy again or was replaced.</summary>
+    /// <summary>A member that had failed is healthy again or was replaced.</summary>
     MemberRecovered,
 
     Converged,

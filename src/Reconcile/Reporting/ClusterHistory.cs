@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// The most recent events of one cluster. Each step, refusal and member loss is recorded once and passed to <c>notify</c>. Events for minor
-/// steps and for waiting are omitted. An event that reports convergence is recorded only if the previous entry reports something else.
+/// The most recent events of one cluster. Each step, refused change and member failure is recorded once and passed to <c>notify</c>. Events
+/// for minor steps and for waiting are omitted. Consecutive events that report convergence are recorded as one entry.
 /// </summary>
 /// <param name="notify">Receives each new entry.</param>
 public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider time)
@@ -46,7 +46,8 @@ public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider tim
                 && last.Reason == news.Reason
                 && VolatileText.EqualIgnoringVolatileParts(last.Text, news.Text),
 
-            // Search all entries, because the cluster keeps producing other events while its newest manifest is rejected.
+            // Check the whole history for a duplicate, not just the last entry. The cluster keeps producing other events while its newest
+            // manifest is rejected.
             ClusterEventKind.DocumentRefused => Entries.Any(entry =>
                 entry.Reason == news.Reason && VolatileText.EqualIgnoringVolatileParts(entry.Text, news.Text)
             ),

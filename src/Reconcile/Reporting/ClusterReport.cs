@@ -37,8 +37,8 @@ public sealed record ClusterReport
     public required string Desired { get; init; }
 
     /// <summary>
-    /// The desired state as JSON, in the format of the manifest's <c>spec</c>. Null if the workload type does not provide this JSON or the
-    /// cluster has no manifest.
+    /// The desired state as JSON, in the format of the manifest's <c>spec</c>. Null if the cluster has no manifest, or if its workload type
+    /// does not provide this JSON.
     /// </summary>
     public string? Spec { get; init; }
 
@@ -58,8 +58,8 @@ public sealed record ClusterReport
     public ImmutableArray<SelectedResourceReport> Parts { get; init; } = [];
 
     /// <summary>
-    /// The selected resources in <see cref="Parts"/> that the operator skips because they are invalid. Each entry contains the location,
-    /// name and error, without a period.
+    /// The resources in <see cref="Parts"/> that the operator skips because they are invalid. Each entry contains the resource's location,
+    /// name and error, with no trailing period.
     /// </summary>
     public ImmutableArray<SkippedResource> LeftOut { get; init; } = [];
 
@@ -79,8 +79,8 @@ public sealed record ClusterReport
     public ImmutableArray<string> Remaining { get; init; } = [];
 
     /// <summary>
-    /// The planned steps that follow the current step. If no step is in progress because the first step is postponed, the result includes
-    /// that step.
+    /// The planned steps after the current step. If the first planned step is postponed, there is no current step, so the result includes
+    /// the postponed step.
     /// </summary>
     public IEnumerable<string> Following => Remaining.Skip(CurrentStep is null ? 0 : 1);
 
@@ -91,7 +91,7 @@ public sealed record ClusterReport
     public Blocker? Blocker { get; init; }
 
     /// <summary>
-    /// The recommended user action, as sentences without the final period. Null if the cluster is neither blocked nor progressing.
+    /// The recommended user action. The text has no trailing period. Null if the cluster is neither blocked nor progressing.
     /// </summary>
     public string? Remedy
     {
@@ -109,18 +109,20 @@ public sealed record ClusterReport
         }
     }
 
-    /// <summary>The time when the rule of the current blocker started to block the cluster.</summary>
+    /// <summary>The time at which the current blocking rule started to block the cluster.</summary>
     public DateTimeOffset? BlockedSince { get; init; }
 
-    /// <summary>The most recent loss of a member, which is kept after the member recovers. Null if no member has been lost.</summary>
+    /// <summary>
+    /// The most recent member failure. The report keeps the incident after the member recovers. Null if no member has failed.
+    /// </summary>
     public Incident? LastIncident { get; init; }
 
     /// <summary>The most recent events, oldest first.</summary>
     public ImmutableArray<HistoryEntry> History { get; init; } = [];
 
     /// <summary>
-    /// The differences between the live state and Git. The timestamps in an entry record only transitions, so an entry changes only when
-    /// the drift changes.
+    /// The differences between the live state and Git. An entry contains transition times but no observation times, so the entry changes
+    /// only when the drift changes.
     /// </summary>
     public ImmutableArray<DriftEntry> Drifts { get; init; } = [];
 
@@ -138,7 +140,9 @@ public sealed record ClusterReport
         }
     }
 
-    /// <summary>The text of <see cref="Doing"/> for a table row, followed by the number of entries in <see cref="LeftOut"/>.</summary>
+    /// <summary>
+    /// The text of <see cref="Doing"/>, formatted for a table row. The number of skipped resources in <see cref="LeftOut"/> is appended.
+    /// </summary>
     public string DoingInTable
     {
         get
@@ -241,8 +245,8 @@ public sealed record ClusterReport
         };
 
     /// <summary>
-    /// Returns the report for a cluster that uses an older commit because the newest commit is postponed. If the cluster has a problem of
-    /// its own, the report shows that problem instead of the postponement.
+    /// Returns the report for a cluster that still uses an older commit because the newest commit is postponed. The report shows the
+    /// postponement as a blocker only if the cluster has converged on the older commit.
     /// </summary>
     public ClusterReport NotNewest(Blocker held)
     {
@@ -285,7 +289,7 @@ public sealed record ClusterReport
         ];
 
     /// <summary>
-    /// If the drift mode or a pause prevents the operator from reverting drift, marks each drift entry as not being reverted.
+    /// Marks each drift entry as not being reverted if the drift mode or a pause prevents the operator from reverting drift.
     /// </summary>
     /// <param name="paused">The reason why all changes to the cluster are paused, or null if they are not paused.</param>
     public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? paused)

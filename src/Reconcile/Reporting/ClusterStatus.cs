@@ -10,7 +10,9 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
 {
     private readonly ClusterHistory _history = new(notify, time);
 
-    /// <summary>The members that the operator itself has stopped after the cluster last converged.</summary>
+    /// <summary>
+    /// The members that the operator has deliberately stopped during the current change. These members are not reported as lost.
+    /// </summary>
     private readonly HashSet<string> _disrupted = [];
     private volatile ClusterReport? _report;
     private Blocker? _refusal;
@@ -23,7 +25,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
 
     /// <summary>
     /// The last report from this operator process or a previous process. If no reconcile pass succeeds, new reports are based on this
-    /// report. That preserves the cluster's UID, which the next operator process may have no other way to recover.
+    /// report, so that they keep the cluster's UID. The next operator process may have no other source for the UID.
     /// </summary>
     private ClusterReport Last => _report ?? _written ?? ClusterReport.Unseen(cluster, revision: null);
 
@@ -55,7 +57,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// <summary>Adds an event to the history.</summary>
     public void Add(ClusterEvent news) => _history.Add(news);
 
-    /// <summary>Adds an event if the newest manifest was rejected. Each reason is reported once.</summary>
+    /// <summary>Adds a history event if the operator rejected the newest manifest. The event is not repeated for the same reason.</summary>
     /// <param name="held">The reason why the newest manifest is not active, or null if it is active.</param>
     public void NoteRefusal(Blocker? held)
     {

@@ -201,7 +201,7 @@ public static class CustomResourceRenderer
     private static string? Earliest(string? shown, string? known) =>
         shown is null || (known is not null && string.CompareOrdinal(known, shown) < 0) ? known : shown;
 
-    /// <summary>Returns the object without its status, which is not part of the desired state.</summary>
+    /// <summary>Returns the object without its status, because the status is not part of the desired state.</summary>
     private static CustomObject Bare(CustomObject item, JsonObject? spec) =>
         new()
         {

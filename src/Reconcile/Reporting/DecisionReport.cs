@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>Computes the report fields that depend only on the decision.</summary>
+/// <summary>Computes the fields of a cluster's report that depend only on the planner's decision.</summary>
 public static class DecisionReport
 {
     /// <param name="suspended">Whether the manifest suspends all changes to the cluster.</param>

@@ -19,7 +19,8 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
         Report(Describe(decision, describe, notYet, commit), commit);
 
     /// <summary>
-    /// Reports a failed reconcile pass. The next decision is then reported even if it is the same as the decision before the failure.
+    /// Reports a failed reconcile pass. The first decision after a failure is always reported, even if it repeats the last decision before
+    /// the failure.
     /// </summary>
     public void ReportFailure(Exception error, string commit) =>
         Report(new(cluster, ClusterEventKind.Failed, ConditionReason.FromRule(ReconcileBlockers.PassFailed.Id), error.Message), commit);

@@ -2,14 +2,16 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>The loss of a member and its outcome. The status keeps the last incident after it has ended.</summary>
+/// <summary>A member failure and its outcome. The cluster's status keeps the last incident even after the incident has ended.</summary>
 /// <param name="Lost">The time when the member became unhealthy.</param>
-/// <param name="Because">The cause that was observed at that time.</param>
+/// <param name="Because">The cause that was observed when the member became unhealthy.</param>
 /// <param name="Ended">The time when the member recovered or was removed, or null while the incident is ongoing.</param>
 /// <param name="Outcome">A description of how the incident ended, or null while the incident is ongoing.</param>
 public sealed record Incident(string Member, DateTimeOffset Lost, string Because, DateTimeOffset? Ended = null, string? Outcome = null)
 {
-    /// <summary>The shortest outage that counts as a loss. A normal process restart takes about this long.</summary>
+    /// <summary>
+    /// How long a member must be unresponsive before the operator records an incident. A normal process restart takes about this long.
+    /// </summary>
     public static readonly TimeSpan Least = TimeSpan.FromSeconds(10);
 
     /// <summary>Describes the incident in one line.</summary>

@@ -7,10 +7,12 @@ public sealed record MemberReport(string Name, string Role, string Version, bool
     /// <summary>When the member's health last changed.</summary>
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>When the member was first reported.</summary>
+    /// <summary>The time when the member first appeared in the cluster's status.</summary>
     public DateTimeOffset? FirstSeen { get; init; }
 
-    /// <summary>Whether the member responds, regardless of its health. Only an unresponsive member can become lost.</summary>
+    /// <summary>
+    /// True if the member responds to the operator, even if the member is unhealthy. Only an unresponsive member can be reported as lost.
+    /// </summary>
     public bool Answers { get; init; }
 
     /// <summary>True if the member stopped responding although the operator did not stop it.</summary>

@@ -7,7 +7,7 @@ public static class ReportOrder
     public static IComparer<ClusterReport> ByTrouble { get; } =
         Comparer<ClusterReport>.Create((left, right) => (Key(left), left.Cluster).CompareTo((Key(right), right.Cluster)));
 
-    /// <summary>Phases in the order of <see cref="ByTrouble"/>.</summary>
+    /// <summary>All cluster phases, in the order in which <see cref="ByTrouble"/> sorts them.</summary>
     public static IReadOnlyList<ClusterPhase> Phases { get; } =
     [
         ClusterPhase.Blocked,

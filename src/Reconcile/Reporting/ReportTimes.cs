@@ -3,13 +3,15 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// Carries transition times over from one report to the next. If a message differs only in volatile details, the previous message is kept,
-/// so that the status is not published again.
+/// Copies transition times from a cluster's previous report to its new report. If a message has changed only in volatile details, such as a
+/// timestamp, the new report keeps the previous message. This avoids publishing the status again.
 /// </summary>
 public static class ReportTimes
 {
-    /// <param name="before">The cluster's last report, possibly from a previous operator process. Null if this is the first report.</param>
-    /// <param name="disturbed">The members that the operator has stopped after the cluster last converged.</param>
+    /// <param name="before">
+    /// The cluster's last report, which may come from a previous operator process. Null if this is the first report.
+    /// </param>
+    /// <param name="disturbed">The members that the operator has deliberately stopped during the current change.</param>
     public static ClusterReport Continue(ClusterReport report, ClusterReport? before, IReadOnlySet<string> disturbed, DateTimeOffset now)
     {
         var second = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerSecond), now.Offset);

@@ -1,7 +1,9 @@
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>The progress of a change, counted in steps. Bookkeeping steps are excluded.</summary>
-/// <param name="Total">The number of completed and planned steps. It increases if the change needs more steps than planned.</param>
+/// <param name="Total">
+/// The number of completed steps plus the number of remaining steps. The total increases if the change needs more steps than planned.
+/// </param>
 public sealed record StepProgress(int Done, int Total)
 {
     public override string ToString() => $"step {Done + 1} of {Total}";

@@ -4,9 +4,9 @@ namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
 /// Compares messages while ignoring volatile details, such as timestamps, durations, restart counts and memory addresses. For example, the
-/// last log lines of a crashing container differ on every restart but describe the same problem. The comparison does not ignore timestamps
-/// that the operator itself writes, such as the time of the newest backup. Those timestamps are recognized by their format, which has
-/// minute precision and a time zone name.
+/// last log lines of a crashing container differ on every restart but describe the same problem. Timestamps that the operator itself
+/// writes, such as the time of the newest backup, do count as differences. The comparison recognizes these timestamps by their minute
+/// precision and their time zone name.
 /// </summary>
 public static partial class VolatileText
 {

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// <summary>Builds text with a maximum length, such as a pull request comment.</summary>
 public static class BoundedText
 {
-    /// <summary>Appends whole pieces in order, as long as they fit.</summary>
+    /// <summary>Appends pieces of text in order until the next piece would exceed the maximum length. A piece is never truncated.</summary>
     /// <returns>The number of appended pieces.</returns>
     public static int AppendWhileFits(this StringBuilder text, int longest, IEnumerable<string> pieces)
     {

@@ -6,7 +6,7 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>Renders a group of clusters with identical changes as a table row and a collapsible section.</summary>
+/// <summary>Renders one table row and one collapsible section for a group of clusters that have identical changes.</summary>
 internal static class ClusterReviewMarkdown
 {
     private const int MaxFields = 40;

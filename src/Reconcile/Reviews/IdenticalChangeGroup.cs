@@ -11,7 +11,10 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
     public static IEnumerable<IdenticalChangeGroup> Group(IEnumerable<ClusterReview> reviews) =>
         reviews.GroupBy(Likeness, StringComparer.Ordinal).Select(alike => new IdenticalChangeGroup(alike.First(), [.. alike.Skip(1)]));
 
-    /// <summary>Returns the grouping key, which contains the displayed details of a cluster without the cluster's name.</summary>
+    /// <summary>
+    /// Returns the key by which clusters are grouped. The key contains the details that the review shows for the cluster, with the
+    /// cluster's name masked.
+    /// </summary>
     private static string Likeness(ClusterReview review)
     {
         if (review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null })
@@ -34,8 +37,8 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
             .. steps,
         ];
 
-        // Do not mask the cluster's name in field values. For example, two images are different even if their names differ only in the
-        // cluster name.
+        // Do not mask the cluster's name in field values. For example, two clusters that each use an image named after the cluster do not
+        // have the same change.
         return $"{string.Join('\n', said).Replace(review.Cluster.Name, "*", StringComparison.Ordinal)}\n{string.Join('\n', fields)}";
     }
 }

@@ -9,7 +9,8 @@ namespace GitOpsOperator.Reconcile.Reviews;
 public sealed record MergeProgress(string MergeCommit, ImmutableArray<ClusterProgress> Clusters)
 {
     /// <summary>
-    /// The validation errors in the merged manifests that no later commit has fixed. The operator does not apply these manifests.
+    /// The validation errors that the pull request's manifests still have after the merge. Errors that a later commit fixed are excluded.
+    /// The operator does not apply manifests that have errors.
     /// </summary>
     public ImmutableArray<Finding> Errors { get; init; } = [];
 
@@ -31,14 +32,14 @@ public sealed record ClusterProgress(
     bool WorseThanReviewed = false
 )
 {
-    /// <summary>Whether this operator has no more work to do on this cluster for the pull request.</summary>
+    /// <summary>True if this operator has finished processing the pull request for this cluster.</summary>
     public bool IsOver =>
         Stage is ProgressStage.Done or ProgressStage.Unmanaged or ProgressStage.Superseded or ProgressStage.OfAnotherShard;
 }
 
 public enum ProgressStage
 {
-    /// <summary>The operator has not read the merge commit yet, or has read the commit but has not observed the cluster again.</summary>
+    /// <summary>The operator has not observed the cluster after reading the merge commit, or has not read that commit yet.</summary>
     NotYetSeen,
 
     Underway,

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// </summary>
 public static class PlanReview
 {
-    /// <summary>The name under which a plan shows how many more member failures the cluster can tolerate.</summary>
+    /// <summary>The label of the plan figure that shows how many more member failures the cluster can tolerate.</summary>
     internal const string Tolerates = "tolerates";
 
     /// <param name="reviewedIn">Where the plan was shown, such as <c>pull request 7</c>.</param>
@@ -27,15 +27,16 @@ public static class PlanReview
         );
 
     /// <summary>
-    /// Returns the reason why the current plan is worse than the reviewed plan, as a sentence without a period. Returns null if the current
-    /// plan is not worse.
+    /// Returns the reason why the current plan is worse than the reviewed plan, or null if the current plan is not worse. The text has no
+    /// trailing period.
     /// </summary>
     public static string? WorseThan(ReviewedPlan reviewed, PlanForecast plan)
     {
         var now = Summarize(plan, reviewed.ReviewedIn);
         if (plan.FollowsNodes)
         {
-            // A node that was added after the review only adds one more restart of the same kind. That restart does not need a new review.
+            // If a node was added after the review, the plan restarts one more pod in the same way as the other pods. That extra restart
+            // does not need a new review.
             now = now with
             {
                 Restart = Math.Min(now.Restart, reviewed.Restart),

@@ -5,7 +5,8 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>
-/// Renders the rollout progress of a merged pull request. The text updates the pull request comment that showed the plan.
+/// Renders the rollout progress of a merged pull request. The operator writes this text to the pull request comment that previously showed
+/// the plan.
 /// </summary>
 public static class ProgressMarkdown
 {
@@ -16,7 +17,7 @@ public static class ProgressMarkdown
     private const string Fold = "\n<details><summary>The plan as it was reviewed</summary>\n\n";
     private const string FoldEnd = "\n</details>";
 
-    /// <summary>Returns whether an operator comment reports that the rollout is complete.</summary>
+    /// <summary>Returns true if a pull request comment by the operator reports that the rollout is complete.</summary>
     public static bool IsDone(string text) => text.StartsWith(DoneWord, StringComparison.Ordinal);
 
     /// <param name="reviewed">
@@ -55,7 +56,9 @@ public static class ProgressMarkdown
         return text.ToString();
     }
 
-    /// <summary>Extracts the reviewed plan from an operator comment. Returns null if the comment contains no plan.</summary>
+    /// <summary>
+    /// Extracts the reviewed plan from a pull request comment by the operator. Returns null if the comment contains no plan.
+    /// </summary>
     public static string? ReviewedIn(string text)
     {
         var start = text.IndexOf(Fold, StringComparison.Ordinal);

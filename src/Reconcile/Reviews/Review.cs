@@ -29,13 +29,14 @@ public sealed record Review
     public ReviewBlocker? Blocker { get; init; }
 
     /// <summary>
-    /// The reason why the merge needs an approval as a whole, as a sentence without a period. No cluster applies the merge until it is
-    /// approved. Null if no such approval is needed.
+    /// The reason why the merge as a whole needs an approval. The text has no trailing period. The operator does not apply the merge to any
+    /// cluster until the merge is approved. Null if no such approval is needed.
     /// </summary>
     public string? Held { get; init; }
 
     /// <summary>
-    /// The order in which clusters apply the merge, as sentences without periods. Empty if all clusters apply it at the same time.
+    /// The order in which the operator rolls out the merge to the clusters. Each entry is a sentence without a trailing period. Empty if
+    /// all clusters are updated at the same time.
     /// </summary>
     public ImmutableArray<string> Waves { get; init; } = [];
 
@@ -45,7 +46,7 @@ public sealed record Review
     /// <summary>The time when the live state was observed, or null if it was not observed.</summary>
     public DateTimeOffset? AsOf { get; init; }
 
-    /// <summary>The reason why the review did not use live state, or null if it did.</summary>
+    /// <summary>The reason why the review was computed without the live state of the clusters. Null if the live state was used.</summary>
     public string? WithoutLiveState { get; init; }
 
     /// <summary>The monitors, rules and AlertmanagerConfigs that the operator would skip as a result of the pull request.</summary>
@@ -127,10 +128,10 @@ public enum ReviewVerdict
     /// <summary>Every step can be undone, and clients are served throughout.</summary>
     Safe,
 
-    /// <summary>Clusters keep running but are no longer managed.</summary>
+    /// <summary>The pull request removes manifests. Their clusters keep running, but the operator no longer manages them.</summary>
     LetsGo,
 
-    /// <summary>Clients are not served during a step. The step can be undone.</summary>
+    /// <summary>A step causes an outage for clients. The step can be undone.</summary>
     Outage,
 
     /// <summary>A step cannot be undone. Merging the pull request approves that step.</summary>
@@ -168,7 +169,7 @@ public sealed record ClusterReview(
     /// <summary>The drift that already exists, independently of the pull request.</summary>
     public ImmutableArray<DriftFact> Drift { get; init; } = [];
 
-    /// <summary>The entries of <see cref="PlanForecast.LeftOut"/> that the pull request introduces.</summary>
+    /// <summary>The skipped resources in <see cref="PlanForecast.LeftOut"/> that the pull request is responsible for.</summary>
     public ImmutableArray<SkippedResource> LeftOut { get; init; } = [];
 
     /// <summary>The location of the manifest for which the plan was computed, or null if there is no manifest.</summary>

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Reconcile.Reviews;
 public static class ReviewMessages
 {
     /// <summary>
-    /// Returns the verdict as a sentence without a period. The result can contain two kinds of user-supplied text: names, which are
-    /// validated, and file paths, which are not validated.
+    /// Returns the verdict as a sentence without a trailing period. The result can contain user-supplied names and file paths. The names
+    /// are validated, but the file paths are not.
     /// </summary>
     public static string Verdict(Review review)
     {

@@ -50,7 +50,7 @@ internal static class RiskMessages
         var after = figures[^1].After;
         var lowest = figures.Min(figure => figure.After);
 
-        // A restart reduces fault tolerance only temporarily, because each member returns after its step.
+        // A restart reduces fault tolerance only temporarily, because each restarted member rejoins the cluster.
         var ends = plan.Summary is { Restart: > 0, Add: 0, Remove: 0 } ? before : after;
         if (lowest < Math.Min(before, ends))
         {

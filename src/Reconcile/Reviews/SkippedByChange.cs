@@ -21,14 +21,17 @@ public static class SkippedByChange
         return [.. after.Where(resource => !known.Contains(WithoutLocation(resource))).Union(FindEdited(changes, after))];
     }
 
-    /// <summary>Returns the skipped resources that the change edits.</summary>
+    /// <summary>Returns the resources that are edited by the change and are skipped by the operator.</summary>
     public static ImmutableArray<SkippedResource> FindEdited(ImmutableArray<FieldChange> changes, ImmutableArray<SkippedResource> skipped)
     {
         var edited = changes.Where(field => field.Becomes is not null).Select(field => field.Part).OfType<string>().ToHashSet();
         return [.. skipped.Where(resource => resource.Name is { } name && edited.Contains(name))];
     }
 
-    /// <summary>Omits the file location, because unrelated edits earlier in the file change the line number.</summary>
+    /// <summary>
+    /// Returns a key for comparing skipped resources. The key omits the file location, because an unrelated edit can move a resource to
+    /// another line.
+    /// </summary>
     private static (string?, string?, bool) WithoutLocation(SkippedResource resource) =>
         (resource.Name, resource.Error, resource.KeepsLastKnownGood);
 }

@@ -16,7 +16,7 @@ public sealed partial record MountedEntry(bool IsSecret, string Name, string Key
     public const string Authority = "ca";
 
     /// <summary>
-    /// Returns the path of the mounted file. The path is relative to the folder of the configuration that references the file.
+    /// Returns the path of the mounted file. The path is relative to the folder that contains the server's configuration file.
     /// </summary>
     /// <param name="role">The file's purpose: certificate, private key or CA. One entry can be mounted for several purposes.</param>
     public string PathAs(string role) => $"{(IsSecret ? "secret" : "configmap")}/{Name}-{role}/{Key}";

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
 /// Explains why a replica is not ready, based on the pod's status and the process's output. The same cause always produces the same
-/// message. Volatile details, such as timestamps and the kubelet's backoff delay, are removed because each change would be reported as a
-/// new problem.
+/// message. Messages omit volatile details, such as timestamps and the kubelet's backoff delay. Otherwise, the operator would report each
+/// changed message as a new problem.
 /// </summary>
 public static partial class PodMessages
 {
@@ -43,7 +43,8 @@ public static partial class PodMessages
             return null;
         }
 
-        // A crash-looping container cycles through running, terminated and waiting. Its last termination is the same in all three states.
+        // A crash-looping container cycles through the states running, terminated and waiting. Use its last termination, which is the same
+        // in all three states.
         if (EndOf(container) is { } end)
         {
             return DescribeTermination(end);
@@ -81,9 +82,9 @@ public static partial class PodMessages
         (container?.State?.Terminated ?? container?.LastState?.Terminated) is { ExitCode: not 0 } end ? end : null;
 
     /// <summary>
-    /// If a process exited because of its configuration, returns the error that the process logged. Otherwise, returns null. Only log lines
-    /// that report an error count, because a healthy process also logs messages about its configuration. A process that was terminated by a
-    /// signal is ignored, because it did not reject the configuration.
+    /// If a process exited because of its configuration, returns the error that the process logged. Otherwise, returns null. The method
+    /// considers only error lines, because a healthy process also logs messages about its configuration. The method returns null if a
+    /// signal terminated the process, because such a process did not reject the configuration.
     /// </summary>
     public static string? ConfigurationError(V1ContainerStatus? container) =>
         EndOf(container) is { ExitCode: < Signal, Message: { } words }
@@ -142,8 +143,8 @@ public static partial class PodMessages
         Escape().Replace(quoted, escape => escape.Value[1] is 'n' or 't' ? " " : escape.Value[1..]);
 
     /// <summary>
-    /// Truncates a message without redacting secrets. The operator redacts them later, when it knows every configuration that the process
-    /// may have loaded.
+    /// Truncates a message without redacting secrets. The operator redacts secrets later, when it knows every configuration that the
+    /// process may have loaded.
     /// </summary>
     private static string Cut(string words) => SecretMask.Shorten(words, MaxLength);
 
@@ -151,7 +152,8 @@ public static partial class PodMessages
     private static partial Regex ErrorLinePattern();
 
     /// <summary>
-    /// Matches the errors that main.go in Prometheus and Alertmanager logs when it fails to load or apply a configuration.
+    /// Matches the errors that Prometheus and Alertmanager log when they fail to load or apply a configuration. The messages come from
+    /// main.go in each project.
     /// </summary>
     [GeneratedRegex("error loading (config|rule file)|loading configuration|new configuration", RegexOptions.IgnoreCase)]
     private static partial Regex NamesConfiguration();

@@ -21,16 +21,16 @@ public sealed record ManagedFlag(string Field, Func<SpecNode, bool> IsGiven)
 }
 
 /// <summary>
-/// Validates <c>additionalArgs</c>, which a manifest appends to a program's command line. A duplicate or unknown flag makes the program
-/// exit immediately, which causes a crash loop. An argument that is certain to make the program exit is reported as an error. An argument
-/// that might make it exit is reported as a warning.
+/// Validates <c>additionalArgs</c>, the arguments that a manifest appends to a program's command line. A duplicate or unknown flag makes
+/// the program exit immediately, which causes a crash loop. The validator reports an error if an argument always makes the program exit. It
+/// reports a warning if the argument might make the program exit.
 /// </summary>
 /// <param name="rule">The validation rule to report.</param>
 public sealed class ProgramArgumentValidator(ProgramFlags flags, IReadOnlyDictionary<string, ManagedFlag> own, Rule rule)
 {
     /// <summary>
-    /// True if the table of supported flags has been verified against the program itself. An unverified table may be incomplete, so an
-    /// argument that does not match such a table causes only a warning.
+    /// True if the table of supported flags has been verified by running the program. An unverified table may be incomplete, so a flag that
+    /// such a table does not allow causes a warning instead of an error.
     /// </summary>
     public bool IsTableTried { get; init; }
 

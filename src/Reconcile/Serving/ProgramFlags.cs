@@ -7,7 +7,7 @@ namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
 /// The flags that each minor release of a program supports. The table is an embedded file with lines in the format <c>NAME TYPE
-/// FIRST-LAST</c>. Later releases are assumed to support the flags of the newest listed release.
+/// FIRST-LAST</c>. A release that is newer than the table is assumed to support the same flags as the newest listed release.
 /// </summary>
 /// <remarks>
 /// A <c>text</c> flag takes a single value, a <c>list</c> flag can be repeated, and a <c>boolean</c> flag takes no value. An <c>end</c>

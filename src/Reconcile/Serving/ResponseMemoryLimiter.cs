@@ -3,11 +3,12 @@ namespace GitOpsOperator.Reconcile.Serving;
 /// <summary>
 /// Limits the memory that the operator uses for responses from pods. The limit is needed because a pod can run any program, and the
 /// operator queries all pods concurrently. Each team's service account has a memory quota for responses of normal size. A session is a
-/// series of requests to one pod. Only one session at a time may exceed its quota, and the accounts take turns to do so.
+/// series of requests to one pod. Only one session at a time may exceed its account's quota. If several accounts need to exceed their
+/// quotas, they are served in rotation.
 /// </summary>
 internal sealed class ResponseMemoryLimiter(TimeProvider time)
 {
-    /// <summary>The number of bytes that a session may read without counting against a quota or waiting.</summary>
+    /// <summary>The number of bytes that a session may always read immediately. These bytes do not count against a memory quota.</summary>
     public const int FreeBytes = 64 << 10;
 
     /// <summary>
@@ -24,10 +25,16 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
     /// <summary>The number of bytes that each account may use even if other accounts have exhausted <see cref="AllSharesBytes"/>.</summary>
     public const int GuaranteedBytes = 1 << 20;
 
-    /// <summary>How long an idle session may remain over its memory quota while a session of another service account is waiting.</summary>
+    /// <summary>
+    /// How long a session that exceeds its memory quota may be idle. After this time, the session is canceled if another service account is
+    /// waiting for memory.
+    /// </summary>
     public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long any session may remain over its memory quota while a session of another service account is waiting.</summary>
+    /// <summary>
+    /// How long a session may exceed its memory quota, even if the session is active. After this time, the session is canceled if another
+    /// service account is waiting for memory.
+    /// </summary>
     public static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
@@ -118,8 +125,8 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
     }
 
     /// <summary>
-    /// Queues the session for permission to exceed its memory quota. Returns true if the permission is granted. It is granted when no other
-    /// session has it and this session's service account is the least recently served of the waiting accounts.
+    /// Queues the session for permission to exceed its memory quota. Returns true if the permission is granted. Only one session at a time
+    /// can have this permission. Among the waiting service accounts, the least recently served account is next.
     /// </summary>
     private bool TryTakeTurn(Claim claim)
     {

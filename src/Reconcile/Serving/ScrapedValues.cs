@@ -6,14 +6,19 @@ namespace GitOpsOperator.Reconcile.Serving;
 /// <summary>The values of a server's unlabeled metrics, by metric name.</summary>
 public sealed class ScrapedValues
 {
-    /// <summary>The maximum length of a parsed line. Longer lines contain labels, and the requested metrics have no labels.</summary>
+    /// <summary>
+    /// The maximum length of a line that is parsed. Only metrics with labels produce longer lines, and the operator reads only metrics
+    /// without labels.
+    /// </summary>
     private const int MaxLineLength = 4096;
 
     private readonly Dictionary<string, double> _values = new(StringComparer.Ordinal);
 
     private ScrapedValues() { }
 
-    /// <summary>Returns a metric's value, or null if the server does not expose the metric or it was not requested.</summary>
+    /// <summary>
+    /// Returns a metric's value. Returns null if the server does not expose the metric, or if the metric was not requested.
+    /// </summary>
     public double? this[string name] => _values.TryGetValue(name, out var value) ? value : null;
 
     /// <summary>Parses the Prometheus text format and keeps only the requested metrics.</summary>

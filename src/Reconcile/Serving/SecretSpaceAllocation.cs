@@ -15,9 +15,9 @@ public sealed record Contribution(string Name, long Bytes, long ActiveBytes)
 public static class SecretSpaceAllocation
 {
     /// <summary>
-    /// Chooses the selected resources to hold back in order to save <c>excess</c> bytes, or as many bytes as possible. The resources that
-    /// have grown the most compared with the last known good configuration are chosen first. The growth of one resource therefore does not
-    /// displace other resources.
+    /// Chooses which selected resources to hold back in order to save <c>excess</c> bytes, or as many bytes as possible. The resources that
+    /// have grown the most compared with the last known good configuration are chosen first. A resource that grows therefore cannot push
+    /// other resources out of the Secret.
     /// </summary>
     /// <returns>An empty list if even removing all resources would not save enough space.</returns>
     public static IReadOnlyList<Contribution> ChooseToHoldBack(IReadOnlyCollection<Contribution> all, long excess)

@@ -135,8 +135,8 @@ public sealed class ServerClient : IDisposable
     public void Dispose() => _http.Dispose();
 
     /// <summary>
-    /// Reads only the start of a response. An oversized error message is therefore truncated, and still counts as a rejection of the
-    /// configuration.
+    /// Reads only the start of a response body. If a server rejects a configuration with an oversized error message, the message is
+    /// truncated and the rejection is still detected.
     /// </summary>
     private static async Task<string> ReadBeginningAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// A series of requests to one server process. The responses share one size limit, because the caller keeps all of them in memory.
+/// A series of requests to one server process. The responses share one size limit, because the caller keeps all responses in memory.
 /// </summary>
 public sealed class ServerSession
 {

@@ -53,7 +53,7 @@ public sealed class ServerTlsValidator(YamlMapping tls, string path, FindingList
         "TLS_RSA_WITH_AES_256_GCM_SHA384",
     ];
 
-    /// <summary>Validates <c>spec.web.tlsConfig</c> and rejects its combination with <c>spec.listenLocal</c>.</summary>
+    /// <summary>Validates <c>spec.web.tlsConfig</c>. Reports an error if the manifest also enables <c>spec.listenLocal</c>.</summary>
     public static void CheckWeb(Fields spec, TlsProgram program)
     {
         if ((spec.Mapping["web"] as YamlMapping)?["tlsConfig"] is YamlMapping { Entries.Count: > 0 } tls)

@@ -5,9 +5,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// The pinned certificates that a server may present. The operator connects to pod IP addresses, which certificates do not list, so host
-/// name verification is not possible. Instead, the server must present exactly the certificate that is stored for it in Kubernetes,
-/// regardless of the issuer.
+/// The pinned certificates that a server may present. The operator cannot verify host names, because it connects to pod IP addresses and
+/// certificates do not list these addresses. Instead, the server's certificate must be identical to the certificate that is stored in
+/// Kubernetes. The issuer is not checked.
 /// </summary>
 public sealed class ServerTrust
 {

@@ -10,9 +10,9 @@ public interface IStep<in TLive>
     StepDescription Describe(TLive before);
 
     /// <summary>
-    /// The timeout for a step that waits for a server to finish an operation. Stopping the cluster's reconcile loop cancels such a step,
-    /// because the server finishes the operation without the operator. Null for all other steps. Those steps use
-    /// <c>ReconcileTiming.StepLimit</c> and finish before the loop stops.
+    /// The timeout for a step that waits for a server to finish an operation. If the cluster's reconcile loop stops, such a step is
+    /// canceled, because the server can finish without the operator. Null for all other steps, which use <c>ReconcileTiming.StepLimit</c>
+    /// and run to completion before the loop stops.
     /// </summary>
     TimeSpan? TimeLimit => null;
 }

@@ -12,8 +12,8 @@ public sealed record StepDescription
     public required string Sentence { get; init; }
 
     /// <summary>
-    /// The step's effect on clients. If the step does not affect clients, the text is empty or starts with the keyword <c>none</c>, and
-    /// pull request summaries omit it.
+    /// The step's effect on clients. If the step does not affect clients, the text is empty or starts with the keyword <c>none</c>. Pull
+    /// request summaries omit such text.
     /// </summary>
     public required string ClientImpact { get; init; }
 

@@ -21,7 +21,8 @@ public static partial class ApplyPatch
     private static char Unit(Group digits) => (char)ushort.Parse(digits.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
     /// <summary>
-    /// Matches an escaped surrogate pair. Also matches an escaped backslash, so that the text after it is not mistaken for a pair.
+    /// Matches an escaped surrogate pair. Also matches an escaped backslash, so that the text after the backslash is not mistaken for a
+    /// surrogate pair.
     /// </summary>
     [GeneratedRegex(@"\\\\|\\u(?<high>D[89AB][0-9A-F]{2})\\u(?<low>D[C-F][0-9A-F]{2})", RegexOptions.IgnoreCase)]
     private static partial Regex Escape();

@@ -16,8 +16,8 @@ public interface ILeadership
 public static class Leadership
 {
     /// <summary>
-    /// A leadership that is always held, for a single operator that runs without leader election. If two operators run by mistake, the only
-    /// protection is the compare-and-swap on each cluster's record ConfigMap.
+    /// An implementation that always reports this replica as the leader. Used by a single operator that runs without leader election. If
+    /// two operators run by mistake, the only protection is the compare-and-swap on each cluster's record ConfigMap.
     /// </summary>
     public static ILeadership Unconditional { get; } = new Always();
 

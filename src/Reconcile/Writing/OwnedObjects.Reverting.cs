@@ -13,8 +13,9 @@ public sealed partial class OwnedObjects
     private const string ContentPath = "data";
 
     /// <summary>
-    /// Reverts external changes to an object by applying the rendered object. If an older operator version rendered the object differently,
-    /// those differences are preserved. If a change from Git is still pending, only the externally changed fields are reverted.
+    /// Reverts external changes to an object by applying the rendered object. If an older operator release created the object, the fields
+    /// that this release renders differently keep their old values. If a change from Git is still pending, only the externally changed
+    /// fields are reverted.
     /// </summary>
     /// <param name="drifts">The observed differences. Entries for other objects are ignored.</param>
     public Task RevertAsync(

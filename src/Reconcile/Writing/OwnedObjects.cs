@@ -10,9 +10,9 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// Writes objects to Kubernetes. Each method reads the object first and changes it only if this operator owns it. The only exception is a
-/// StatefulSet or DaemonSet that another operator no longer manages (see <see cref="TakePodsAsync{T}"/>). After a write, the method waits
-/// for the watch cache to catch up, so that the next observation includes the result.
+/// Writes objects to Kubernetes. Each method reads the object first and changes the object only if this operator owns it. The only
+/// exception is a StatefulSet or DaemonSet that another operator no longer manages (see <see cref="TakePodsAsync{T}"/>). After a write, the
+/// method waits for the watch cache to catch up, so that the next observation includes the result.
 /// </summary>
 public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view, ILeadership leadership, TimeProvider time)
 {
@@ -25,8 +25,8 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     public WritableKinds Kinds { get; } = new(client, view);
 
     /// <summary>
-    /// Applies an object with server-side apply and reclaims fields from other field managers. An existing object is updated only if its
-    /// resource version still matches the version that this method read.
+    /// Applies an object with server-side apply and takes over conflicting fields from other field managers. The update of an existing
+    /// object is conditional on the resource version that this method read.
     /// </summary>
     public async Task ApplyAsync<T>(WritableKind<T> kind, T desired, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>

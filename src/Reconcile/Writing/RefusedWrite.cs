@@ -19,7 +19,7 @@ public static class RefusedWrite
         "Follow the instructions from the admission policy or webhook, or commit a manifest that passes its checks. "
         + "The operator retries automatically";
 
-    /// <summary>The text with which <see cref="OwnedObjects.GrowClaimAsync"/> starts to describe its request in error messages.</summary>
+    /// <summary>The prefix that identifies a request from <see cref="OwnedObjects.GrowClaimAsync"/> in an error message.</summary>
     internal const string EnlargeClaim = "expand PersistentVolumeClaim/";
 
     private const string VolumeExpansionFix =

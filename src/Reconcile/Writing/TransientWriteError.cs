@@ -6,9 +6,9 @@ namespace GitOpsOperator.Reconcile.Writing;
 public static class TransientWriteError
 {
     /// <summary>
-    /// Returns true if the operator can handle the error by observing the cluster again. Such errors are a write conflict (409), an object
-    /// that now has another owner, and lost leadership. They also include status 429, which means that the API server throttled the request
-    /// or a disruption budget denied it.
+    /// Returns true if the operator can recover from the error by observing the cluster again. This applies to a write conflict (409), to
+    /// an object that now has another owner, and to lost leadership. It also applies to status 429, which the API server returns for a
+    /// throttled request or for an eviction that a disruption budget denies.
     /// </summary>
     public static bool IsNotYet(Exception error) =>
         error

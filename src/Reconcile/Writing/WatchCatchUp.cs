@@ -5,14 +5,15 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// Waits until the watch cache reflects a write, so that the next observation includes the result. A timeout is safe, because
-/// repeating a step is harmless and the operator reports a slow watch separately.
+/// Waits until the watch cache reflects a write, so that the next observation includes the result. If the wait times out, the operator may
+/// repeat the step, which is harmless. The operator reports a slow watch separately.
 /// </summary>
 public sealed class WatchCatchUp(TimeProvider time)
 {
     /// <summary>
-    /// After this time, the next reconcile pass sees the old object, reports it as drift and repeats the write. A busy API server delays
-    /// watch events by several seconds. The limit must be well below <see cref="Loop.ReconcileTiming.StepLimit"/>.
+    /// The maximum time to wait for the watch cache. If the wait times out, the next reconcile pass sees the old object, reports drift and
+    /// repeats the write. A busy API server delays watch events by several seconds. This limit must be well below
+    /// <see cref="Loop.ReconcileTiming.StepLimit"/>.
     /// </summary>
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);
 
@@ -49,7 +50,7 @@ public sealed class WatchCatchUp(TimeProvider time)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The watch is lagging, which is reported separately as a stale cache.
+            // Ignore the timeout. The operator reports a lagging watch separately, as a stale cache.
         }
     }
 }

@@ -4,7 +4,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Writing;
 
-/// <summary>The kinds of objects that clusters consist of.</summary>
+/// <summary>The kinds of Kubernetes objects that the operator writes for its clusters.</summary>
 public sealed class WritableKinds(IKubernetes client, KubernetesView view)
 {
     public WritableKind<V1StatefulSet> StatefulSets => Writable(view.StatefulSets);

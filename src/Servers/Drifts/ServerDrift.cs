@@ -15,7 +15,7 @@ public static class ServerDrift
     public static bool IsPossible(ServerComparison context) =>
         context is { DesiredFiles: not null, Live: { Confirmed: not null, Foreign.IsEmpty: true, OtherOperator: null } };
 
-    /// <summary>Returns the change in Git that the servers have not applied yet.</summary>
+    /// <summary>Returns a drift entry for a change in Git that has not been rolled out to the servers yet.</summary>
     /// <param name="kind">The kind of the manifest.</param>
     public static IEnumerable<DriftFact> FindDesiredChange(ServerComparison context, string kind)
     {
@@ -49,8 +49,8 @@ public static class ServerDrift
             return [new($"Pod/{name}", "", DriftClass.Drift, "present", "being deleted", null, Reverts: false, recovery)];
         }
 
-        // Do not report the pod spec as an external addition, because the controller copies it from the pod template. A separate check
-        // detects drift in the template.
+        // Do not report the pod's spec as a manual change, because the StatefulSet controller copies the spec from the pod template. A
+        // separate check detects drift in the template.
         return current is null
             ? []
             : ObjectDrift

@@ -19,7 +19,7 @@ public sealed record HeldChange(string Change, ReviewedPlan Reviewed)
 
     /// <summary>
     /// Returns true if the manifest in Git is still the version that was put on hold. A new commit to the manifest releases the hold,
-    /// because the commit's author is assumed to have seen the reason for the hold.
+    /// because the operator assumes that the commit's author has read why the change was on hold.
     /// </summary>
     public bool IsOf(string desiredHash, string commit) => Change.Split('/')[0] == desiredHash && (Commit is null || Commit == commit);
 

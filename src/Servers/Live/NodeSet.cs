@@ -49,8 +49,8 @@ public static class NodeSet
         };
 
     /// <summary>
-    /// Returns whether a pod was created by a DaemonSet. Only the StatefulSet controller labels each pod with the pod's name. Owner
-    /// references cannot be used, because pods that outlive their DaemonSet have no owner.
+    /// Returns true if a DaemonSet created the pod. The method checks that the pod lacks the pod-name label, which only the StatefulSet
+    /// controller sets. Owner references are unreliable here, because a pod that outlives its DaemonSet has no owner.
     /// </summary>
     public static bool Has(V1Pod pod) => pod.GetLabel(NameOfStatefulSetPod) is null;
 }

@@ -12,17 +12,20 @@ namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
 /// Finds PodDisruptionBudgets that this operator does not own, such as the budgets installed by kube-prometheus. Kubernetes refuses to
-/// evict a pod that has two budgets, so the pod's node could never be drained.
+/// evict a pod that has two budgets. If the operator added a second budget, the pod's node could never be drained.
 /// </summary>
 public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
 {
     /// <summary>
-    /// The complete PodDisruptionBudget objects, cached by namespace. The watch provides only their metadata, which is enough to invalidate
-    /// this cache.
+    /// The complete PodDisruptionBudget objects, cached by namespace. The operator watches only the metadata of the budgets, which is
+    /// enough to detect that a cached budget is outdated.
     /// </summary>
     private readonly ConcurrentDictionary<string, (string Versions, ImmutableArray<V1PodDisruptionBudget> Budgets)> _known = [];
 
-    /// <summary>Returns whether another owner's budget selects any of the pods or uses a name that the operator needs.</summary>
+    /// <summary>
+    /// Returns true if a PodDisruptionBudget that this operator does not own selects any of the pods. Also returns true if such a budget
+    /// has a name that the operator needs.
+    /// </summary>
     /// <param name="names">The names of the operator's budgets.</param>
     public async Task<bool> CoverAsync(
         ServersDesired desired,

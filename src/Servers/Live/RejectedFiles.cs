@@ -15,8 +15,8 @@ public sealed record RejectedFiles(string Digest, string Error)
     public string? Template { get; init; }
 
     /// <summary>
-    /// The digest of the fallback configuration if the server also rejected the fallback, otherwise null. The fallback is rendered with the
-    /// last known good Prometheus or Alertmanager manifest.
+    /// The digest of the fallback configuration, if the server rejected that configuration too. Otherwise null. The fallback configuration
+    /// is rendered with the last known good Prometheus or Alertmanager manifest.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fallback { get; init; }
@@ -34,7 +34,10 @@ public sealed record RejectedFiles(string Digest, string Error)
     [JsonIgnore]
     public bool IsDueAgain { get; init; }
 
-    /// <summary>Returns a copy with <c>IsDueAgain</c> evaluated at the given time. The retry delay doubles after each attempt.</summary>
+    /// <summary>
+    /// Returns a copy in which <c>IsDueAgain</c> shows whether a retry is due at the given time. The retry delay doubles after each
+    /// attempt.
+    /// </summary>
     public RejectedFiles AsOf(DateTimeOffset now) => this with { IsDueAgain = At is { } at && now - at >= Pause.After(Repeated + 1) };
 
     private static readonly Backoff Pause = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(160));

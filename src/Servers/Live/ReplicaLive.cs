@@ -50,7 +50,7 @@ public sealed record ReplicaLive(
     public bool HasBeenReady { get; init; } = true;
 
     /// <summary>
-    /// The ConfigMaps and Secrets that the pod mounts. Null if the pod mounts the same objects as the current pod template.
+    /// The number of ConfigMaps and Secrets that the pod mounts. Null if the pod mounts the same objects as the current pod template.
     /// </summary>
     public FileLayout? Layout { get; init; }
 
@@ -64,8 +64,8 @@ public sealed record ReplicaLive(
     public string? NotReadyReason { get; init; }
 
     /// <summary>
-    /// The most recent configuration error that made the server exit during startup, or null if there was no such error. The error remains
-    /// set while a restarted container is <see cref="Running"/> but not yet ready.
+    /// The most recent configuration error that made the server exit during startup, or null if there was no such error. The error is not
+    /// cleared while the restarted container is <see cref="Running"/> but not yet ready.
     /// </summary>
     public string? StartError { get; init; }
 
@@ -80,7 +80,8 @@ public sealed record ReplicaLive(
             };
 
     /// <summary>
-    /// Whether the pod was created after the configuration was last written. If so, any startup error refers to the current configuration.
+    /// True if the pod was created after the operator last wrote the configuration files. A startup error of such a pod refers to the
+    /// current configuration.
     /// </summary>
     public bool MadeAfterFiles { get; init; }
 
@@ -89,10 +90,11 @@ public sealed record ReplicaLive(
 }
 
 /// <summary>
-/// The status that a server process reports, or an inferred status if <see cref="IsAssumed"/> is true. Each domain defines a subtype.
+/// The status that a server process reports, or an inferred status if <see cref="IsAssumed"/> is true. Prometheus and Alertmanager each
+/// define a subtype.
 /// </summary>
-/// <param name="Ready">Whether the server is serving. False while the server is still replaying its data.</param>
-/// <param name="ReloadSucceeded">Whether the last reload succeeded, regardless of which configuration it loaded.</param>
+/// <param name="Ready">True if the server is serving. False while the server is still replaying its data.</param>
+/// <param name="ReloadSucceeded">True if the last reload succeeded, even if the server loaded an outdated configuration.</param>
 public abstract record ServerLive(string Version, bool Ready, bool ReloadSucceeded)
 {
     /// <summary>
@@ -102,8 +104,8 @@ public abstract record ServerLive(string Version, bool Ready, bool ReloadSucceed
     public bool HasSettled { get; init; }
 
     /// <summary>
-    /// Whether the status is inferred because the server listens only on localhost. The operator assumes that the server has loaded the
-    /// published configuration once enough time has passed.
+    /// True if the operator inferred this status, because the server listens only on localhost and cannot be queried. After a fixed delay,
+    /// the operator assumes that the server has loaded the published configuration.
     /// </summary>
     public bool IsAssumed { get; init; }
 }

@@ -20,7 +20,9 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// <summary>The plan that a reviewer saw before the merge. Null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
 
-    /// <summary>The ConfigMaps and Secrets that the pods mount. The layout depends on the existing configuration files.</summary>
+    /// <summary>
+    /// The number of ConfigMaps and Secrets that the pods should mount. The numbers depend on the configuration files that already exist.
+    /// </summary>
     public abstract FileLayout Layout { get; init; }
 
     /// <summary>The number of shards, which is at least 1.</summary>
@@ -33,19 +35,20 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     public virtual bool OnEachNode => false;
 
     /// <summary>
-    /// Returns true if a shard is being removed. The shard's replicas terminate after other shards have taken over its targets.
+    /// Returns true if the shard is being removed. The replicas of such a shard terminate after other shards have taken over the shard's
+    /// scrape targets.
     /// </summary>
     public virtual bool IsLeaving(ShardLive shard) => shard.Index >= Shards;
 
     /// <summary>
-    /// Returns the desired replica count of a shard. A shard that is being removed keeps its current count, because the planner decides
-    /// when to scale it down.
+    /// Returns the desired replica count of a shard. For a shard that is being removed, returns the current count, because the planner
+    /// decides when to scale that shard down.
     /// </summary>
     public int ReplicasOf(ShardLive shard) => IsLeaving(shard) ? shard.Set?.Replicas ?? 0 : Replicas;
 
     /// <summary>
-    /// True if pods also restart when a new operator version renders an unchanged manifest differently. Users set this option with an
-    /// annotation, because the manifest's spec fields are defined by prometheus-operator.
+    /// True if pods restart when an operator upgrade changes their template, even though the manifest has not changed. Users set this
+    /// option with an annotation, because prometheus-operator defines the manifest's spec fields.
     /// </summary>
     public bool RollsForRendering =>
         Source.Annotations.GetValueOrDefault(ClusterDocument.RolloutPolicyAnnotation) == nameof(RolloutPolicy.Always);
@@ -54,7 +57,8 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     public bool ListensLocally => Spec["listenLocal"].Boolean == true;
 
     /// <summary>
-    /// True if the operator read this manifest from its stored copy in Kubernetes, and a later Git revision had paused the cluster.
+    /// True if the cluster was paused in Git after the operator stored this manifest in Kubernetes. Applies only when the operator uses
+    /// that stored copy instead of the manifest in Git.
     /// </summary>
     public bool WasPaused { get; init; }
 

@@ -34,11 +34,13 @@ public abstract record ServersLive
 
     /// <summary>
     /// True if prometheus-operator owns the governing Service. That Service is equivalent to the Service that this operator would create.
-    /// Kubernetes deletes the Service when the last prometheus-operator cluster that owns it is deleted.
+    /// Kubernetes garbage-collects the Service after all prometheus-operator resources that own it have been deleted.
     /// </summary>
     public bool ServiceIsOthers { get; init; }
 
-    /// <summary>Whether another owner's PodDisruptionBudget selects the pods or uses a name that the operator needs.</summary>
+    /// <summary>
+    /// True if a PodDisruptionBudget that this operator does not own selects the cluster's pods, or has a name that the operator needs.
+    /// </summary>
     public bool HasOtherBudget { get; init; }
 
     /// <summary>Whether the API server serves policy/v1 PodDisruptionBudgets, which require Kubernetes 1.21 or later.</summary>
@@ -48,8 +50,8 @@ public abstract record ServersLive
     public ImmutableArray<ShardLive> Shards { get; init; } = [];
 
     /// <summary>
-    /// The last known good configuration, which every responsive replica has loaded. Null until the replicas have loaded their first
-    /// configuration.
+    /// The last known good configuration. A configuration becomes last known good after every responsive replica has loaded it. Null until
+    /// the replicas have loaded their first configuration.
     /// </summary>
     public ServerFiles? Confirmed { get; init; }
 
@@ -60,8 +62,8 @@ public abstract record ServersLive
     public RejectedFiles? Rejected { get; init; }
 
     /// <summary>
-    /// The selected resources, such as monitors, that are suspected of making a server reject its configuration. These resources keep their
-    /// previous version.
+    /// The selected resources, such as monitors, that may have caused a server to reject its configuration. The operator keeps the last
+    /// known good version of these resources.
     /// </summary>
     public SuspectResources Suspects { get; init; } = SuspectResources.None;
 
@@ -97,7 +99,8 @@ public abstract record ServersLive
         ];
 
     /// <summary>
-    /// True if a replica currently reports a configuration error, or if the operator has recorded that a server rejected a configuration.
+    /// True if a replica currently reports a configuration error. Also true if the operator has recorded that a server rejected a
+    /// configuration.
     /// </summary>
     public bool HasRefusal =>
         Rejected is not null
@@ -127,16 +130,16 @@ public abstract record ServersLive
     }
 
     /// <summary>
-    /// Returns true if a pod with a newer template than <c>template</c> is serving. The new pod may accept a resource that the old pods
-    /// rejected. The operator retries the resource only after the new pod is serving, so that the pod does not have to start with that
-    /// resource.
+    /// Returns true if a serving pod uses a newer pod template than <c>template</c>. Such a pod may accept a resource, such as a monitor,
+    /// that the old pods rejected. The operator waits until the new pod is serving before it retries the resource, so that the resource
+    /// cannot break the pod's startup.
     /// </summary>
     private bool IsAnotherServing(string? template) =>
         Shard(0) is { Set.TemplateHash: { } made } first
         && made != template
         && first.Replicas.Any(replica => replica.TemplateHash == made && replica is { Terminating: false, Server.Ready: true });
 
-    /// <summary>Returns the name of a replica's pod, whether it exists or not.</summary>
+    /// <summary>Returns the name of a replica's pod, even if the pod does not exist.</summary>
     public string PodOf(int shard, int ordinal) =>
         Shard(shard)?.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal)?.PodName ?? Names.Pod(shard, ordinal);
 }

@@ -74,8 +74,8 @@ public static class SetReader
             : null;
 
     /// <summary>
-    /// Returns the time at which the operator last wrote an object, to the second. The time comes from the API server's clock, so it is
-    /// comparable with pod creation times.
+    /// Returns the time at which the operator last wrote an object, with a precision of one second. The time comes from the API server's
+    /// clock, so it can be compared with pod creation times.
     /// </summary>
     public static DateTime? WrittenAt(IKubernetesObject<V1ObjectMeta>? written) =>
         written?.Metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Select(entry => entry.Time).Max();

@@ -27,7 +27,8 @@ public sealed record ShardLive(int Index)
     public ImmutableArray<ReplicaLive> Replicas { get; init; } = [];
 
     /// <summary>
-    /// The replicas that remain after a scale-down. Excess replicas serve until they terminate, but the planner must not rely on them.
+    /// The replicas whose ordinals are below the StatefulSet's replica count. After a scale-down, the other replicas keep serving until
+    /// they terminate, but the planner must not rely on them.
     /// </summary>
     public IEnumerable<ReplicaLive> Staying => Replicas.Where(replica => Set is not { Replicas: var count } || replica.Ordinal < count);
 
@@ -59,8 +60,8 @@ public sealed record ReplicaClaimLive(int Ordinal, string Uid, Quantity Size)
 public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool Terminating)
 {
     /// <summary>
-    /// The hash of the pod template, which is copied to new pods. The hash covers every setting that requires a pod restart when it
-    /// changes.
+    /// The hash of the pod template. New pods carry a copy of this hash. The hash covers every setting that can be changed only by
+    /// restarting the pods.
     /// </summary>
     public string? TemplateHash { get; init; }
 
@@ -72,7 +73,7 @@ public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool T
     /// <summary>Whether prometheus-operator created this workload and this operator has not taken it over yet.</summary>
     public bool IsOthers { get; init; }
 
-    /// <summary>The ConfigMaps and Secrets that the pods mount.</summary>
+    /// <summary>The number of ConfigMaps and Secrets that the pods mount.</summary>
     public FileLayout Layout { get; init; } = new(0, 0);
 
     public string? ServiceName { get; init; }
@@ -93,8 +94,8 @@ public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool T
     public ImmutableArray<string> Arguments { get; init; } = [];
 
     /// <summary>
-    /// Returns whether this replica prevents the StatefulSet controller from creating pods with higher ordinals. This happens if the pod
-    /// lacks the PVC that the template requires, because Kubernetes cannot add a volume to an existing pod.
+    /// Returns true if the replica's pod lacks the PVC that the pod template requires. Kubernetes cannot add a volume to an existing pod,
+    /// so the StatefulSet controller stops at this pod and creates no pods with higher ordinals.
     /// </summary>
     public bool StopsAt(ReplicaLive replica) => Claim is not null && replica is { DataInPod: true, Terminating: false };
 }

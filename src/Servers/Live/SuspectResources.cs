@@ -5,8 +5,9 @@ using System.Text.Json.Serialization;
 namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
-/// The selected resources that are suspected of making a server reject its configuration. These resources keep their last known good
-/// version. A selected resource is a manifest that contributes to the configuration, such as a monitor, a rule or an AlertmanagerConfig.
+/// The selected resources that may have caused a server to reject its configuration. The operator keeps the last known good version of
+/// these resources. A selected resource is a manifest that contributes to the configuration, such as a monitor, a rule or an
+/// AlertmanagerConfig.
 /// </summary>
 public sealed record SuspectResources(ImmutableSortedDictionary<string, SuspectResource> ByName)
 {
@@ -24,14 +25,17 @@ public sealed record SuspectResources(ImmutableSortedDictionary<string, SuspectR
     /// </summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(30);
 
-    /// <summary>True if any resource was held back as part of a group of resources and has not been retried yet.</summary>
+    /// <summary>
+    /// True if the operator held back several resources at once to isolate an error, and has not retried all of them yet.
+    /// </summary>
     public bool IsAnyUntried => ByName.Values.Any(part => part.IsUntried);
 
     /// <summary>Returns a copy in which the given suspected resources are added or replaced.</summary>
     public SuspectResources With(IEnumerable<KeyValuePair<string, SuspectResource>> parts) => new(ByName.SetItems(parts));
 
     /// <summary>
-    /// Returns a copy that marks resources for a retry if they were held back as part of a group and have not been retried yet.
+    /// Returns a copy that marks resources for a retry. This affects only resources that the operator held back together to isolate an
+    /// error and has not retried yet.
     /// </summary>
     public SuspectResources Released() =>
         With(
@@ -73,12 +77,14 @@ public sealed record SuspectResource(string Digest, string Template, string? Err
     public DateTimeOffset At { get; init; }
 
     /// <summary>
-    /// The digest of the same resource when it is rendered with the Prometheus or Alertmanager manifest that is now in Git. Set only if the
+    /// The digest of the resource when it is rendered with the current Prometheus or Alertmanager manifest from Git. Set only if the
     /// rejected configuration was rendered with the previous version of that manifest.
     /// </summary>
     public string? DigestInGit { get; init; }
 
-    /// <summary>Whether the resource is included in the configuration again, to test whether a server accepts it.</summary>
+    /// <summary>
+    /// True if the operator has added the resource back to the configuration, to test whether the servers accept the resource.
+    /// </summary>
     public bool IsReleased { get; init; }
 
     public bool IsOf(string digest) => digest == Digest || digest == DigestInGit;

@@ -8,9 +8,9 @@ namespace GitOpsOperator.Servers.Planning;
 internal static class DisruptionRules
 {
     /// <summary>
-    /// Maintains a PodDisruptionBudget for each shard that has two or more replicas. A single replica gets no budget, so that its node can
-    /// be drained. The operator also creates no budget for pods that another owner's budget selects, because a second budget blocks all
-    /// evictions.
+    /// Maintains a PodDisruptionBudget for each shard that has two or more replicas. A shard with one replica gets no budget, so that the
+    /// replica's node can be drained. The operator also creates no budget if a third-party budget already selects the pods, because a
+    /// second budget would block all evictions.
     /// </summary>
     public static Act? Budget(ServerComparison context) =>
         context

@@ -5,8 +5,8 @@ using GitOpsOperator.Servers.Steps;
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// The planner rules that are specific to either Prometheus or Alertmanager. They are grouped by the position at which they are inserted
-/// among the shared rules.
+/// The planner rules that apply only to Prometheus or only to Alertmanager. Each property holds the rules that the planner inserts at one
+/// position in its list of shared rules.
 /// </summary>
 public sealed record DomainRules<TContext>
 {

@@ -24,9 +24,10 @@ internal static class DriftRules
         && context.Live.Confirmed?.Digest == files.Digest;
 
     /// <summary>
-    /// Returns true if a step completes a change that the operator started, and false if the step corrects a manual edit. The result is
-    /// true for steps that record state, and for steps that replace a published configuration that never became last known good. It is also
-    /// true for a reload, because the operator reloads a server only if no file was edited.
+    /// Returns true if the step completes a change that the operator started. Returns false if the step corrects a manual edit. A step that
+    /// records state completes a change. A step that replaces a published configuration also completes a change if that configuration never
+    /// became last known good. A reload always completes a change, because the operator reloads a server only if no file was manually
+    /// edited.
     /// </summary>
     public static bool EndsOwnChange(ServerComparison context, ServerStep step) =>
         step switch

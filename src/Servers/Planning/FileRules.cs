@@ -8,12 +8,13 @@ namespace GitOpsOperator.Servers.Planning;
 /// <summary>
 /// Rules that roll out a configuration. The operator publishes the files, reloads every server and then stores the configuration as last
 /// known good. If one server rejects the configuration, the operator rolls back all servers. These rules never wait for a pod rollout. If a
-/// newer commit arrives before the servers have accepted or rejected a configuration, the newer configuration replaces it.
+/// newer commit arrives during a configuration rollout, the operator switches to the newer configuration without waiting for the result.
 /// </summary>
 internal static class FileRules
 {
     /// <summary>
-    /// Publishes the desired configuration if no last known good configuration exists yet, so that the first pods can start with it.
+    /// Publishes the desired configuration for the first pods to start with. This rule applies only if no last known good configuration
+    /// exists yet.
     /// </summary>
     public static Act? FirstFiles(ServerComparison context)
     {
@@ -95,9 +96,9 @@ internal static class FileRules
 
     /// <summary>
     /// Reloads a server that does not run the published configuration. Pods that are due for a restart are also reloaded, because the
-    /// restart may be delayed. Ready pods are reloaded first. If a pod has not received the files yet, the operator retries its reload
-    /// later. If targets move between shards, the new shard must start scraping them before the old shard drops them. The operator never
-    /// loads a configuration that is only partly published or no longer desired.
+    /// restart may be delayed. Ready pods are reloaded first. If a pod has not received the files yet, the operator retries the reload
+    /// later. If scrape targets move between shards, the new shard must start scraping the targets before the old shard drops them. The
+    /// operator does not reload a server if the configuration is only partly published or is no longer desired.
     /// </summary>
     public static Decision<ServerStep>? Reload(ServerComparison context)
     {
@@ -127,14 +128,14 @@ internal static class FileRules
             );
         }
 
-        // Wait if a replica that has not started yet may take over the targets. Otherwise, the shards are exchanging targets with each
-        // other, and one shard has to reload first.
+        // Wait if a replica that has not started yet may take over the scrape targets. If there is no such replica, the shards are swapping
+        // targets, so one shard has to reload first.
         return context.HasPendingReplica(files) ? null : Load(due[0].Shard, due[0].Replica, files);
     }
 
     /// <summary>
-    /// Stores the configuration that every responsive replica has loaded as last known good, so that a rollback can restore it. This rule
-    /// does not wait for unavailable replicas, unavailable shards or a pending pod rollout, because such a wait can last for weeks.
+    /// Stores a configuration as last known good after every responsive replica has loaded it. A rollback restores this configuration. The
+    /// rule does not wait for unavailable replicas, unavailable shards or a pending pod rollout, because such a wait can last for weeks.
     /// </summary>
     public static Act? KeepLoaded(ServerComparison context)
     {
@@ -220,9 +221,9 @@ internal static class FileRules
     }
 
     /// <summary>
-    /// Returns true if there is no configuration to roll back to. This is the case if no last known good configuration exists. It is also
-    /// the case if the current configuration is the last known good one, but the servers accepted it under a previous Prometheus or
-    /// Alertmanager manifest.
+    /// Returns true if there is no configuration to roll back to. Either no last known good configuration exists, or it is identical to the
+    /// current configuration. In the second case, the servers last accepted that configuration under a previous Prometheus or Alertmanager
+    /// manifest.
     /// </summary>
     private static bool HasNoOther(ServerComparison context) =>
         context.Live.Confirmed is null || (context.Live.Confirmed.Digest == context.Files?.Digest && !context.IsReached);
@@ -233,8 +234,8 @@ internal static class FileRules
         && !IsLeftBehind(context, shard, replica, files);
 
     /// <summary>
-    /// Returns true if reloading a replica is pointless. A reload is pointless if the pod does not mount all of the files. If the server
-    /// has already rejected the files, a reload is also pointless when the pod's template is outdated or no rollback is possible.
+    /// Returns true if reloading the replica cannot help. This is always the case if the pod does not mount all of the configuration files.
+    /// It is also the case if the server has already rejected the files, provided that the pod is outdated or no rollback is possible.
     /// </summary>
     private static bool IsLeftBehind(ServerComparison context, ShardLive shard, ReplicaLive replica, ServerFiles files)
     {

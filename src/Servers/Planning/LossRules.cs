@@ -6,9 +6,10 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// Rules that block a change that would lose data, unless the manifest approves that exact change. Applying part of a change alters the
-/// live state that the user approved. An accepted approval therefore remains valid until the whole change completes. The operator then
-/// marks the approval as used, so that it cannot be reused.
+/// Rules that block a change that would lose data, unless the manifest contains an approval for that change. An approval refers to a
+/// specific live state, but that state changes while the operator applies the change. After the operator has accepted an approval, the
+/// approval therefore remains valid until the whole change completes. The operator then marks the approval as used, so that it cannot be
+/// reused.
 /// </summary>
 internal static class LossRules
 {

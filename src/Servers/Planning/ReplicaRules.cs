@@ -8,14 +8,15 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// Rules that restart pods. The operator restarts one replica of a shard at a time, and only while the other replicas can do the work of
-/// the restarted replica.
+/// Rules that restart pods. The operator restarts one replica of a shard at a time, and only if the shard's other replicas are serving and
+/// can cover for that replica.
 /// </summary>
 public static class ReplicaRules
 {
     /// <summary>
-    /// Restarts a pod that crashed because of its configuration, if the operator has rewritten the configuration after the pod was created.
-    /// The restart skips the kubelet's backoff, and ensures that the next startup error refers to the new configuration.
+    /// Restarts a pod that crashed because of its configuration. The rule applies only if the operator rewrote the configuration after the
+    /// pod was created. The restart skips the kubelet's backoff, and ensures that any further startup error refers to the new
+    /// configuration.
     /// </summary>
     internal static Act? StartAgain(ServerComparison context) =>
         context
@@ -59,15 +60,15 @@ public static class ReplicaRules
 
     /// <summary>
     /// Chooses the next replica to restart. Replicas that are down come first, followed by unready replicas, because restarting them is
-    /// least disruptive. Among equal replicas, the highest ordinal comes first, as in Kubernetes. Replicas that are getting their first PVC
-    /// are an exception and restart from the lowest ordinal. The reason is that the StatefulSet controller stops creating pods when it
-    /// reaches a pod whose volumes differ from the template.
+    /// least disruptive. Ties are broken by the highest ordinal, as in Kubernetes. However, replicas that are getting their first PVC
+    /// restart from the lowest ordinal. This order is needed because the StatefulSet controller stops creating pods when it reaches a pod
+    /// whose volumes differ from the template.
     /// </summary>
     private static ReplicaLive Next(ShardLive shard, IReadOnlyCollection<ReplicaLive> outdated) =>
         outdated.Where(replica => shard.Set!.StopsAt(replica)).MinBy(replica => replica.Ordinal)
         ?? outdated.OrderBy(ServerComparison.StateOf).ThenBy(ServerComparison.IsReady).ThenByDescending(replica => replica.Ordinal).First();
 
-    /// <summary>Delays the restart of a serving replica until every other replica of the shard can do the work of that replica.</summary>
+    /// <summary>Delays the restart of a serving replica until all other replicas of the shard are able to cover for it.</summary>
     private static Decision<ServerStep>? WaitForOthers(ServerComparison context, ShardLive shard, ReplicaLive next)
     {
         var before = $"before restarting {context.Replica(shard, next)}";
@@ -102,9 +103,9 @@ public static class ReplicaRules
         Because(others.Find(other => !CanStandIn(context, shard, other))?.NotReadyReason);
 
     /// <summary>
-    /// Returns true if a replica can do the work of replicas that are restarted or removed. If the replica's pod is up to date, the pod
-    /// must also be ready, so that a broken pod template stops the rollout. An outdated pod does not have to be ready, because the rollout
-    /// or restart may fix the pod's problem.
+    /// Returns true if a replica can cover for other replicas while they are restarted or removed. An updated replica qualifies only if its
+    /// pod is ready, so that a broken pod template stops the rollout. An outdated replica can qualify with an unready pod, because the
+    /// rollout may fix that pod's problem.
     /// </summary>
     internal static bool CanStandIn(ServerComparison context, ShardLive shard, ReplicaLive other)
     {

@@ -87,8 +87,9 @@ public sealed class ServerPlanner<TContext>
     }
 
     /// <summary>
-    /// In the <c>report</c> drift mode, blocks the steps of all later rules after the desired state has been fully applied. At that point,
-    /// the only purpose of those steps would be to correct drift. A change in Git still proceeds until it is applied or rolled back.
+    /// Implements the <c>report</c> drift mode. After the desired state has been fully applied, this rule blocks the steps of all later
+    /// rules, because those steps would only correct drift. The rule does not block a change from Git, which proceeds until it is applied
+    /// or rolled back.
     /// </summary>
     private Decision<ServerStep>? ReportOnly(TContext context)
     {

@@ -18,7 +18,7 @@ internal static class SetRules
         return DriftRules.IsReportOnly(context) && context.IsServiceOfOurs ? null : new(new ServerStep.ApplyService());
     }
 
-    /// <summary>Takes over the pods and volumes of a shard after prometheus-operator has stopped managing them.</summary>
+    /// <summary>Takes over the pods and volumes of a shard that prometheus-operator no longer manages.</summary>
     public static Decision<ServerStep>? TakeOver(ServerComparison context)
     {
         if (context.Running.FirstOrDefault(shard => shard.Set!.IsOthers) is not { } shard)
@@ -32,8 +32,8 @@ internal static class SetRules
     }
 
     /// <summary>
-    /// Clears the hash of the last applied manifest before a workload changes. Otherwise, a commit that reverts to that manifest would
-    /// appear to be applied already.
+    /// Clears the stored hash of the last applied manifest before the operator changes a StatefulSet or DaemonSet. If the hash were kept
+    /// and a user reverted the commit, the operator would wrongly assume that the restored manifest is already applied.
     /// </summary>
     public static Act? Begin(ServerComparison context)
     {
@@ -76,8 +76,8 @@ internal static class SetRules
                 return new Act(new ServerStep.Publish(files, [shard], PublishReason.NewShards));
             }
 
-            // Pods can outlive their StatefulSet, so make the new StatefulSet large enough to adopt all of them. The operator scales it
-            // down later, when the remaining replicas can do the work of the removed replicas.
+            // Pods can outlive their StatefulSet, so make the new StatefulSet large enough to adopt all existing pods. The operator scales
+            // the StatefulSet down later, when the remaining replicas can cover for the removed replicas.
             var there = live.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max();
             return new Act(context.ApplySet(shard, Math.Max(context.Desired.Replicas, there), isNew: true));
         }
@@ -85,7 +85,10 @@ internal static class SetRules
         return null;
     }
 
-    /// <summary>Recreates the StatefulSet of a removed shard if the operator deleted it to change an immutable field.</summary>
+    /// <summary>
+    /// Recreates the StatefulSet of a shard that the manifest no longer includes. This is needed if the operator deleted that StatefulSet
+    /// in order to change an immutable field.
+    /// </summary>
     public static Act? OrphanedShard(ServerComparison context)
     {
         var shard = context.Live.Shards.FirstOrDefault(one =>

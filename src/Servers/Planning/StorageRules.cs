@@ -104,8 +104,8 @@ internal static class StorageRules
             : null;
 
     /// <summary>
-    /// Returns true if the operator applies changes from Git to a shard's workload. A removed shard also receives changes until it is
-    /// scaled to zero.
+    /// Returns true if the operator applies changes from Git to the shard's StatefulSet or DaemonSet. A shard that the manifest no longer
+    /// includes continues to receive changes until the shard is scaled to zero.
     /// </summary>
     private static bool IsApplied(ServerComparison context, ShardLive shard)
     {

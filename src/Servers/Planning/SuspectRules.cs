@@ -32,8 +32,9 @@ internal static class SuspectRules
             return null;
         }
 
-        // If there is no fallback configuration, hold back all changed resources to test whether the changed Prometheus or Alertmanager
-        // manifest caused the rejection. If a resource is already marked for a retry, this test has already run.
+        // If there is no fallback configuration, hold back all changed resources, such as monitors. This tests whether the change to the
+        // Prometheus or Alertmanager manifest caused the rejection. Skip the test if a resource is marked for a retry, because the test has
+        // already run in that case.
         var known = context.Live.Suspects;
         var isOwnTried = parts.Exists(part =>
             known.ByName.GetValueOrDefault(part.Key) is { IsReleased: true } one && one.Digest == part.Value
@@ -58,7 +59,8 @@ internal static class SuspectRules
     }
 
     /// <summary>
-    /// Retries the resources that were held back as a group, after the servers have accepted the rest of the configuration.
+    /// Retries the resources that the operator held back together to isolate an error. The retry starts after the servers have accepted the
+    /// rest of the configuration.
     /// </summary>
     public static Act? TryAgain(ServerComparison context) =>
         context.Live.Suspects.IsAnyUntried
@@ -69,7 +71,8 @@ internal static class SuspectRules
 
     /// <summary>
     /// Returns true if servers are running but no last known good configuration is stored, for example because its Secret was deleted. In
-    /// that case, no previous versions are available, so holding back resources would remove them from the running servers.
+    /// that case, the operator has no previous version of any selected resource. Holding back a resource would therefore remove the
+    /// resource from the running servers.
     /// </summary>
     private static bool IsLastKnownGoodMissing(ServerComparison context) =>
         context.Live.Confirmed is null && context.Readers.Any(entry => ServerComparison.Serves(entry.Replica));

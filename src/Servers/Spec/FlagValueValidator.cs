@@ -19,7 +19,7 @@ public sealed partial class FlagValueValidator(Fields spec, SpecNode read, strin
     private bool AreReplaced => read["containers"].Items.Any(given => given["name"].Text == container && given["args"].Count > 0);
 
     /// <summary>
-    /// Returns false if Go's <c>url.Parse</c> is certain to reject the text. A true result does not guarantee a valid URL.
+    /// Returns false if Go's <c>url.Parse</c> would definitely reject the text. A true result does not guarantee a valid URL.
     /// </summary>
     public static bool MayBeUrl(string text) => !NoUrl().IsMatch(text);
 
@@ -35,8 +35,8 @@ public sealed partial class FlagValueValidator(Fields spec, SpecNode read, strin
             return;
         }
 
-        // An empty field produces no flag, but an empty list item does. Values that contain $(NAME) cannot be validated, because Kubernetes
-        // expands them from the container's environment.
+        // An empty field produces no command-line flag, but an empty list item produces a flag with an empty value. Values that contain
+        // $(NAME) cannot be validated, because Kubernetes expands them from the container's environment.
         IEnumerable<string> texts = value.NonEmptyText is { } single ? [single] : value.Texts;
         foreach (var text in texts.Where(text => !text.Contains("$(", StringComparison.Ordinal) && !isValid(text)))
         {

@@ -43,7 +43,9 @@ public abstract partial record ServerStep
                 shard => shard with { Set = model.Compare(live).SetAfter(Shard, Replicas, shard.Set?.Uid ?? $"new-{Shard}") }
             );
 
-        /// <summary>The noun for a new workload in the message that explains how to undo this step, such as <c>the shard</c>.</summary>
+        /// <summary>
+        /// The noun for the newly created workload, such as <c>the shard</c>. The noun appears in the instructions for undoing this step.
+        /// </summary>
         protected abstract string What { get; }
 
         /// <summary>Describes the effect of this step on clients.</summary>

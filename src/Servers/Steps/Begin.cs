@@ -6,8 +6,8 @@ namespace GitOpsOperator.Servers.Steps;
 public abstract partial record ServerStep
 {
     /// <summary>
-    /// Records the start of a rollout by clearing the hash of the last applied manifest. Otherwise, a commit that reverts to that manifest
-    /// would appear to be applied already.
+    /// Records the start of a rollout by clearing the stored hash of the last applied manifest. If the hash were kept and a user reverted
+    /// the commit, the operator would wrongly assume that the restored manifest is already applied.
     /// </summary>
     public sealed record Begin : ServerStep
     {

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Servers.Steps;
 public abstract partial record ServerStep
 {
     /// <summary>
-    /// Stores the configuration that every responsive replica has loaded as last known good, so that a rollback can restore it.
+    /// Stores a configuration as last known good after every responsive replica has loaded it. A rollback restores this configuration.
     /// </summary>
     public sealed record Confirm(ServerFiles Files) : ServerStep
     {

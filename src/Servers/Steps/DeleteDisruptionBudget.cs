@@ -5,7 +5,7 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Deletes a disruption budget that would keep nodes from being drained.</summary>
+    /// <summary>Deletes a PodDisruptionBudget that would block node drains.</summary>
     public sealed record DeleteDisruptionBudget(int Shard) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>

@@ -4,9 +4,9 @@ using GitOpsOperator.Reconcile.Serving;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
-/// Tracks reload requests that are in progress, so that one step can send a request and a later step can collect the response. The response
-/// is the only place where a server reports a configuration error. Sending a second request would not help, because it would be just as
-/// slow as the first.
+/// Tracks reload requests that are in progress, so that one step can send a request and a later step can collect the response. The operator
+/// needs the response, because a server returns its configuration error only there. Sending a second request would not help, because the
+/// second request would be just as slow as the first.
 /// </summary>
 public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
 {

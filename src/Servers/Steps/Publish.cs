@@ -11,8 +11,8 @@ public abstract partial record ServerStep
     public sealed record Publish(ServerFiles Files, ImmutableArray<int> Shards, PublishReason Reason) : ServerStep
     {
         /// <summary>
-        /// Returns true if a file must be written. A file that is already published with the same digest is skipped, unless a server has
-        /// loaded a manually edited copy.
+        /// Returns true if the operator must write a file. If the published file already has the same digest, the write is needed only if a
+        /// server has loaded a manually edited copy.
         /// </summary>
         public bool Writes(string? there, string digest) => there != digest || Reason == PublishReason.EditLoaded;
 
@@ -40,7 +40,9 @@ public abstract partial record ServerStep
             return Done;
         }
 
-        /// <summary>Applies the step to the model and clears earlier reload errors, which do not apply to the new configuration.</summary>
+        /// <summary>
+        /// Returns the simulated state after this step. Reload errors are cleared, because they refer to the previous configuration.
+        /// </summary>
         public override ServersLive ApplyTo(ServersLive live, ServerModel model)
         {
             var published = model.Publish(live, this);
@@ -75,7 +77,7 @@ public enum PublishReason
     /// <summary>The configuration rendered from Git has changed.</summary>
     Change,
 
-    /// <summary>A server loaded manually edited files, and the edit was undone before the operator detected it.</summary>
+    /// <summary>A server loaded manually edited files, and the edit was undone before the operator detected the drift.</summary>
     EditLoaded,
 
     /// <summary>A server rejected the published configuration, so the last known good configuration is restored.</summary>

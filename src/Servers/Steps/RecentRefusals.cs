@@ -6,9 +6,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
-/// Tracks the last rejected configuration of each cluster. A pod keeps the rejected files until its kubelet delivers new files, and a
-/// reload error does not identify the version that failed. Without this tracking, the operator would attribute the old error to the next
-/// configuration as well.
+/// Tracks the last rejected configuration of each cluster. A pod keeps the rejected files until the kubelet delivers new files, and a
+/// reload error does not identify which files failed to load. Without this tracking, the operator would mistake the old error for a
+/// rejection of the new configuration.
 /// </summary>
 public sealed class RecentRefusals(TimeProvider time)
 {
@@ -21,7 +21,8 @@ public sealed class RecentRefusals(TimeProvider time)
     private readonly ConcurrentDictionary<ClusterKey, Refusal> _last = [];
 
     /// <summary>
-    /// Records a successful reload. If the reload was for a newer configuration, the pod is no longer expected to have the rejected files.
+    /// Records a successful reload. If the pod loaded a configuration other than the rejected one, the operator assumes that the pod no
+    /// longer has the rejected files.
     /// </summary>
     public void NoteLoaded(ClusterKey cluster, string podUid, string digest)
     {
@@ -40,7 +41,10 @@ public sealed class RecentRefusals(TimeProvider time)
         _last[cluster] = last with { Pods = pods };
     }
 
-    /// <summary>Records a rejection. Returns false if the error may still refer to the previously rejected configuration.</summary>
+    /// <summary>
+    /// Records that a server rejected a configuration. Returns false if the error may be caused by previously rejected files that the pod
+    /// still has.
+    /// </summary>
     public bool TryNote(ServersLive live, string podUid, ReloadError error)
     {
         if (_last.TryGetValue(live.Cluster, out var last) && last.IsRepeatedBy(podUid, error))
@@ -61,7 +65,8 @@ public sealed class RecentRefusals(TimeProvider time)
     private sealed record Refusal(ReloadError Error, ImmutableHashSet<string> Pods)
     {
         /// <summary>
-        /// The time at which the same error first recurred after a new configuration was published. Null until the error recurs.
+        /// The time at which a pod first returned this error again after the operator published a new configuration. Null if the error has
+        /// not recurred.
         /// </summary>
         public long? RepeatedSince { get; init; }
 

@@ -11,9 +11,9 @@ public abstract partial record ServerStep
     public sealed record Reload(int Shard, int Ordinal, string PodUid, string Digest) : ServerStep
     {
         /// <summary>
-        /// The maximum number of status polls, one second apart, while the operator waits for a loaded configuration to become active. In
-        /// Prometheus, new jobs pass through the discovery manager and the scrape manager. Each manager can add five seconds
-        /// (discovery/manager.go and scrape/manager.go).
+        /// The maximum number of times that the operator polls the server's status after a reload. The polls are one second apart. In
+        /// Prometheus, new jobs become active only after passing through the discovery manager and the scrape manager. Each manager can add
+        /// a delay of five seconds (discovery/manager.go and scrape/manager.go).
         /// </summary>
         private const int MaxPolls = 15;
 

@@ -41,7 +41,8 @@ public abstract partial record ServerStep
             };
 
         /// <summary>
-        /// Returns the modeled state after the revert. Reverting any field of a StatefulSet also restores its replica count.
+        /// Returns the simulated state after the revert. If the operator reverts any field of a StatefulSet, the StatefulSet's replica
+        /// count is restored too.
         /// </summary>
         private ServersLive Reverted(ServersLive live, ServerModel model)
         {

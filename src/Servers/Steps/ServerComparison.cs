@@ -23,8 +23,8 @@ public abstract class ServerComparison
     public abstract ServerFiles? DesiredFiles { get; }
 
     /// <summary>
-    /// The configuration that the servers should run now. While a pod rollout is pending, this is the configuration from Git, rendered so
-    /// that the existing pods can read it. Null if only updated pods can read the configuration.
+    /// The configuration that the servers should run now. While a pod rollout is pending, the configuration from Git is rendered in a form
+    /// that the existing pods can load. Null if the existing pods cannot load the configuration in any form.
     /// </summary>
     public abstract ServerFiles? Files { get; }
 
@@ -35,8 +35,9 @@ public abstract class ServerComparison
     protected abstract ServerFiles? FilesForWhatRuns { get; }
 
     /// <summary>
-    /// The configuration to try after a server rejects the configuration from Git. It combines the selected resources in Git with the last
-    /// known good Prometheus or Alertmanager manifest and that manifest's Secrets. Null unless a configuration was rejected.
+    /// The configuration to try after a server rejects the configuration from Git. The fallback uses the current monitors and other
+    /// selected resources from Git. It takes all other settings from the last known good Prometheus or Alertmanager manifest and that
+    /// manifest's Secrets. Null unless a configuration was rejected.
     /// </summary>
     public abstract ServerFiles? Fallback { get; }
 
@@ -46,13 +47,15 @@ public abstract class ServerComparison
     /// <summary>The blocker to report while prometheus-operator still manages the cluster, otherwise null.</summary>
     public abstract Blocker? OtherOperatorBlocker { get; }
 
-    /// <summary>The hash of the manifest's spec. This hash is stable across operator versions.</summary>
+    /// <summary>The hash of the manifest's spec. The hash does not change when the operator is upgraded.</summary>
     public abstract string DesiredHash { get; }
 
     /// <summary>Returns the hash of a shard's rendered workload, excluding the replica count.</summary>
     public abstract string SetHash(int shard);
 
-    /// <summary>Returns the hash of all settings that require a restart of the shard's pods when they change.</summary>
+    /// <summary>
+    /// Returns the hash of the shard's pod template. The hash covers every setting that can be changed only by restarting the pods.
+    /// </summary>
     public abstract string TemplateHash(int shard);
 
     public abstract string DisruptionBudgetHash(int shard);
@@ -82,7 +85,10 @@ public abstract class ServerComparison
     /// <summary>Returns whether a server has read the published configuration but has not fully activated it yet.</summary>
     public virtual bool IsLoading(ShardLive shard, ReplicaLive replica) => false;
 
-    /// <summary>Returns whether Kubernetes stores exactly these files. Leftover files of removed shards are ignored.</summary>
+    /// <summary>
+    /// Returns true if the configuration that is stored in Kubernetes is identical to the given files. Leftover files of removed shards are
+    /// ignored.
+    /// </summary>
     public abstract bool IsPublished(ServerFiles files);
 
     /// <summary>
@@ -103,7 +109,7 @@ public abstract class ServerComparison
     /// <summary>Returns the number of shards for which the files were rendered.</summary>
     public abstract int ShardsIn(ServerFiles files);
 
-    /// <summary>Returns whether pods with the given layout mount all of the files.</summary>
+    /// <summary>Returns true if pods with the given layout mount every ConfigMap and Secret that the configuration files need.</summary>
     public virtual bool CanRead(FileLayout layout, ServerFiles files) => true;
 
     /// <summary>
@@ -119,8 +125,8 @@ public abstract class ServerComparison
         ApprovalRules.Needed(Desired.Source, losses, digest);
 
     /// <summary>
-    /// Returns true if a replica can load the files safely. Loading is unsafe if the replica would drop work, such as scrape targets, that
-    /// no other replica performs.
+    /// Returns true if a replica can load the files safely. Loading is unsafe if the replica would drop scrape targets, or other work, that
+    /// no other replica has taken over.
     /// </summary>
     public virtual bool CanLoad(ShardLive shard, ReplicaLive replica, ServerFiles files) => true;
 
@@ -130,15 +136,15 @@ public abstract class ServerComparison
     /// <summary>Returns whether a server was started with a manually edited copy of the published configuration.</summary>
     public virtual bool HasReadAnEdit(ShardLive shard, ReplicaLive replica) => false;
 
-    /// <summary>Returns true if a replica is serving and can do the work of the other replicas in its shard.</summary>
+    /// <summary>Returns true if a replica is serving and has run long enough to cover for the other replicas in its shard.</summary>
     public virtual bool HasCaughtUp(ReplicaLive replica) => Serves(replica) && replica.HasBeenReady && replica.Server!.HasSettled;
 
     /// <summary>True if users must delete outdated pods manually, as with the <c>OnDelete</c> update strategy.</summary>
     public virtual bool IsRestartedByHand => false;
 
     /// <summary>
-    /// Returns true if the planner ignores a replica. The planner ignores a DaemonSet agent on an unresponsive node, because the other
-    /// agents do not share that agent's work.
+    /// Returns true if the replica is a DaemonSet agent on an unresponsive node. The planner ignores such an agent, because agents on other
+    /// nodes do not share its work.
     /// </summary>
     public bool IsPassedOver(ReplicaLive replica) => Desired.OnEachNode && replica.IsNodeSilent;
 
@@ -146,9 +152,9 @@ public abstract class ServerComparison
     public virtual bool IsOperational(ReplicaLive replica) => Serves(replica);
 
     /// <summary>
-    /// Returns true if a shard needs a PodDisruptionBudget. A single replica gets no budget, so that it can be evicted. Pods that another
-    /// owner's budget selects also get no budget, because Kubernetes refuses to evict a pod that has two budgets. If a shard is to be
-    /// scaled down to one replica, it keeps its budget until the scale-down happens. The scale-down may wait days for an approval.
+    /// Returns true if a shard needs a PodDisruptionBudget. A shard with one replica gets no budget, so that the replica can be evicted. A
+    /// shard also gets no budget if a third-party budget selects its pods, because Kubernetes refuses to evict a pod that has two budgets.
+    /// A shard that is waiting to be scaled down to one replica keeps its budget, because the scale-down may wait days for an approval.
     /// </summary>
     public bool WantsDisruptionBudget(ShardLive shard) =>
         (Desired.Replicas > 1 || (shard.DisruptionBudgetHash is not null && (shard.Set?.Replicas ?? shard.Replicas.Length) > 1))
@@ -175,7 +181,8 @@ public abstract class ServerComparison
     public abstract ServerStep.ApplySet ApplySet(int shard, int replicas, bool isNew);
 
     /// <summary>
-    /// True if the subclass has additional state to store, even if the configuration is already stored as last known good.
+    /// True if the subclass has Prometheus-specific or Alertmanager-specific state that still has to be stored. This can happen even if the
+    /// configuration is already stored as last known good.
     /// </summary>
     protected virtual bool IsMoreToRemember => false;
 
@@ -192,8 +199,8 @@ public abstract class ServerComparison
     public string? Published => Live.PublishedDigest;
 
     /// <summary>
-    /// All variants of the configuration in Git, rendered for the desired pods and for the existing pods. Callers must check every variant,
-    /// because a rejection can change which variant the servers should run.
+    /// All variants of the configuration in Git. There are separate variants for the desired pods and for the existing pods. Callers must
+    /// check every variant, because the operator may switch to another variant after a server rejects one.
     /// </summary>
     public IEnumerable<ServerFiles> FilesOfGit =>
         new[] { Files, DesiredFiles, FilesForWhatRuns }.OfType<ServerFiles>().DistinctBy(files => files.Digest);
@@ -202,8 +209,8 @@ public abstract class ServerComparison
     public bool IsRejected => FilesOfGit.Any(IsKnownAsRefused);
 
     /// <summary>
-    /// Returns true if pods have rejected the files and no retry is due. The rejection counts only if those pods used the current or the
-    /// desired pod template.
+    /// Returns true if a server has rejected the given configuration and no retry is due. A rejection by pods that used neither the current
+    /// nor the desired pod template is ignored.
     /// </summary>
     public bool IsKnownAsRefused(ServerFiles files) =>
         Live.Rejected is { IsDueAgain: false } rejected
@@ -228,7 +235,8 @@ public abstract class ServerComparison
     public IEnumerable<ShardLive> Active => Running.Where(shard => shard.Index < Desired.Shards);
 
     /// <summary>
-    /// The shards that are not being removed. A shard that is being removed runs unchanged until other shards take over its work.
+    /// The shards that have a workload and are not being removed. The operator does not change a shard that is being removed until other
+    /// shards have taken over its scrape targets.
     /// </summary>
     private IEnumerable<ShardLive> Staying => Running.Where(shard => !Desired.IsLeaving(shard));
 
@@ -243,8 +251,9 @@ public abstract class ServerComparison
         );
 
     /// <summary>
-    /// The replicas that read the published configuration. Pods created by another operator are excluded, because they read that operator's
-    /// files. A shard in the result may have no StatefulSet, for example if the API server rejected its replacement.
+    /// The replicas that read the configuration that this operator publishes. Pods created by another operator are excluded, because they
+    /// read that operator's files. The result can include a shard that has no StatefulSet, for example if the API server rejected the
+    /// replacement StatefulSet.
     /// </summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> Readers =>
         Replicas(
@@ -263,16 +272,18 @@ public abstract class ServerComparison
     private static bool IsOutdated(ShardLive shard, ReplicaLive replica) =>
         replica.IsRestartDue || replica.TemplateHash != shard.Set!.TemplateHash;
 
-    /// <summary>True if the operator has fully applied the current version of the manifest at some point.</summary>
+    /// <summary>
+    /// True if the operator has completed the rollout of the current manifest. The result remains true if the cluster drifts afterward.
+    /// </summary>
     public bool IsReached => Live.Reached is { } reached && reached == DesiredHash;
 
-    /// <summary>Returns whether a workload was applied from the current manifest.</summary>
+    /// <summary>Returns true if the operator used the current manifest when it last applied the StatefulSet or DaemonSet.</summary>
     protected virtual bool IsAppliedAsDesired(ShardSetLive set) => IsReached;
 
     /// <summary>
-    /// Returns true if a shard's workload matches the desired state. If a new operator version renders the same manifest differently, the
-    /// workload still matches unless the manifest sets the rollout policy to <c>Always</c>. The operator applies such a difference with the
-    /// next change to the manifest. A shard that is being removed always matches.
+    /// Returns true if a shard's StatefulSet or DaemonSet matches the desired state. Differences that result only from an operator upgrade
+    /// are ignored, unless the manifest sets the rollout policy to <c>Always</c>. The operator applies such differences with the next
+    /// change to the manifest. Always returns true for a shard that is being removed.
     /// </summary>
     public bool IsAsDesired(ShardLive shard) =>
         Desired.IsLeaving(shard)
@@ -283,8 +294,8 @@ public abstract class ServerComparison
         );
 
     /// <summary>
-    /// Returns true if a shard's pod template matches the desired state. <c>IsAsDesired</c> describes how differences between operator
-    /// versions are handled.
+    /// Returns true if a shard's pod template matches the desired state. Differences that result only from an operator upgrade are treated
+    /// as in <c>IsAsDesired</c>.
     /// </summary>
     public bool IsTemplateAsDesired(ShardLive shard) =>
         shard.Set is { } set && (IsUnchanged(set) || set.TemplateHash == TemplateHash(shard.Index));

@@ -13,15 +13,22 @@ public sealed record ServerMessages(string Name, int Port)
     /// <summary>The blocker for manifests that cannot be rendered into a configuration.</summary>
     public required BlockerRule RenderingRefused { get; init; }
 
-    /// <summary>The blocker for a rejected configuration when no earlier configuration can be restored.</summary>
+    /// <summary>
+    /// The blocker to report if a server rejects its configuration and there is no last known good configuration to roll back to.
+    /// </summary>
     public required BlockerRule RefusedByServer { get; init; }
 
-    /// <summary>The blocker for a rejected configuration when the server continues to run the previous configuration.</summary>
+    /// <summary>
+    /// The blocker to report if a server rejects a new configuration and continues to run the last known good configuration.
+    /// </summary>
     public required BlockerRule ConfigurationRejected { get; init; }
 
-    /// <summary>A phrase for the condition that other replicas must meet before a replica is stopped, such as <c>to be ready</c>.</summary>
+    /// <summary>
+    /// The phrase that status messages use when the operator waits for replicas, such as <c>to be ready</c>. For example, the operator
+    /// waits for the other replicas before it stops a replica.
+    /// </summary>
     public string ToCatchUp { get; init; } = "to start serving";
 
-    /// <summary>A phrase that names the object that the user must fix after a configuration is rejected.</summary>
+    /// <summary>The phrase that names the object to fix after a server rejects a configuration, such as <c>the manifest</c>.</summary>
     public string ToFix { get; init; } = "the manifest";
 }

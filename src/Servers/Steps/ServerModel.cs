@@ -51,10 +51,10 @@ public abstract class ServerModel
         return live;
     }
 
-    /// <summary>Returns the replica as it would be when serving its shard's published configuration.</summary>
+    /// <summary>Returns the simulated replica after it has started serving with its shard's published configuration.</summary>
     public ReplicaLive Serving(ServersLive live, ShardLive shard, ReplicaLive replica) => Up(replica, SimulateStatus(live, shard, replica));
 
-    /// <summary>Returns the replica as it would be after reloading the published configuration.</summary>
+    /// <summary>Returns the simulated replica after it has reloaded the published configuration.</summary>
     public ReplicaLive Loaded(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         Up(replica, replica.Server is null ? SimulateStatus(live, shard, replica) : SimulateStatusAfterReload(live, shard, replica));
 

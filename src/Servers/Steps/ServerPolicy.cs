@@ -3,14 +3,14 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
-/// Checks steps against the repository's policy when the operator uses the last accepted manifest from Kubernetes instead of the manifest
-/// in Git.
+/// Checks steps against the repository's policy. The check applies when the operator uses the last accepted manifest that is stored in
+/// Kubernetes, instead of the manifest in Git.
 /// </summary>
 public static class ServerPolicy
 {
     /// <summary>
-    /// Returns the policy violation that forbids a step, or null if the step is allowed. A violation that concerns only pods does not
-    /// forbid configuration updates for running servers.
+    /// Returns the policy violation that forbids a step, or null if the step is allowed. If only the pod settings violate the policy, the
+    /// operator may still update the configuration of running servers.
     /// </summary>
     public static Finding? FindViolation(PolicyViolations violations, ServerStep step) =>
         violations.Cluster ?? (LeadsToPod(step) ? violations.Pods : null);

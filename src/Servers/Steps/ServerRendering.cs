@@ -15,7 +15,7 @@ public abstract class ServerRendering
     public abstract V1PodDisruptionBudget DisruptionBudget(int shard);
 
     /// <summary>
-    /// Returns the Secrets that store the state that must survive an operator restart. The Secrets must be written in the returned order.
+    /// Returns the Secrets in which the operator persists its state across restarts. The Secrets must be written in the returned order.
     /// </summary>
     /// <param name="find">A function that returns the current Secret with a given name, or null if it does not exist.</param>
     public abstract IEnumerable<V1Secret> Remembered(ServersLive live, Func<string, V1Secret?> find);

@@ -28,8 +28,8 @@ public abstract partial record ServerStep
                     + What(before),
                 IsMinor = false,
 
-                // Adopted pods receive no configuration updates until they restart, so the takeover waits for the same maintenance window
-                // as the restart.
+                // Adopted pods receive no configuration updates until they restart. The takeover therefore counts as disruptive, so that it
+                // waits for the same maintenance window as the restart.
                 IsDisruptive = true,
             };
 
