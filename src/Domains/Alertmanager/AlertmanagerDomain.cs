@@ -69,7 +69,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
 
     /// <summary>
     /// Returns true if the Alertmanager manifest differs from the manifest that the operator last applied. AlertmanagerConfigs are not
-    /// compared, because their previous versions are not stored and changing them does not restart pods.
+    /// compared, because the operator does not store their previous manifests. Changing an AlertmanagerConfig also does not restart pods.
     /// </summary>
     public override bool IsChange(ClusterDocument document) =>
         View.StatefulSets.Find(document.Key.Namespace, new AlertmanagerNames(document.Key).Set) is { } set

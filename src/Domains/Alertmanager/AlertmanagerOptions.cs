@@ -6,9 +6,9 @@ public sealed class AlertmanagerOptions
     internal const string EnabledVariable = "GITOPS_OPERATOR_ALERTMANAGER";
 
     /// <summary>
-    /// Whether the operator manages Alertmanager and AlertmanagerConfig manifests. This requires the permissions in deploy/alertmanager,
-    /// because configurations are stored in Secrets. That component sets the environment variable <c>GITOPS_OPERATOR_ALERTMANAGER</c> to
-    /// <c>true</c>, which enables this option by default.
+    /// Whether the operator manages Alertmanager and AlertmanagerConfig manifests. This requires the permissions in the Kustomize component
+    /// deploy/alertmanager, because configurations are stored in Secrets. The component also enables this option by default, by setting the
+    /// environment variable <c>GITOPS_OPERATOR_ALERTMANAGER</c> to <c>true</c>.
     /// </summary>
     public bool Enabled { get; set; } = Environment.GetEnvironmentVariable(EnabledVariable) == "true";
 

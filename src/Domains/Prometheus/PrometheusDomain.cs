@@ -93,8 +93,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         _kubelets is null ? [_bindings.RunAsync] : [_bindings.RunAsync, _kubelets.RunAsync];
 
     /// <summary>
-    /// Returns true if the Prometheus spec differs from the spec that was last fully applied. Monitors and rules are not compared, because
-    /// their previous manifests are not stored and changing them does not restart pods.
+    /// Returns true if the Prometheus spec differs from the spec that the operator last fully applied. Monitors and rules are not compared,
+    /// because the operator does not store their previous manifests. Changing a monitor or rule also does not restart pods.
     /// </summary>
     public override bool IsChange(ClusterDocument document)
     {
@@ -163,8 +163,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         var labels = followed.SortedLabels;
         var annotations = followed.SortedAnnotations;
 
-        // Derive the kind from the cluster key, because the kind in the stored manifest may have been edited. A different kind would bypass
-        // the policy checks for images and privileges, which apply only to Prometheus and PrometheusAgent.
+        // Derive the kind from the cluster key, because the kind in the stored manifest may have been edited. The policy checks for images
+        // and privileges apply only to Prometheus and PrometheusAgent, so any other kind would bypass them.
         var kind = cluster.Domain == MonitoringKind.PrometheusAgent.Domain ? MonitoringKind.PrometheusAgent : MonitoringKind.Prometheus;
         var prometheus = new MonitoringDocument(cluster, location, followed.BlobId, labels, annotations, kind.Name, followed.ParsedSpec);
         return new(cluster, location, followed.BlobId, labels, annotations, prometheus, []) { Unread = UnreadFiles.All };
@@ -203,7 +203,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     /// <inheritdoc/>
     protected override ClusterReport Report(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision, string? note)
     {
-        // While prometheus-operator manages the Prometheus, prometheus-operator writes status.bindings, so this operator must not.
+        // Do not write status.bindings while prometheus-operator manages the Prometheus, because prometheus-operator writes that field
+        // itself.
         if (live.OtherOperator is null && live.Rendered.Files is not null)
         {
             _bindings.Offer(desired.Cluster, live.Rendered.Selection);

@@ -28,7 +28,7 @@ internal sealed class PrometheusObservation(
         desired = desired.For(live);
         await objects.WaitFreshAsync(desired.Document.TakesFromCluster, cancellationToken);
 
-        // Shards that were scaled away may be retained for their data, so they need a configuration without scrape jobs.
+        // After a scale-down, removed shards may be retained for their data. Such shards need a configuration without scrape jobs.
         var shards = Math.Max(desired.Shards, live.Shards.Select(shard => shard.Index + 1).DefaultIfEmpty(0).Max());
         var rendered = live with { Rendered = await assembly.RenderAsync(desired.Document, shards, live, cancellationToken) };
         rendered = ProcessOutput.Mask(rendered, view, desired);

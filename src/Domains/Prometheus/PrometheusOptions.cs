@@ -8,9 +8,9 @@ public sealed class PrometheusOptions
     internal const string EnabledVariable = "GITOPS_OPERATOR_PROMETHEUS";
 
     /// <summary>
-    /// Whether the operator manages <c>monitoring.coreos.com</c> manifests. This requires the permissions in deploy/prometheus, because
-    /// configurations are stored in Secrets. That Kustomize component sets the environment variable <c>GITOPS_OPERATOR_PROMETHEUS</c> to
-    /// <c>true</c>, which changes the default to <c>true</c>.
+    /// Whether the operator manages <c>monitoring.coreos.com</c> manifests. This requires the permissions in the Kustomize component
+    /// deploy/prometheus, because configurations are stored in Secrets. The component also enables this option by default, by setting the
+    /// environment variable <c>GITOPS_OPERATOR_PROMETHEUS</c> to <c>true</c>.
     /// </summary>
     public bool Enabled { get; set; } = Environment.GetEnvironmentVariable(EnabledVariable) == "true";
 

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
 /// Builds one configuration from an Alertmanager's manifests and the objects that they reference. An invalid AlertmanagerConfig keeps its
-/// last known good version (see <see cref="LastKnownGoodConfigs"/>), or is omitted if no such version exists. The operator warns about the
+/// last known good version (see <see cref="LastKnownGoodConfigs"/>), or is skipped if no such version exists. The operator warns about the
 /// invalid resource and still applies the other resources. If the base configuration is invalid, the resources are merged into the last
 /// known good base configuration (see <see cref="LastKnownGoodBase"/>).
 /// </summary>
@@ -76,7 +76,8 @@ internal sealed class ConfigurationAssembly(
         );
 
     /// <summary>
-    /// Merges the AlertmanagerConfigs in Git into the last known good base configuration. Returns null if that base is unknown.
+    /// Merges the AlertmanagerConfigs in Git into the last known good base configuration. Returns null if that base configuration is
+    /// unavailable.
     /// </summary>
     private async Task<RenderedConfiguration?> FallbackAsync(
         AlertmanagerDocument document,
@@ -95,7 +96,9 @@ internal sealed class ConfigurationAssembly(
     }
 
     /// <param name="version">The Alertmanager version that will load the configuration.</param>
-    /// <param name="formerBase">The base configuration to merge into, or null to use the base that the manifest specifies.</param>
+    /// <param name="formerBase">
+    /// The base configuration to merge into, or null to use the base configuration that the manifest specifies.
+    /// </param>
     private async Task<RenderedConfiguration> RenderAsync(
         AlertmanagerDocument document,
         AlertmanagerVersion version,
@@ -155,7 +158,7 @@ internal sealed class ConfigurationAssembly(
 
         configs.Note("spec.alertmanagerConfiguration", @base.Notes);
 
-        // Using AlertmanagerConfigs without a base Secret is a common setup and needs no warning.
+        // It is common to use AlertmanagerConfigs without a Secret for the base configuration, so that setup needs no warning.
         if (@base.Missing is { } gone && (@base.HasSecret || configs.Merged.All(config => config.Route is null)))
         {
             configs.Note($"{gone}, so notifications are sent only to receivers that are defined in AlertmanagerConfigs");

@@ -39,8 +39,8 @@ internal sealed class ConfigurationSize
     public static long ExcessOf(ConfigurationFiles files) => files.All.Sum(file => BytesOf(file.Value)) - MaxBytes;
 
     /// <summary>
-    /// Chooses the AlertmanagerConfigs to revert or omit in order to free the excess bytes (see <see cref="SecretSpaceAllocation"/>). Each
-    /// result includes the version to merge instead, or null if the resource is omitted.
+    /// Chooses the AlertmanagerConfigs to revert or skip so that the configuration fits into its Secret (see
+    /// <see cref="SecretSpaceAllocation"/>). In each result, <c>Instead</c> is the version to revert to, or null to skip the resource.
     /// </summary>
     /// <param name="before">The last known good version of each AlertmanagerConfig, keyed by name.</param>
     public IReadOnlyList<(ConfigRendering Config, ConfigRendering? Instead)> ChooseToHoldBack(

@@ -33,8 +33,8 @@ internal static class LastKnownGoodBase
         @base = Keep(@base, "inhibit_rules", rules => rules.SkipLast(sources.Values.Sum(source => source.Inhibitions)));
         var text = ConfigWriter.Write(@base);
 
-        // If the configuration never mentions a file by name, assign the file to the base configuration. The base may load templates by a
-        // glob pattern.
+        // If the configuration never mentions a file by name, assign the file to the base configuration. The base configuration may load
+        // templates through a glob pattern.
         var files = atWork.Others.Where(file => Names(text, file.Key) || !Names(atWork.Text, file.Key));
         return new(@base, text, files.ToImmutableDictionary());
 

@@ -6,8 +6,9 @@ using GitOpsOperator.Reconcile.References;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// Decides which AlertmanagerConfigs keep their last known good version. A resource keeps that version if the current version is
-/// unreadable, rejected or too large for the Secret. The same applies while a referenced Secret or ConfigMap is temporarily missing.
+/// Decides which AlertmanagerConfigs keep their last known good version. A resource keeps that version if its current version is
+/// unreadable, rejected or too large for the configuration Secret. A resource also keeps that version while a referenced Secret or
+/// ConfigMap is temporarily missing.
 /// </summary>
 /// <param name="configs">The selected AlertmanagerConfigs. This class modifies the collection.</param>
 /// <param name="base">The base configuration into which the resources are merged.</param>
@@ -23,7 +24,7 @@ internal sealed class LastKnownGoodConfigs(
 
     /// <summary>
     /// Removes AlertmanagerConfigs from the merge if they reference a missing or unreadable Secret or ConfigMap. If a referenced value is
-    /// still missing after the grace period, the resource is omitted. All other removed resources are returned, so that
+    /// still missing after the grace period, the resource is skipped. The method returns all other removed resources, so that
     /// <see cref="KeepUnread"/> can restore their last known good versions.
     /// </summary>
     public static IReadOnlyList<UnresolvedConfig> RemoveUnresolved(
@@ -83,7 +84,9 @@ internal sealed class LastKnownGoodConfigs(
     /// Replaces each AlertmanagerConfig that amtool rejects with its last known good version. Resources are validated individually only if
     /// the merged configuration is invalid.
     /// </summary>
-    /// <param name="findFault">A function that merges the given resources into the base and returns amtool's error, or null.</param>
+    /// <param name="findFault">
+    /// A function that merges the given resources into the base configuration and returns amtool's error, or null.
+    /// </param>
     /// <returns>The error that amtool reports for the resulting configuration, or null if the configuration is valid.</returns>
     public async Task<string?> TakeInsteadOfRefusedAsync(Func<IReadOnlyCollection<ConfigRendering>, Task<string?>> findFault)
     {
@@ -120,7 +123,7 @@ internal sealed class LastKnownGoodConfigs(
     }
 
     /// <summary>
-    /// Replaces an AlertmanagerConfig with its last known good version. Omits the resource if that version is missing or also invalid.
+    /// Replaces an AlertmanagerConfig with its last known good version. Skips the resource if that version is missing or also invalid.
     /// </summary>
     /// <param name="why">The error in the current version.</param>
     /// <param name="findFault">
@@ -148,7 +151,8 @@ internal sealed class LastKnownGoodConfigs(
     /// </summary>
     /// <param name="files">The configuration built from the current version of every resource.</param>
     /// <param name="findWhy">
-    /// A function that takes a resource's name and digest. The function returns the reason not to apply that version, or null.
+    /// A function that takes a resource's name and the digest of its current version. The function returns the reason that this version
+    /// must not be applied, or null if the version can be applied.
     /// </param>
     /// <param name="findFault">
     /// A function that merges the given resources into the base configuration and returns amtool's error, or null.
@@ -172,8 +176,8 @@ internal sealed class LastKnownGoodConfigs(
     }
 
     /// <summary>
-    /// Builds the configuration files. An AlertmanagerConfig that does not fit into the Secret keeps its last known good version or is
-    /// omitted. The result exceeds the size limit only if the base configuration is too large.
+    /// Builds the configuration files. If an AlertmanagerConfig does not fit into the configuration Secret, the resource keeps its last
+    /// known good version or is skipped. The result exceeds the size limit only if the base configuration is too large.
     /// </summary>
     public ConfigurationFiles Fit()
     {

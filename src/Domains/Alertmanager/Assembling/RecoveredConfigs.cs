@@ -9,8 +9,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
 /// Recovers AlertmanagerConfigs from the last known good configuration. Recovery is needed if a manifest was already invalid when the
-/// operator started, because no valid version is then in memory. Recovery is also needed if a referenced Secret or ConfigMap cannot be
-/// read.
+/// operator started, because the operator has no valid version in memory. Recovery is also needed if a referenced Secret or ConfigMap
+/// cannot be read.
 /// </summary>
 internal static class RecoveredConfigs
 {
@@ -19,7 +19,7 @@ internal static class RecoveredConfigs
 
     /// <param name="known">The AlertmanagerConfigs whose manifests were parsed successfully.</param>
     /// <param name="base">The base configuration.</param>
-    /// <param name="selected">The other AlertmanagerConfigs that are merged into the base.</param>
+    /// <param name="selected">The AlertmanagerConfigs that are already merged into the base configuration.</param>
     /// <param name="asked">The AlertmanagerConfigs to recover even though their manifests were parsed successfully.</param>
     public static ImmutableArray<ConfigRendering> Recover(
         AlertmanagerDocument document,
@@ -127,7 +127,8 @@ internal static class RecoveredConfigs
         Items(route, "routes").SelectMany(ReceiversIn).Prepend((route["receiver"] as ConfigScalar)?.Text ?? "");
 
     /// <summary>
-    /// Returns the <c>NAMESPACE/NAME</c> prefix of a receiver or interval name, or null if the name belongs to the base configuration.
+    /// Returns the <c>NAMESPACE/NAME</c> prefix of the name of a receiver or time interval. Returns null if the name belongs to the base
+    /// configuration.
     /// </summary>
     private static string? ConfigOf(string name) => name.Split('/') is [var space, var config, _, ..] ? $"{space}/{config}" : null;
 

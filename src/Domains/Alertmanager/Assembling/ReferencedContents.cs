@@ -6,8 +6,8 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// Reads and caches the Secrets and ConfigMaps that one configuration references. If the API server refuses a read, the object is never
-/// treated as missing, because the object may still exist.
+/// Reads and caches the Secrets and ConfigMaps that one configuration references. If the API server denies access to an object, the object
+/// is not treated as missing, because it may still exist.
 /// </summary>
 internal sealed class ReferencedContents(IReferencedObjects referenced)
 {

@@ -38,7 +38,7 @@ internal sealed class SelectedConfigs
     public void Merge(ConfigRendering config) => _merged.Add(config);
 
     /// <summary>
-    /// Removes an AlertmanagerConfig from the merge. The caller later decides whether to restore the last known good version or omit the
+    /// Removes an AlertmanagerConfig from the merge. The caller later decides whether to restore the last known good version or skip the
     /// resource.
     /// </summary>
     public void Postpone(ConfigRendering config) => Remove(config);
@@ -60,7 +60,7 @@ internal sealed class SelectedConfigs
         MarkKeptAsBefore(atWork.Config.Name, why);
     }
 
-    /// <summary>Records that the configuration uses the previous version of an AlertmanagerConfig.</summary>
+    /// <summary>Records that the configuration uses the last known good version of an AlertmanagerConfig.</summary>
     public void MarkKeptAsBefore(string name, string why)
     {
         var verdict = _verdicts[name];

@@ -6,8 +6,8 @@ using GitOpsOperator.Reconcile.Checking;
 namespace GitOpsOperator.Domains.Alertmanager.Checking;
 
 /// <summary>
-/// Validates configurations with <c>FOLDER/VERSION/amtool</c> and caches the results by content. The check prefers the amtool version that
-/// matches Alertmanager, then the next newer version, then the newest available version.
+/// Validates configurations with <c>FOLDER/VERSION/amtool</c> and caches the results by content. If no amtool has the same version as
+/// Alertmanager, the next newer amtool is used. If there is no newer amtool either, the newest available one is used.
 /// </summary>
 public sealed class AmtoolCheck : IDisposable
 {

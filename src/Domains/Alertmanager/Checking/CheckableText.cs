@@ -7,8 +7,8 @@ using YamlDotNet.Core.Events;
 namespace GitOpsOperator.Domains.Alertmanager.Checking;
 
 /// <summary>
-/// Removes the template list from a configuration before amtool validates it. The template files exist only in the Alertmanager pod, and
-/// amtool would open the same paths in the operator's file system.
+/// Removes the template list from a configuration before amtool validates the configuration. The template files exist only in the
+/// Alertmanager pod, but amtool would look for them in the operator's file system.
 /// </summary>
 internal static class CheckableText
 {

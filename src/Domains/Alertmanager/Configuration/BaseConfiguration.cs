@@ -6,14 +6,14 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// The base configuration into which AlertmanagerConfigs are merged. The base comes from a Secret in Alertmanager's native format, or from
-/// the AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references.
+/// The base configuration into which AlertmanagerConfigs are merged. It comes from a Secret in Alertmanager's native format, or from the
+/// AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references.
 /// </summary>
 /// <param name="Text">The original text, which is used unchanged if no AlertmanagerConfig is merged.</param>
 /// <param name="Files">The accompanying templates and certificates.</param>
 /// <param name="Missing">
-/// A message if the Secret or its configuration key is missing, otherwise null. In that case, a default base configuration is used that
-/// sends no notifications.
+/// A message that reports a missing Secret or configuration key, or null if both exist. If either is missing, the operator uses a default
+/// base configuration that sends no notifications.
 /// </param>
 internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadOnlyDictionary<string, string> Files, string? Missing = null)
 {
@@ -41,7 +41,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
 
     /// <summary>
     /// Returns true if a configuration was built on the default base configuration, which sends no notifications. Checking the top-level
-    /// receiver is not enough, because many real configurations use a <c>null</c> receiver there and notify through child routes.
+    /// receiver is not enough. Many real configurations have a <c>null</c> top-level receiver and send notifications through child routes.
     /// </summary>
     public static bool UsesDefaultBase(ConfigurationFiles files) =>
         ConfigParser.Parse(files.Text) is ConfigMapping root
@@ -95,7 +95,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         }
     }
 
-    /// <summary>Builds the base from <c>spec.alertmanagerConfiguration</c>.</summary>
+    /// <summary>Builds the base configuration from <c>spec.alertmanagerConfiguration</c>.</summary>
     /// <exception cref="InvalidDataException">The top-level receiver has no supported integration.</exception>
     public static BaseConfiguration FromConfig(
         ConfigRendering config,

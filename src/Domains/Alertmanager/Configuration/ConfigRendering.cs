@@ -28,8 +28,8 @@ internal sealed partial record ConfigRendering(
 )
 {
     /// <summary>
-    /// An error message if the Alertmanager version supports no integration of the top-level receiver, otherwise null. If there is an error
-    /// and <c>Route</c> is null, no child route has a usable receiver either.
+    /// The error to report if the Alertmanager version supports no integration of the top-level receiver. Null if there is no such error.
+    /// If this property is set and <c>Route</c> is null, the child routes also have no usable receiver.
     /// </summary>
     public string? Fault { get; private init; }
 

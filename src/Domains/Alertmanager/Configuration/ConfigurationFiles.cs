@@ -28,12 +28,14 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
     public IEnumerable<KeyValuePair<string, string>> All => Others.Append(new(ConfigurationKey, Text));
 
     /// <summary>
-    /// The merged AlertmanagerConfigs, keyed by <c>NAMESPACE/NAME</c>. Null if an older operator release stored this configuration.
+    /// The merged AlertmanagerConfigs, keyed by <c>NAMESPACE/NAME</c>. Null if the list was not stored with this configuration, as in older
+    /// operator releases.
     /// </summary>
     public ImmutableSortedDictionary<string, ConfigSource>? Sources { get; init; }
 
     /// <summary>
-    /// The Alertmanager spec for which the configuration was rendered. Null if an older operator release stored this configuration.
+    /// The Alertmanager spec for which the configuration was rendered. Null if the spec was not stored with this configuration, as in older
+    /// operator releases.
     /// </summary>
     public SpecNode? Spec { get; init; }
 

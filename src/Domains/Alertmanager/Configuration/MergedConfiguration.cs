@@ -4,9 +4,10 @@ using GitOpsOperator.Specs.Configuration;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// Merges AlertmanagerConfigs into a base configuration by the rules of prometheus-operator. Resources are merged in <c>NAMESPACE/NAME</c>
-/// order. The routes of the resources come first and set <c>continue</c>, so alerts also reach the routes of the base configuration. Each
-/// merged route matches only alerts from its resource's namespace, unless the matcher strategy disables this restriction.
+/// Merges AlertmanagerConfigs into a base configuration in the same way as prometheus-operator. Resources are merged in
+/// <c>NAMESPACE/NAME</c> order. Their routes precede the routes of the base configuration and have <c>continue: true</c>, so alerts also
+/// reach the base routes. Each merged route matches only alerts from its resource's namespace, unless the matcher strategy disables this
+/// restriction.
 /// </summary>
 /// <param name="strategy">
 /// The matcher strategy: <c>OnNamespace</c>, <c>OnNamespaceExceptForAlertmanagerNamespace</c> or <c>None</c>.

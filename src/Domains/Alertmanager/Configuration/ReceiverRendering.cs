@@ -32,7 +32,7 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
         ["useFIPSSTSEndpoint"] = "use_fips_sts_endpoint",
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>Maps a field to an equivalent field that takes precedence if both are set.</summary>
+    /// <summary>Maps a field to an equivalent field. If a manifest sets both fields, the equivalent field takes precedence.</summary>
     private static readonly FrozenDictionary<string, string> OverruledBy = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["proxyUrl"] = "proxyURL",

@@ -16,13 +16,13 @@ public sealed record RenderedConfiguration(
 )
 {
     /// <summary>
-    /// A message if the Secret with the base configuration is missing or lacks the configuration key, otherwise null. In that case, the
-    /// default base configuration is used, which sends no notifications.
+    /// A message that reports a missing base configuration, or null if the base configuration exists. Either its Secret or the
+    /// configuration key can be missing. The operator then renders the default base configuration, which sends no notifications.
     /// </summary>
     public string? MissingBase { get; init; }
 
     /// <summary>
-    /// The configuration rendered for the oldest running version. Null if <see cref="Files"/> already suits that version.
+    /// The configuration rendered for the oldest running Alertmanager version. Null if that version can load <see cref="Files"/>.
     /// </summary>
     public ConfigurationFiles? ForWhatRuns { get; init; }
 
@@ -40,8 +40,6 @@ public sealed record RenderedConfiguration(
 /// <param name="Place">The file and line in Git, or a marker for a resource that exists only in the cluster.</param>
 public sealed record SelectedConfig(string Name, string Place, bool IsIn, string Reason)
 {
-    /// <summary>
-    /// Explains why the resource was omitted or kept at its previous version. Null if the resource has no error.
-    /// </summary>
+    /// <summary>Explains why the resource was skipped or kept at its last known good version. Null if the resource has no error.</summary>
     public SkippedResource? LeftOut { get; init; }
 }

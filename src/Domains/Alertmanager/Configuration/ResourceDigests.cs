@@ -60,7 +60,8 @@ internal static class ResourceDigests
     }
 
     /// <summary>
-    /// Returns the AlertmanagerConfig that owns a receiver or interval, based on the name's <c>NAMESPACE/NAME</c> prefix.
+    /// Returns the AlertmanagerConfig that owns a receiver or time interval. The owner is derived from the <c>NAMESPACE/NAME</c> prefix of
+    /// the given name.
     /// </summary>
     public static string OwnerOf(ConfigNode? name) =>
         name is ConfigScalar { Text: var text } && text.Split('/') is [var space, var config, _, ..]

@@ -71,8 +71,8 @@ internal static class VersionGates
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <summary>
-    /// Returns the first Alertmanager version that supports a field. Returns null if the field exists in every version that the operator
-    /// supports, or if the first version is unknown.
+    /// Returns the first Alertmanager version that supports a field. Returns null if every supported Alertmanager version has the field, or
+    /// if the first version is unknown.
     /// </summary>
     public static AlertmanagerVersion? FirstOf(string type, string field) =>
         FirstMinor.TryGetValue($"{type}.{field}", out var minor) ? new(0, minor, 0) : null;

@@ -23,8 +23,9 @@ public sealed record AlertmanagerDesired(
     public AlertmanagerNames Names => new(Cluster) { FilesApart = Layout.FilesApart };
 
     /// <summary>
-    /// Returns a copy of the desired state that uses the names of the existing objects and defaults to the last known good Alertmanager
-    /// version. The StatefulSet's version is only a fallback, because that version may come from a commit that was later reverted.
+    /// Returns a copy of the desired state that uses the names of the existing objects. If the manifest specifies no version, the copy uses
+    /// the last known good Alertmanager version. The StatefulSet's version is only a fallback, because that version may come from a commit
+    /// that was later reverted.
     /// </summary>
     public AlertmanagerDesired For(AlertmanagerLive live) =>
         this with

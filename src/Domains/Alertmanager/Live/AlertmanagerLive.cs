@@ -25,8 +25,8 @@ public sealed record AlertmanagerLive : ServersLive
     public ImmutableArray<ReplicaLive> Replicas => Shard(0)?.Replicas ?? [];
 
     /// <summary>
-    /// The version in the StatefulSet's template, or the version that a replica reports if there is no StatefulSet. Null if no supported
-    /// version is found.
+    /// The Alertmanager version in the StatefulSet's pod template. If there is no StatefulSet, this is the version that a replica reports.
+    /// Null if no supported version is found.
     /// </summary>
     public AlertmanagerVersion? Version =>
         Replicas

@@ -4,13 +4,12 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
-/// <summary>Names of an Alertmanager's objects.</summary>
 public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster)
 {
     /// <summary>The governing Service that all Alertmanagers in a namespace share.</summary>
     public const string SharedService = "alertmanager-operated";
 
-    /// <summary>The annotation that stores the digest of the configuration that the operator wrote to a Secret.</summary>
+    /// <summary>The Secret annotation that stores the digest of the configuration that the operator wrote.</summary>
     public const string DigestAnnotation = "gitops-operator.dev/files-digest";
 
     /// <summary>

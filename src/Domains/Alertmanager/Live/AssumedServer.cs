@@ -35,7 +35,7 @@ internal static class AssumedServer
 
         return new(
             pod.GetLabel("app.kubernetes.io/version") ?? "unknown",
-            // A pod that another operator created reads that operator's configuration.
+            // A pod that another operator created does not mount the configuration that this operator published.
             replica.TemplateHash
                 is not null
             && LocalServer.HasLoaded(pod, writtenAt, now)

@@ -12,8 +12,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>
 /// Reads and writes the Secret that stores the last known good configuration for rollbacks. The Secret also records whether Alertmanager
-/// rejected a newer configuration. Files are stored unchanged, so any configuration that fits into the Secret that the pods mount also fits
-/// into this Secret. Optional entries are omitted if there is not enough space.
+/// rejected a newer configuration. Files are stored without any encoding that would enlarge them. If a configuration fits into the Secret
+/// that the pods mount, it therefore also fits into this Secret. Optional entries are omitted if there is not enough space.
 /// </summary>
 public static class ConfirmedConfiguration
 {

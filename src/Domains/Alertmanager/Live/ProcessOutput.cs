@@ -5,8 +5,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>
-/// Masks secrets in Alertmanager's error messages, which may quote the configuration. The secrets of every configuration that the process
-/// may have read are masked.
+/// Masks secrets in Alertmanager's error messages, which may quote the configuration. The masking covers every configuration that the
+/// process may have read.
 /// </summary>
 internal static class ProcessOutput
 {

@@ -46,13 +46,15 @@ public static class AlertmanagerForecast
         };
     }
 
-    /// <summary>Returns a blocker if prometheus-operator must release the cluster first, otherwise null.</summary>
+    /// <summary>
+    /// Returns a blocker if prometheus-operator must release the Alertmanager before this operator can adopt it, otherwise null.
+    /// </summary>
     private static Blocker? Release(AlertmanagerLive start) => start.Foreign.IsEmpty ? UpstreamSet.Blocks(start) : null;
 
     /// <summary>Simulates the steps of a plan, without building its summary or warnings.</summary>
     internal static Forecast<AlertmanagerLive, ServerStep> Follow(AlertmanagerDesired desired, AlertmanagerLive start)
     {
-        // Assume that prometheus-operator has released the cluster, because users want to preview the takeover before they start it.
+        // Assume that prometheus-operator has released the Alertmanager, because users want to preview the takeover before they start it.
         start = Release(start) is null ? start : start with { OtherOperator = OtherOperatorState.Released };
         var model = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered);
         return Forecast.Unfold<AlertmanagerLive, ServerStep>(

@@ -58,7 +58,7 @@ internal static class AlertmanagerArguments
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silences={silences}");
         }
 
-        // prometheus-operator passes this setting under a different flag name, but no Alertmanager release accepts that name.
+        // prometheus-operator uses a different flag name for this setting, but no Alertmanager release accepts prometheus-operator's name.
         if (version.Minor >= 28 && ByteSize.Parse(spec["limits"]["maxPerSilenceBytes"].NonEmptyText) is { } bytes)
         {
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silence-size-bytes={bytes}");

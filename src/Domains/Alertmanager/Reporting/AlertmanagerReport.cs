@@ -53,7 +53,9 @@ public static class AlertmanagerReport
         };
     }
 
-    /// <summary>Annotates each drift entry with the operator's response, which depends on the repository's drift mode.</summary>
+    /// <summary>
+    /// Adds to each drift entry how the operator responds to that drift. The response depends on the repository's drift mode.
+    /// </summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(AlertmanagerDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "no action while spec.paused is true" : null);
 

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary>Validates the additional Alertmanager arguments that a manifest specifies.</summary>
+/// <summary>Validates the <c>additionalArgs</c> of an Alertmanager.</summary>
 internal static class AdditionalArgsValidator
 {
     public static readonly ProgramFlags Flags = new("Alertmanager", typeof(AdditionalArgsValidator), "alertmanager-flags.txt");

@@ -51,8 +51,8 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     public override MetadataStyle MetadataStyle => MetadataStyle.Object;
 
     /// <summary>
-    /// Always empty. The Alertmanager kind also declares the validation rules for AlertmanagerConfigs, so that the generated documentation
-    /// lists each rule once.
+    /// Always empty. The validation rules for AlertmanagerConfigs are declared by <c>AlertmanagerKind</c>, so that the generated
+    /// documentation lists each rule once.
     /// </summary>
     public override ImmutableArray<Rule> Rules => [];
 

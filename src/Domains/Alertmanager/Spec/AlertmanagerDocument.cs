@@ -31,7 +31,7 @@ public sealed record AlertmanagerDocument(
     /// </summary>
     public AlertmanagerVersion? Running { get; init; }
 
-    /// <summary>The AlertmanagerConfigs whose manifests in Git are invalid. Their previous versions remain active.</summary>
+    /// <summary>The AlertmanagerConfigs whose manifests in Git are invalid. Their last known good versions remain active.</summary>
     public ImmutableArray<ClusterKey> BrokenConfigs { get; init; } = [];
 
     /// <summary>
@@ -41,7 +41,8 @@ public sealed record AlertmanagerDocument(
     public UnreadFiles Unread { get; init; } = UnreadFiles.None;
 
     /// <summary>
-    /// The <c>NAMESPACE/NAME</c> of the AlertmanagerConfig that serves as the base configuration. Null if the base comes from a Secret.
+    /// The <c>NAMESPACE/NAME</c> of the AlertmanagerConfig that serves as the base configuration. Null if the base configuration comes from
+    /// a Secret.
     /// </summary>
     public string? BaseConfig => Spec["alertmanagerConfiguration"]["name"].NonEmptyText is { } name ? $"{Key.Namespace}/{name}" : null;
 

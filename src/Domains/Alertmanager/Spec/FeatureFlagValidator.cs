@@ -33,8 +33,8 @@ internal static class FeatureFlagValidator
     /// <param name="read">The spec with the API server's defaults.</param>
     public static void Check(Fields spec, SpecNode read)
     {
-        // Skip the check for releases outside the range of the feature table. The operator does not pass the flag to older releases, and
-        // newer releases may have features that the table does not list.
+        // Skip the check for releases that the feature table does not cover. The operator does not pass feature flags to older releases,
+        // and newer releases may have features that the table does not list.
         if (AdditionalArgsValidator.ReleaseOf(read) is not { Major: 0, Minor: >= FirstWithFeatures and <= Newest } version)
         {
             return;

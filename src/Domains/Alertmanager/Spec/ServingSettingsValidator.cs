@@ -20,8 +20,8 @@ internal static class ServingSettingsValidator
     private static readonly AlertmanagerVersion FirstWithHeaders = new(0, 25, 0);
 
     /// <summary>
-    /// The first Alertmanager version that may support only cipher suites with forward secrecy. The supported suites depend on the Go
-    /// release that built Alertmanager.
+    /// The first Alertmanager version whose builds may lack the cipher suites that have no forward secrecy. The supported suites depend on
+    /// the Go release that built Alertmanager.
     /// </summary>
     private static readonly AlertmanagerVersion ForwardSecrecyOnly = new(0, 27, 0);
 

@@ -52,8 +52,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override ConfigurationFiles? Fallback => live.Rendered.Fallback;
 
     /// <summary>
-    /// The configuration that the operator last wrote to the Secret that the pods mount. Null if no configuration was written or its text
-    /// is no longer available.
+    /// The configuration that the operator last wrote to the mounted Secret. Null if no configuration was written or the operator no longer
+    /// has its text.
     /// </summary>
     public ConfigurationFiles? PublishedFiles =>
         new[] { DesiredFiles, live.Rendered.ForWhatRuns, Fallback, live.Confirmed }
@@ -150,8 +150,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
         ResourceDigests.GetDigests((ConfigurationFiles)files);
 
     /// <summary>
-    /// Returns true if a replica is serving, has synchronized its state, and is connected to all replicas with the same gossip settings.
-    /// Another replica can then stop without losing silences or causing duplicate notifications.
+    /// Returns true if a replica is serving, has synchronized its state, and is connected to all replicas with the same gossip settings. If
+    /// so, another replica can stop without losing silences or causing duplicate notifications.
     /// </summary>
     public override bool HasCaughtUp(ReplicaLive replica)
     {
@@ -181,7 +181,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
         return Desired.Replicas == 1 && shard.Set is not null && isAnyToForget ? 2 : Desired.Replicas;
     }
 
-    /// <summary>True if the current rollout uses a temporary second replica. The extra replica is then not reported as drift.</summary>
+    /// <summary>True if the current rollout uses a temporary second replica, which must not be reported as drift.</summary>
     public bool IsSecondReplicaDue =>
         Desired.Replicas == 1
         && live.Set is { Replicas: 1 or 2 }
@@ -218,8 +218,9 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
         && !live.Replicas.Any(replica => replica.Ordinal == 0 && HasCaughtUp(replica));
 
     /// <summary>
-    /// Returns true if the last known good configuration was stored without its sources or its spec, and the Secret has room to add them.
-    /// The operator needs the sources and the spec to build a fallback configuration.
+    /// Returns true if the operator can add missing details to the stored last known good configuration. These details are the list of
+    /// merged AlertmanagerConfigs and the spec, and they can be added only if the Secret has room. The operator needs both to build a
+    /// fallback configuration.
     /// </summary>
     private bool CanCompleteConfirmed()
     {

@@ -50,14 +50,17 @@ internal static class AlertmanagerLosses
             ];
         }
 
-        // The name of the data loss includes the desired gossip settings. The name is therefore stable during a rollout, and an approval
-        // for a different change does not cover this loss.
+        // A data loss approval identifies this loss by the desired gossip settings. The approval therefore remains valid throughout the
+        // rollout and does not cover any other change.
         var wanted = GossipGroup.FromArguments(context.Arguments);
         var runs = pods.Select(replica => replica.Gossip()).FirstOrDefault(group => group != wanted);
         return runs is null ? [] : [Forgotten(DigestKey(wanted.Label, wanted.IsEncrypted), DescribeGossipChange(context, runs, wanted))];
     }
 
-    /// <summary>The text is hashed into approvals, so it must not be shared with a message.</summary>
+    /// <summary>
+    /// Returns the text that identifies the gossip settings in an approval digest. Do not reuse this text in messages, because rewording it
+    /// would invalidate existing approvals.
+    /// </summary>
     private static string DigestKey(string label, bool isEncrypted) =>
         (label.Length == 0 ? "no cluster label" : $"cluster label '{label}'") + (isEncrypted ? ", encrypted" : "");
 

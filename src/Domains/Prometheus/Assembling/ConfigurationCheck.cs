@@ -5,21 +5,21 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Validates a configuration with promtool and identifies the invalid monitors. The caller can exclude those monitors, so that one invalid
+/// Validates a configuration with promtool and identifies the invalid monitors. The caller can skip those monitors, so that one invalid
 /// monitor does not block all the others. A configuration with many scrape jobs is validated in batches. The result for a batch is cached
 /// until a job in the batch changes.
 /// </summary>
 internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput input)
 {
     /// <summary>
-    /// The approximate number of scrape jobs in a batch. promtool validates 500 jobs in about 100 ms. Starting promtool takes about a third
-    /// as long.
+    /// The approximate number of scrape jobs in a batch. promtool takes about 100 ms to validate 500 jobs, and about a third of that time
+    /// to start.
     /// </summary>
     private const int JobsPerBatch = 500;
 
     /// <returns>
-    /// promtool's error with secrets masked, and the error of each invalid monitor, keyed by <c>Kind namespace/name</c>. The dictionary is
-    /// empty if no monitor caused the error.
+    /// <c>Fault</c> is promtool's error, with secrets masked. <c>Monitors</c> contains the error of each invalid monitor, keyed by <c>Kind
+    /// namespace/name</c>. The dictionary is empty if no monitor caused an error.
     /// </returns>
     public async Task<(PromtoolError? Fault, Dictionary<string, string> Monitors)> ReadAsync(
         ConfigMapping configuration,

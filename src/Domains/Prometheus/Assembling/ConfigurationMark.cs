@@ -17,8 +17,8 @@ internal static class ConfigurationMark
         if (isAgent)
         {
             // Agents reject rule_files, so the digest marker is stored in a URL parameter of a dummy scrape job. The dummy job has no
-            // targets and sends no requests. A short interval keeps the dummy job from affecting the longest scrape interval of the
-            // configuration.
+            // targets and sends no requests. Its scrape interval is short, because the operator reads the longest interval of any job from
+            // the configuration.
             SequenceIn(configuration, "scrape_configs")
                 .Add(
                     new ConfigMapping

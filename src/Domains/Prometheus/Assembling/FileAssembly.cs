@@ -26,8 +26,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     /// <param name="shards">The number of shards that need a configuration.</param>
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     /// <param name="former">
-    /// The last known good Prometheus settings, whose stored Secret and ConfigMap values are used for rendering. Null to read the current
-    /// values from Kubernetes.
+    /// The last known good Prometheus settings. If set, rendering uses the Secret and ConfigMap values that were stored with those
+    /// settings. If null, the current values are read from Kubernetes.
     /// </param>
     public Task<RenderedFiles> RenderAsync(
         PrometheusDocument document,
@@ -174,8 +174,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             ? new(files, null, selection.All, notes)
             : await RenderOnceAsync(document, shards, live, former, replaced.AddRange(suspects), cancellationToken);
 
-        // Rules are stored in separate files. They can therefore be updated even if no configuration can be rendered from either the new or
-        // the previous Prometheus settings.
+        // Rules are stored in separate files. The operator can therefore update the rules even if it cannot render a configuration from the
+        // new or the last known good Prometheus settings.
         RenderedFiles Refuse(string why) =>
             new(null, why, selection.All, notes)
             {
@@ -190,7 +190,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             };
     }
 
-    /// <summary>Returns a message that explains which size limit the files exceed, or null if they fit.</summary>
+    /// <summary>Returns a message that explains which size limit the files exceed, or null if the files are within all limits.</summary>
     /// <param name="excess">The number of bytes by which the configuration exceeds the capacity of a Secret.</param>
     private static string? RefuseSize(long excess, long allBytes, int shards, bool canDivide)
     {
@@ -242,8 +242,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             : ShardConfiguration.TextOf(tree, 0, spec);
 
     /// <summary>
-    /// Renders the configuration of one shard and embeds the digest of that configuration. If the shard was scaled away and is retained
-    /// only for its data, the configuration has no scrape jobs.
+    /// Renders the configuration of one shard and embeds the configuration's digest. A shard that is retained only for its data after a
+    /// scale-down gets a configuration without scrape jobs.
     /// </summary>
     private static MarkedText Mark(
         ConfigMapping configuration,
@@ -267,6 +267,6 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         return new(digest, ConfigWriter.Write(mapping)) { Assets = assets };
     }
 
-    /// <param name="Former">The last known good version of the monitor, or null if the monitor is excluded.</param>
+    /// <param name="Former">The last known good version of the monitor, or null if the monitor is skipped.</param>
     private sealed record Replacement(KeptMonitor? Former, string Why);
 }

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
 /// Tracks the monitors that would make a configuration invalid. Each such monitor falls back to its last known good version. If that
-/// version is missing or also invalid, the monitor is excluded.
+/// version is missing or also invalid, the monitor is skipped.
 /// </summary>
 /// <param name="former">The last known good version of each monitor, keyed by <c>Kind namespace/name</c>.</param>
 internal sealed class InvalidMonitors(RenderingInput input, ImmutableDictionary<string, KeptMonitor> former)
@@ -24,13 +24,13 @@ internal sealed class InvalidMonitors(RenderingInput input, ImmutableDictionary<
 
     public ImmutableDictionary<string, string> LeftOut => _leftOut;
 
-    /// <summary>The rendering input in which each invalid monitor is excluded or replaced with its last known good version.</summary>
+    /// <summary>The rendering input after each invalid monitor has been removed or replaced with its last known good version.</summary>
     public RenderingInput Rest => input.Without(_leftOut.Keys).With(_kept.Keys.Select(name => former[name]));
 
-    /// <summary>Records new validation errors. Returns true if a monitor must be replaced or excluded as a result.</summary>
+    /// <summary>Records new validation errors. Returns true if a monitor must be replaced or skipped as a result.</summary>
     /// <param name="faults">
-    /// The error of each monitor. Names that match no monitor are ignored, because a job in <c>additionalScrapeConfigs</c> can be named
-    /// like the job of a monitor.
+    /// The error of each monitor. A name that matches no monitor is ignored. Such a name can come from a job in
+    /// <c>additionalScrapeConfigs</c> that is named like a monitor's job.
     /// </param>
     public bool Add(IEnumerable<(string Monitor, string Fault)> faults)
     {

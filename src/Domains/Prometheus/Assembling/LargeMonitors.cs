@@ -6,20 +6,20 @@ using GitOpsOperator.Reconcile.Serving;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
-/// <summary>Finds the monitors whose certificates do not fit into the Secret of a configuration.</summary>
+/// <summary>Finds the monitors whose certificates do not fit into the configuration Secret.</summary>
 /// <remarks>
-/// If the Secret is full, the operator skips the monitors that grew most since the last known good configuration. All other monitors still
-/// follow Git.
+/// If the Secret is full, the operator skips the monitors whose certificates have grown the most compared with the last known good
+/// configuration. Changes to all other monitors are still applied.
 /// </remarks>
 internal static class LargeMonitors
 {
     /// <summary>
-    /// Chooses the monitors to revert or exclude in order to free <c>excess</c> bytes (see <see cref="SecretSpaceAllocation"/>).
+    /// Chooses the monitors to revert or skip in order to free <c>excess</c> bytes (see <see cref="SecretSpaceAllocation"/>).
     /// </summary>
     /// <param name="files">The certificates and keys, keyed by file name.</param>
     /// <returns>
-    /// The chosen monitors, keyed by <c>Kind namespace/name</c>. Each value is the last known good version to revert to, or null to exclude
-    /// the monitor. The result is empty if the monitors are not the cause of the excess.
+    /// The chosen monitors, keyed by <c>Kind namespace/name</c>. Each value is the last known good version to revert to, or null to skip
+    /// the monitor. The result is empty if the monitors are not the reason that the Secret is too large.
     /// </returns>
     public static ImmutableDictionary<string, KeptMonitor?> Choose(
         long excess,
@@ -42,7 +42,7 @@ internal static class LargeMonitors
             .ChooseToHoldBack(contributions, excess)
             .ToImmutableDictionary(chosen => chosen.Name, chosen => chosen.HasGrown ? before.GetValueOrDefault(chosen.Name) : null);
 
-        // A monitor has not grown if it only starts using a file that another monitor already uses. A renewed certificate is not growth
+        // A file does not count toward a monitor's growth if another monitor already uses the file. A renewed certificate does not count
         // either, because it replaces the previous certificate.
         long ActiveBytes(string monitor, IEnumerable<Share> shared) =>
             Math.Max(Sum(shared), before.GetValueOrDefault(monitor)?.Assets.Values.Sum(BytesOf) ?? 0);
@@ -53,8 +53,8 @@ internal static class LargeMonitors
     private static long BytesOf(string content) => Encoding.UTF8.GetByteCount(content);
 
     /// <summary>
-    /// Divides the size of each file among the monitors that use the file. If the Prometheus resource itself uses a file, that file is
-    /// skipped, because removing a monitor would not free any space.
+    /// Divides the size of each file among the monitors that use the file. Files that the Prometheus resource itself uses are not counted,
+    /// because removing a monitor would not free their space.
     /// </summary>
     private static IEnumerable<Share> SharesOf(IReadOnlyDictionary<string, string> files, IEnumerable<ValueUse> uses) =>
         from file in uses.Where(use => use.File is not null && files.ContainsKey(use.File)).GroupBy(use => use.File!)

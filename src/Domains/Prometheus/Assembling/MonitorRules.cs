@@ -11,9 +11,9 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 internal static class MonitorRules
 {
     /// <summary>
-    /// The minimum Prometheus version for each service discovery, and for each field that affects which targets are discovered
-    /// (https://github.com/prometheus/prometheus/blob/main/CHANGELOG.md). If the Prometheus version is below the minimum, the entire job is
-    /// rejected. An entry whose <c>Field</c> is null applies to the whole service discovery.
+    /// The minimum Prometheus version for each service discovery, and for each field that affects target discovery
+    /// (https://github.com/prometheus/prometheus/blob/main/CHANGELOG.md). If Prometheus is older than the minimum version, the entire
+    /// scrape job is rejected. If <c>Field</c> is null, the entry applies to the whole service discovery.
     /// </summary>
     private static readonly (string Discovery, string? Field, PrometheusVersion Since)[] Needed =
     [
@@ -38,7 +38,9 @@ internal static class MonitorRules
         ("linodeSDConfigs", "region", PrometheusVersion.Parse("2.52.0")),
     ];
 
-    /// <summary>The minimum version for each relabeling action that early Prometheus 2 releases reject.</summary>
+    /// <summary>
+    /// The relabeling actions that early Prometheus 2 releases reject, each with the first version that supports the action.
+    /// </summary>
     private static readonly Dictionary<string, PrometheusVersion> ActionsSince = new(StringComparer.OrdinalIgnoreCase)
     {
         ["lowercase"] = PrometheusVersion.Parse("2.36.0"),

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
 /// Builds up to three variants of the configuration and rule files of a Prometheus. The first variant matches the manifests in Git. The
-/// second is compatible with the running pods and is used until the pods are updated. The third is based on the previous Prometheus
-/// settings and is used if the new settings are rejected.
+/// second variant is compatible with the running pods and is used until the pods are updated. The third variant is based on the last known
+/// good Prometheus settings and is used if the new settings are rejected.
 /// </summary>
 /// <param name="referenced">
 /// Reads Secrets and ConfigMaps. Null if no Kubernetes cluster is available, in which case every referenced value is assumed to exist.
@@ -65,8 +65,8 @@ public sealed class PrometheusAssembly(
         };
     }
 
-    /// <summary>Returns files that the running pods can load, or null if no such files can be rendered.</summary>
-    /// <param name="desired">The files that were rendered from the manifest exactly as it is in Git.</param>
+    /// <summary>Returns configuration and rule files that the running pods can load, or null if no such files can be rendered.</summary>
+    /// <param name="desired">The files that were rendered from the unmodified manifest in Git.</param>
     private async Task<PrometheusFiles?> ForWhatRunsAsync(
         PrometheusFiles desired,
         PrometheusDocument document,

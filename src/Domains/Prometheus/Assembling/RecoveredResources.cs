@@ -7,7 +7,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// The monitors and rules that Prometheus has loaded, but whose manifests this operator process has never been able to read. These
+/// The monitors and rules that Prometheus has loaded but whose manifests have been unreadable ever since the operator started. These
 /// resources keep their last known good version.
 /// </summary>
 internal sealed record RecoveredResources(ImmutableArray<KeptMonitor> Monitors, ImmutableArray<ClusterKey> Rules)
@@ -34,7 +34,7 @@ internal sealed record RecoveredResources(ImmutableArray<KeptMonitor> Monitors, 
             && (document.BrokenObjects.Contains(key) || document.Unread.MayContain(atWork.Sources?.GetValueOrDefault(NameOf(key)), files));
     }
 
-    /// <summary>Returns the loaded monitors and rules whose source files in Git are currently unreadable.</summary>
+    /// <summary>Returns the monitors and rules that Prometheus has loaded but whose files in Git are currently unreadable.</summary>
     public static IEnumerable<ClusterKey> FindInUnreadFiles(PrometheusDocument document, PrometheusFiles? atWork)
     {
         if (document.Unread.IsEmpty || atWork?.Sources is not { } sources)
@@ -57,9 +57,9 @@ internal sealed record RecoveredResources(ImmutableArray<KeptMonitor> Monitors, 
     }
 
     /// <summary>
-    /// Returns the keys of the PrometheusRules in the given files. If the sources of the files were not recorded, each key is derived from
-    /// a file name of the form <c>namespace-name</c>. A file name with several hyphens yields several possible keys, but all of those keys
-    /// refer to the same file.
+    /// Returns the keys of the PrometheusRules in the given files. If the source of a rule file was not recorded, the key is derived from
+    /// the file name, which has the form <c>namespace-name</c>. A file name with several hyphens yields several possible keys, but all of
+    /// those keys refer to the same file.
     /// </summary>
     private static IEnumerable<ClusterKey> RulesOf(PrometheusFiles files, string @namespace)
     {

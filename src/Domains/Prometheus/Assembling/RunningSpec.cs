@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
 /// Derives a Prometheus spec that keeps the version, shard count and retention of the running pods. While a change to those settings is
-/// pending, the pods can still load files that are rendered from the derived spec. This class has no side effects.
+/// pending, the operator renders files from the derived spec, so that the running pods can load them. This class has no side effects.
 /// </summary>
 internal static class RunningSpec
 {
@@ -31,8 +31,8 @@ internal static class RunningSpec
         {
             changed["shards"] = first.ScrapingShards;
 
-            // Keep the old sharding strategy too. The old shard count may be too low for the zones in Git, and one zone would then not be
-            // scraped.
+            // Keep the old sharding strategy too. The old shard count may be lower than the number of zones in Git, which would leave a
+            // zone unscraped.
             if (live.Confirmed.Own?.Spec["shardingStrategy"] is { } strategy)
             {
                 changed["shardingStrategy"] = strategy.Exists ? JsonNode.Parse(strategy.ToString()) : null;
@@ -49,8 +49,8 @@ internal static class RunningSpec
     }
 
     /// <summary>
-    /// Returns the longest retention currently in use, or null if the desired retention is not shorter. Newer Prometheus versions apply a
-    /// shorter retention as soon as they reload the configuration, and the deleted data cannot be recovered.
+    /// Returns the longest retention currently in use, if the desired retention is shorter than that. Otherwise, returns null. Newer
+    /// Prometheus versions apply a shorter retention as soon as they reload the configuration, and the deleted data cannot be recovered.
     /// </summary>
     private static Retention? LongestKept(SpecNode spec, PrometheusLive live) =>
         live

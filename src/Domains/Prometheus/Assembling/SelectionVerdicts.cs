@@ -15,7 +15,7 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
 
     public ImmutableArray<SelectedObject> All => [.. _objects];
 
-    /// <summary>Messages for the authors of the excluded resources.</summary>
+    /// <summary>Messages for the authors of the resources that are skipped or that keep their last known good version.</summary>
     public IEnumerable<string> Notes => _objects.Select(item => item.LeftOut?.Message).OfType<string>();
 
     /// <summary>
@@ -61,7 +61,7 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
         return document.BrokenObjects.Contains(item.Key) ? AsItWas(name, place, Unreadable) : new(name, place, true, verdict.Reason);
     }
 
-    /// <summary>Adds resources that remain included although their manifests are unreadable.</summary>
+    /// <summary>Records resources that remain in the configuration although their manifests are unreadable.</summary>
     /// <param name="names">The resource names, in the format <c>Kind namespace/name</c>.</param>
     public void KeepUnread(IEnumerable<string> names) =>
         _objects.AddRange(names.Select(name => AsItWas(name, atWork?.Sources?.GetValueOrDefault(name) ?? "in Git", Unreadable)));
@@ -70,7 +70,7 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
     public void Keep(IEnumerable<KeyValuePair<string, string>> reasons) =>
         Change(reasons, (item, reason) => AsItWas(item.Name, item.Place, reason));
 
-    /// <param name="reasons">The reason that each resource is excluded, keyed by name.</param>
+    /// <param name="reasons">The reason that each resource is skipped, keyed by name.</param>
     public void LeaveOut(IEnumerable<KeyValuePair<string, string>> reasons) => Change(reasons, LeftOut);
 
     private void Change(IEnumerable<KeyValuePair<string, string>> reasons, Func<SelectedObject, string, SelectedObject> change)

@@ -5,11 +5,11 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
 /// A rendered configuration in which invalid monitors do not block the valid ones. An invalid monitor keeps its last known good version, as
-/// if the API server had rejected the change. A monitor without such a version is excluded.
+/// if the API server had rejected the change. If no such version exists, the monitor is skipped.
 /// </summary>
 /// <param name="Fault">
-/// The error that promtool still reports after the invalid monitors are replaced or excluded, with secrets masked. Null if there is no
-/// error or promtool is unavailable.
+/// The error that promtool still reports after the invalid monitors are replaced or skipped. Secrets in the error are masked. Null if there
+/// is no error or promtool is unavailable.
 /// </param>
 internal sealed record ValidatedRendering(RenderingWithValues Rendering, PromtoolError? Fault)
 {

@@ -16,7 +16,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// <param name="Files">The content of each rule file, keyed by file name.</param>
 /// <param name="Faults">The error of each invalid PrometheusRule, and whether its last known good version remains active.</param>
 /// <param name="Unread">
-/// The PrometheusRules whose manifests this operator process has never been able to read. Their last known good versions remain active.
+/// The PrometheusRules whose manifests have been unreadable ever since the operator started. Their last known good versions remain active.
 /// </param>
 internal sealed record ValidatedRuleFiles(
     ImmutableSortedDictionary<string, string> Files,

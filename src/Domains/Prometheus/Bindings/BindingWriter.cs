@@ -16,9 +16,9 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Domains.Prometheus.Bindings;
 
 /// <summary>
-/// Records in <c>status.bindings</c> whether a Prometheus selects a monitor or rule. This applies only to resources that users created in
-/// the Kubernetes cluster. The writes are best effort. Reconciliation is unaffected if the operator lacks permission or the CRD has no
-/// <c>status.bindings</c> field.
+/// Records in <c>status.bindings</c> whether a Prometheus selects a monitor or rule. Only resources that users created directly in the
+/// Kubernetes cluster get this status. The writes are best effort. Reconciliation is unaffected if the operator lacks permission or the CRD
+/// has no <c>status.bindings</c> field.
 /// </summary>
 public sealed partial class BindingWriter(
     IKubernetes client,
@@ -29,8 +29,8 @@ public sealed partial class BindingWriter(
 )
 {
     /// <summary>
-    /// The delay before the operator retries status writes for a resource kind after a rejection. An administrator may grant the missing
-    /// permission in the meantime.
+    /// The delay before the operator retries after the API server rejects a status write for a resource kind. An administrator may grant
+    /// the missing permission in the meantime.
     /// </summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(10);
 

@@ -7,9 +7,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Bindings;
 
 /// <summary>
-/// Computes <c>status.bindings</c> of a monitor or rule, which has an entry for each Prometheus that selects the resource. The format is
-/// defined by prometheus-operator (https://prometheus-operator.dev/docs/api-reference/api/#monitoring.coreos.com/v1.WorkloadBinding). This
-/// class has no side effects.
+/// Computes the <c>status.bindings</c> field of a monitor or rule. The field has an entry for each Prometheus that selects the resource.
+/// The format is defined by prometheus-operator
+/// (https://prometheus-operator.dev/docs/api-reference/api/#monitoring.coreos.com/v1.WorkloadBinding). This class has no side effects.
 /// </summary>
 public static class WorkloadBindings
 {
@@ -20,7 +20,7 @@ public static class WorkloadBindings
     private const string Invalid = "InvalidConfiguration";
 
     /// <summary>
-    /// Returns the bindings of a resource with the entry for one Prometheus updated, or null if the entry is already up to date.
+    /// Updates the entry for one Prometheus and returns all bindings of the resource. Returns null if the entry is already up to date.
     /// </summary>
     /// <param name="selected">The selection result, or null if this Prometheus does not select the resource.</param>
     /// <param name="generation">The generation of the resource that was evaluated.</param>

@@ -38,7 +38,8 @@ public sealed class PromtoolCheck : IDisposable
     private const int AtOnce = 200;
 
     /// <summary>
-    /// The maximum total length, in characters, of the rule files for one promtool process. A single file may exceed this limit.
+    /// The maximum total length, in characters, of the rule files for one promtool process. A batch with only one file may exceed this
+    /// limit.
     /// </summary>
     private const int LengthAtOnce = 8 << 20;
 
@@ -63,7 +64,8 @@ public sealed class PromtoolCheck : IDisposable
     public void Dispose() => _few.Dispose();
 
     /// <summary>
-    /// Returns the promtool version that validates files for a Prometheus version, or null if no promtool has the same major version.
+    /// Returns the promtool version to use for a Prometheus version. Returns null if no installed promtool has the same major version as
+    /// that Prometheus.
     /// </summary>
     public PrometheusVersion? Reader(PrometheusVersion version)
     {
@@ -111,7 +113,7 @@ public sealed class PromtoolCheck : IDisposable
         }
     }
 
-    /// <summary>Splits the texts into batches that limit both the number of files and their total size.</summary>
+    /// <summary>Splits the rule files into batches. Each batch is limited in both file count and total size.</summary>
     internal static IEnumerable<string[]> Divide(IEnumerable<string> texts)
     {
         var some = new List<string>();
@@ -138,7 +140,7 @@ public sealed class PromtoolCheck : IDisposable
     /// <summary>
     /// Validates a batch of rule files and bisects the batch if validation fails. Invalid files are later validated individually to obtain
     /// their error messages. A batch has the same time and memory limits as a single file, so a file that makes promtool hang is found
-    /// quickly. If a batch fails only because of its size, validation succeeds after the split.
+    /// quickly. If a valid batch exceeds those limits, its smaller parts pass after the split.
     /// </summary>
     private async Task ReadTogetherAsync(PrometheusVersion reader, string[] texts, string[] command, CancellationToken cancellationToken)
     {

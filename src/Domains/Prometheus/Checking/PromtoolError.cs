@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Prometheus.Checking;
 /// <summary>An error that promtool reported for a file.</summary>
 /// <param name="Text">promtool's message, on one line.</param>
 /// <param name="IsUnknown">
-/// True if the result is inconclusive. For example, promtool may not recognize a field or function that the target Prometheus supports,
-/// because that Prometheus is newer or was built with more service discoveries.
+/// True if the error does not prove that the file is invalid. For example, Prometheus may be newer than promtool, or may be built with more
+/// service discoveries. promtool then fails to recognize fields or functions that Prometheus supports.
 /// </param>
 public sealed partial record PromtoolError(string Text, bool IsUnknown = false)
 {
@@ -22,7 +22,7 @@ public sealed partial record PromtoolError(string Text, bool IsUnknown = false)
             ? (Escaped().Replace(named.Groups[1].Value, "$1"), int.Parse(named.Groups[2].Value, CultureInfo.InvariantCulture) - 1)
             : null;
 
-    /// <summary>Matches a position in the rendered file, which does not correspond to any line in the user's manifest.</summary>
+    /// <summary>Matches a position in the rendered rule file. That position does not correspond to the user's manifest.</summary>
     [GeneratedRegex("""the file: (?:[0-9]+:[0-9]+: )*(?=group ")""", RegexOptions.CultureInvariant)]
     private static partial Regex RenderedRulePosition();
 

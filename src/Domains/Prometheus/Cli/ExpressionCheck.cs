@@ -11,8 +11,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
 /// <summary>
-/// Checks the expressions and templates of each PrometheusRule with promtool for <c>validate PATH</c>. A rule is checked against the
-/// version of every Prometheus that selects it.
+/// Checks the expressions and templates of each PrometheusRule with promtool, as part of the <c>validate PATH</c> command. A rule is
+/// checked against the version of every Prometheus that selects the rule.
 /// </summary>
 internal sealed class ExpressionCheck : IDocumentCheck
 {
@@ -69,8 +69,8 @@ internal sealed class ExpressionCheck : IDocumentCheck
     }
 
     /// <summary>
-    /// Creates a finding that points to the expression of the rule that promtool identified. If promtool identified no rule, the finding
-    /// points to the manifest.
+    /// Creates a validation finding for a promtool error. The finding points to the expression of the invalid rule. If the error identifies
+    /// no rule, the finding points to the manifest.
     /// </summary>
     internal static Finding Describe(MonitoringDocument document, PromtoolError fault)
     {

@@ -4,8 +4,8 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 internal static class ConfigReader
 {
     /// <param name="field">
-    /// The manifest field that refers to the text. Error messages name this field and do not quote the text, because the text may contain
-    /// passwords.
+    /// The manifest field that refers to the fragment. Error messages name this field and do not quote the fragment, because the fragment
+    /// may contain passwords.
     /// </param>
     public static IEnumerable<ConfigMapping> ReadMappings(RenderingContext context, string field, string? text)
     {

@@ -5,9 +5,9 @@ using GitOpsOperator.Reconcile.Checking;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Masks the sensitive values in a configuration. These include the fields of type Secret, which Prometheus itself hides
-/// (https://prometheus.io/docs/prometheus/latest/configuration/configuration/). They also include other fields that manifests read from
-/// Secrets, such as user names.
+/// Masks the sensitive values in a configuration. Prometheus itself hides the fields of type Secret
+/// (https://prometheus.io/docs/prometheus/latest/configuration/configuration/). This class masks those fields and also other fields whose
+/// values come from Kubernetes Secrets, such as user names.
 /// </summary>
 public static partial class ConfigurationSecrets
 {

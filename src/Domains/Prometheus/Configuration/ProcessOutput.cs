@@ -5,8 +5,8 @@ using GitOpsOperator.Drift.Cache;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Masks secrets in Prometheus output, which may quote the configuration. The secrets of every configuration that the process may have
-/// loaded are masked.
+/// Masks secrets in Prometheus output, which may quote the configuration. The masking covers every configuration that the process may have
+/// loaded.
 /// </summary>
 internal static class ProcessOutput
 {
@@ -51,7 +51,9 @@ internal static class ProcessOutput
         string? Masked(string? words, ShardLive shard) => words is null ? null : Mask(words, view, desired, live, shard.Index);
     }
 
-    /// <summary>Returns the configuration that is stored in the shard's Secret, or null if it does not exist.</summary>
+    /// <summary>
+    /// Returns the configuration that is stored in the shard's Secret, or null if the Secret or the configuration key is missing.
+    /// </summary>
     private static string? Published(KubernetesView view, PrometheusDesired desired, int shard)
     {
         var secret = view.Secrets?.Find(desired.Cluster.Namespace, desired.Names.Configuration(shard));

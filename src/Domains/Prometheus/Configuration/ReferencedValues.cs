@@ -15,7 +15,7 @@ public sealed class ReferencedValues
 
     private readonly Func<ValueReference, string?> _find;
 
-    /// <summary>The file name for each distinct content, or null if the contents are unknown.</summary>
+    /// <summary>Maps each distinct file content to the name of the file that stores it. Null if this instance has no real values.</summary>
     private readonly Dictionary<string, string>? _files;
 
     public ReferencedValues(ImmutableDictionary<ValueReference, string> values)
@@ -50,8 +50,8 @@ public sealed class ReferencedValues
     public ReferencedValues Masked() => new(Mask) { Original = this };
 
     /// <summary>
-    /// The unmasked values from which this masked copy was made. They ensure that both instances produce the same file names. Null if this
-    /// instance is not masked.
+    /// The instance from which this masked copy was made, or null if this instance is not masked. The masked copy takes its file names from
+    /// the original, so that both instances use the same names.
     /// </summary>
     private ReferencedValues? Original { get; init; }
 
@@ -70,13 +70,15 @@ public sealed class ReferencedValues
 /// <param name="IsSecret">True for a Secret, and false for a ConfigMap.</param>
 public readonly record struct ValueReference(bool IsSecret, string Namespace, string Name, string Key)
 {
-    /// <summary>The name under which the value is stored with the last known good files.</summary>
+    /// <summary>The key under which the operator stores the value alongside the last known good files.</summary>
     public string StoredName => $"{(IsSecret ? "secret" : "configmap")}/{Namespace}/{Name}/{Key}";
 
     public override string ToString() => $"{(IsSecret ? "Secret" : "ConfigMap")} {Namespace}/{Name}, key {Key}";
 }
 
-/// <summary>A reference from a scrape job or configuration section to a Secret or ConfigMap value. The value may not exist.</summary>
+/// <summary>
+/// A reference from a scrape job or configuration section to a Secret or ConfigMap value. The referenced value might be missing.
+/// </summary>
 /// <param name="Job">The job or section that needs the value.</param>
 /// <param name="File">The name of the file that stores the value, or null if the value is inlined in the configuration.</param>
 public sealed record ValueUse(string Job, ValueReference Reference, string? File);

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Holds the input of a single rendering and collects its warnings and errors.</summary>
+/// <summary>Holds the input for rendering one configuration, and collects the resulting warnings and errors.</summary>
 internal sealed class RenderingContext(RenderingInput input)
 {
     private readonly List<RenderingNote> _notes = [];
@@ -65,8 +65,8 @@ internal sealed class RenderingContext(RenderingInput input)
         choice["secret"].Exists ? Secret(space, choice["secret"]) : ConfigMap(space, choice["configMap"]);
 
     /// <summary>
-    /// Returns the name of the file that stores a value. The name follows prometheus-operator's convention, so that a pod's mounts do not
-    /// change during a migration.
+    /// Returns the name of the file that stores a Secret or ConfigMap value. The name follows prometheus-operator's convention, so that a
+    /// pod's mounts do not change during a migration from prometheus-operator.
     /// </summary>
     public string File(bool isSecret, string space, SpecNode selector)
     {

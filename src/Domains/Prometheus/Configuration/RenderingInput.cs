@@ -39,14 +39,14 @@ public sealed record RenderingInput
     public ReferencedValues Values { get; init; } = ReferencedValues.None;
 
     /// <summary>
-    /// The last known good Secret and ConfigMap values for the Prometheus resource's own settings. Null to read the values from the
-    /// cluster.
+    /// The last known good values of the Secrets and ConfigMaps that the Prometheus resource itself refers to. If null, the values are read
+    /// from the Kubernetes cluster.
     /// </summary>
     public ImmutableSortedDictionary<string, string>? OwnValues { get; init; }
 
     /// <summary>
-    /// The YAML list from the Secret that <c>additionalScrapeConfigs</c> refers to, or null if there is no list. The next two properties
-    /// likewise hold the text of the Secrets that their manifest fields refer to.
+    /// The YAML list from the Secret that <c>additionalScrapeConfigs</c> refers to, or null if there is no list.
+    /// <c>AdditionalAlertRelabelConfigs</c> and <c>AdditionalAlertManagerConfigs</c> work in the same way.
     /// </summary>
     public string? AdditionalScrapeConfigs { get; init; }
 
@@ -70,7 +70,7 @@ public sealed record RenderingInput
         MonitoringKind kind
     ) => monitors.Select(monitor => ($"{kind.Name} {monitor.Key}", monitor.Value));
 
-    /// <summary>Returns a copy in which the given last known good monitors replace their current versions.</summary>
+    /// <summary>Returns a copy of this input in which the given last known good versions replace the current monitors.</summary>
     public RenderingInput With(IEnumerable<KeptMonitor> monitors)
     {
         var former = monitors.ToImmutableArray();
@@ -112,8 +112,8 @@ public sealed record RenderingOptions
     public bool EndpointSlices { get; init; }
 
     /// <summary>
-    /// True if shards whose index is outside the current shard count drop all targets. A shard that was scaled away can then serve queries
-    /// without scraping.
+    /// True if a shard drops all targets when its index is beyond the current shard count. After a scale-down, a removed shard can then
+    /// serve queries without scraping.
     /// </summary>
     public bool OnlyActiveShardsScrape { get; init; }
 

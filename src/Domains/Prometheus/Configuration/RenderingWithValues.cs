@@ -10,12 +10,12 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
 /// A configuration rendered with the values of Secrets and ConfigMaps in the cluster. If a monitor refers to a missing value, the monitor
-/// keeps its last known good version for a few minutes. The monitor is then excluded, as in prometheus-operator. If the Prometheus resource
-/// itself refers to a missing value, the configuration cannot be used.
+/// keeps its last known good version for a few minutes. After that, the monitor is skipped, as in prometheus-operator. If the Prometheus
+/// resource itself refers to a missing value, the configuration cannot be used.
 /// </summary>
 /// <param name="Shown">The configuration with Secret values masked, for display to users.</param>
 /// <param name="Assets">The certificate and key files, keyed by file name.</param>
-/// <param name="LeftOut">The reason for each excluded monitor, keyed by <c>Kind namespace/name</c>.</param>
+/// <param name="LeftOut">The reason that each monitor was skipped, keyed by <c>Kind namespace/name</c>.</param>
 /// <param name="Missing">A description of the required values that are missing, or null if all are available.</param>
 internal sealed record RenderingWithValues(
     RenderingResult Result,
@@ -28,7 +28,9 @@ internal sealed record RenderingWithValues(
     /// <summary>The reason that each monitor keeps its last known good version, keyed by <c>Kind namespace/name</c>.</summary>
     public ImmutableDictionary<string, string> Kept { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The values that the Prometheus resource's own settings use, keyed by <see cref="ValueReference.StoredName"/>.</summary>
+    /// <summary>
+    /// The Secret and ConfigMap values that the Prometheus resource itself refers to, keyed by <see cref="ValueReference.StoredName"/>.
+    /// </summary>
     public ImmutableSortedDictionary<string, string> OwnValues { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     private const int MaxAtOnce = 8;
@@ -45,8 +47,8 @@ internal sealed record RenderingWithValues(
         var bare = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Assumed });
         ImmutableArray<ValueUse> configured = [.. bare.Uses, .. fragments.Select(fragment => fragment.Use)];
 
-        // While the last known good Prometheus settings are in use, the operator does not change pods. The Secret values that only a new
-        // pod would need are therefore not required.
+        // While the last known good Prometheus settings are in use, the operator does not create or change pods. Secret values that are
+        // needed only to start a pod may therefore be missing.
         var isForPods = input.OwnValues is null;
         var web = isForPods ? PrometheusServer.Web(input.Spec) : null;
         ImmutableArray<ValueUse> uses =
@@ -163,7 +165,7 @@ internal sealed record RenderingWithValues(
             : new($"{use.Reference} {FindError(use, values)}", IsMissing: true);
     }
 
-    /// <summary>Combines several problems into one. Returns null if the sequence is empty.</summary>
+    /// <summary>Combines several missing references into one. Returns null if the sequence is empty.</summary>
     private static MissingReference? Join(IEnumerable<MissingReference> lacks) =>
         lacks.ToArray() is { Length: > 0 } all
             ? new(string.Join("; ", all.Select(lack => lack.Reason).Distinct()), all.Any(lack => lack.IsMissing))
@@ -229,8 +231,8 @@ internal sealed record RenderingWithValues(
     }
 
     /// <summary>
-    /// Reads a Secret or ConfigMap. A permission error is returned instead of thrown, so that the other resources are still reconciled
-    /// until an administrator grants access.
+    /// Reads a Secret or ConfigMap. A permission error is returned instead of thrown, so that the operator can keep reconciling the other
+    /// resources while access is denied.
     /// </summary>
     private static async Task<(IReadOnlyDictionary<string, string>? Entries, bool IsForbidden)> ReadAsync(
         ReferencedObject reference,

@@ -35,8 +35,8 @@ internal static class ResourceDigests
         Digests.Combine([.. parts.Select(ConfigWriter.Write), .. assets.SelectMany(asset => new[] { asset.Key, asset.Value })]);
 
     /// <summary>
-    /// Returns the digest of the Prometheus resource's own settings. The lists of rule files and job files are excluded, because they
-    /// depend on the selected resources.
+    /// Returns the digest of the settings that come from the Prometheus resource itself. The digest does not cover the lists of rule files
+    /// and job files, because those lists depend on the selected monitors and rules.
     /// </summary>
     private static string DigestOfOwn(MarkedText configuration)
     {

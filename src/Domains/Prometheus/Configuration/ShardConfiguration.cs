@@ -16,8 +16,8 @@ public static class ShardConfiguration
         (ConfigMapping)Replace(configuration, ValuesOf(shard, spec));
 
     /// <summary>
-    /// Replaces the placeholders in serialized YAML. If a placeholder is an entire value, the replacement is quoted so that it is not
-    /// parsed as a number.
+    /// Replaces the shard placeholders in serialized YAML. If a placeholder makes up an entire YAML value, the replacement is quoted so
+    /// that it is not parsed as a number.
     /// </summary>
     public static string ForShard(string text, int shard, SpecNode spec) =>
         ValuesOf(shard, spec)

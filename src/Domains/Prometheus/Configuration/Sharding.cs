@@ -4,7 +4,8 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
 /// Builds the relabeling rules that assign each target to one shard. The shard number is the hash of the target's address modulo the shard
-/// count. A job can set <c>__tmp_hash</c> to hash a different value, or <c>__tmp_disable_sharding</c> to be scraped by all shards.
+/// count. A job can set <c>__tmp_hash</c> to hash a value other than the address. If a job sets <c>__tmp_disable_sharding</c>, every shard
+/// scrapes the target.
 /// </summary>
 internal static class Sharding
 {

@@ -3,8 +3,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Renders <c>tls_config</c>. Certificates come either from Secrets and ConfigMaps, which are mounted as files, or from existing files in
-/// the pod.
+/// Renders <c>tls_config</c>. A certificate can come from a Secret or ConfigMap, which the operator mounts as a file. It can also come from
+/// a file that already exists in the pod.
 /// </summary>
 /// <param name="Files">
 /// True if the settings may refer to files in the pod, such as <c>caFile</c>. False to allow only Secrets and ConfigMaps.

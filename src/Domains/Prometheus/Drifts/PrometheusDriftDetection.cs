@@ -52,14 +52,14 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
     {
         foreach (var index in s.ActiveShards.Union(s.Live.Shards.Select(shard => shard.Index)).Order())
         {
-            // A shard that was scaled away has a desired state only if the shard is retained for its data.
+            // After a scale-down, a removed shard has a desired state only if the shard is retained for its data.
             if (index >= s.Desired.Shards && (s.Live.Shard(index) is not { Set: not null } removed || s.Desired.IsLeaving(removed)))
             {
                 continue;
             }
 
-            // While a change from Git is being applied, the plan controls the replica count. A count that differs from the manifest is then
-            // not drift.
+            // While a change from Git is being applied, the plan controls the replica count. During that time, a count that differs from
+            // the manifest is not drift.
             var replicas = s.IsReached ? null : s.Live.Shard(index)?.Set?.Replicas;
             var set = PrometheusRendering.StatefulSet(s.Desired, index, replicas ?? s.Desired.Replicas);
 
@@ -181,7 +181,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
 
     /// <param name="expected">True if the object must exist.</param>
     /// <param name="digest">The object's digest annotation, or null if the object does not exist.</param>
-    /// <param name="written">The object as the operator wrote it, or null if that content is no longer known.</param>
+    /// <param name="written">The object as the operator wrote it, or null if the operator no longer has that content.</param>
     /// <param name="bare">A function that returns a copy of an object without the <c>data</c> field.</param>
     private static IEnumerable<DriftFact> Content<T>(
         string target,

@@ -74,7 +74,7 @@ public static class KubeletRendering
 
     /// <summary>
     /// Renders the EndpointSlices for Prometheus instances that use the <c>endpointslice</c> discovery role. Each node remains in its
-    /// current slice, so that few slices change.
+    /// current slice, to minimize the number of slices that must be updated.
     /// </summary>
     /// <param name="there">The Service's existing EndpointSlices.</param>
     public static ImmutableArray<V1EndpointSlice> Slices(

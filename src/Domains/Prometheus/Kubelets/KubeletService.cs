@@ -27,7 +27,10 @@ public sealed partial class KubeletService(
     /// </summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    /// <summary>The interval for reapplying the objects when the nodes have not changed. Reapplying reverts manual edits.</summary>
+    /// <summary>
+    /// The interval for reapplying the Service, Endpoints and EndpointSlices when the nodes have not changed. Reapplying reverts manual
+    /// edits.
+    /// </summary>
     private static readonly TimeSpan Renewal = TimeSpan.FromMinutes(10);
 
     /// <summary>The interval for checking whether this operator has become the leader. The check makes no API call.</summary>
@@ -72,9 +75,9 @@ public sealed partial class KubeletService(
 
     /// <summary>
     /// Synchronizes the Service, Endpoints and EndpointSlices with the nodes. If the nodes have not changed and no periodic reapply is due,
-    /// the only API call is the request that lists the nodes.
+    /// this method only lists the nodes.
     /// </summary>
-    /// <returns>A warning without a trailing period, or null if there is no problem.</returns>
+    /// <returns>A warning, or null if there is no problem. The warning has no trailing period.</returns>
     internal async Task<string?> SyncAsync(CancellationToken cancellationToken)
     {
         var (addresses, without) = KubeletAddress.FromNodes(await NodesAsync(cancellationToken));

@@ -23,7 +23,10 @@ public sealed record PublishedFiles(
 /// </summary>
 internal static class AssumedServer
 {
-    /// <summary>The time that Prometheus needs to discover its targets. The same value is used for processes that can be queried.</summary>
+    /// <summary>
+    /// The time that Prometheus needs to discover its targets. <c>ReplicaObserver</c> uses the same value for processes that can be
+    /// queried.
+    /// </summary>
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(15);
 
     public static PrometheusProcess? Infer(V1Pod pod, ReplicaLive replica, PublishedFiles published, DateTimeOffset now)

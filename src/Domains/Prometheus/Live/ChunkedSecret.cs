@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
 /// Stores a Secret entry that may exceed the Kubernetes size limit. An oversized entry is split across additional Secrets, and the main
-/// Secret lists their names. The additional Secrets are written first and get names that the old content does not use. An interrupted write
-/// therefore leaves the old content intact.
+/// Secret lists their names. The additional Secrets are written first, under different names than the Secrets that hold the old content. An
+/// interrupted write therefore leaves the old content intact.
 /// </summary>
 public static class ChunkedSecret
 {
@@ -19,8 +19,8 @@ public static class ChunkedSecret
     private static readonly string[] Sets = ["a", "b"];
 
     /// <summary>
-    /// Returns the Secrets in the order in which they must be written, with the main Secret last. If the entry was split, the entry is
-    /// removed from the main Secret.
+    /// Splits an entry across additional Secrets if it is too large, and then removes the entry from the main Secret. Returns the Secrets
+    /// in the order in which they must be written. The main Secret is last.
     /// </summary>
     /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
     public static IReadOnlyList<V1Secret> Divide(V1Secret secret, string key, Func<string, V1Secret?> find)
@@ -107,7 +107,8 @@ public static class ChunkedSecret
         }
         catch (JsonException)
         {
-            // A manual edit corrupted the list of additional Secrets. Treat the entry as missing, even though no rollback is then possible.
+            // A manual edit corrupted the list of additional Secrets. Treat the entry as missing, although this makes a rollback
+            // impossible.
             return null;
         }
     }

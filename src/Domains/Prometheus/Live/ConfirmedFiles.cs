@@ -68,7 +68,7 @@ public static class ConfirmedFiles
         return data;
     }
 
-    /// <summary>Returns the stored files, or null if they are missing or unreadable. Without them, no rollback is possible.</summary>
+    /// <summary>Returns the last known good files, or null if they are missing or unreadable. A rollback requires these files.</summary>
     /// <param name="find">Looks up another Secret in the same namespace (see <see cref="ChunkedSecret"/>).</param>
     public static PrometheusFiles? Read(V1Secret secret, Func<string, V1Secret?> find) =>
         Unpack<Stored>(ChunkedSecret.Read(secret, FilesKey, find), Decompress) is { } stored
@@ -95,8 +95,8 @@ public static class ConfirmedFiles
     public static RejectedFiles? Rejection(V1Secret secret) => Unpack<RejectedFiles>(EntryOf(secret, RejectedKey), bytes => bytes);
 
     /// <summary>
-    /// Returns the recorded digest of the configuration and rules that each replica reported. If no digests are stored, the result is empty
-    /// and the operator records new digests.
+    /// Returns the stored digest of each replica, which covers the configuration and rules that the replica reported. If no digests are
+    /// stored, the result is empty and the operator records new digests.
     /// </summary>
     public static ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown(V1Secret secret) =>
         Unpack<Dictionary<string, ReplicaReportedDigest>>(EntryOf(secret, ShownKey), bytes => bytes)

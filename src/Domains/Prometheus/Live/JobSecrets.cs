@@ -5,7 +5,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>Reads the additional Secrets that hold the scrape jobs if the configuration Secret is too small for the jobs.</summary>
+/// <summary>
+/// Reads the additional Secrets that hold the scrape jobs. These Secrets are used if the jobs do not fit into the configuration Secret.
+/// </summary>
 internal static class JobSecrets
 {
     /// <summary>Returns the markers that a process reports after it loads the job files, ordered by Secret index.</summary>

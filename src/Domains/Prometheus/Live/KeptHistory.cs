@@ -3,16 +3,16 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// The Prometheus version that last wrote the stored data, and the retention that it used. The operator records both because volumes
-/// outlive pods and StatefulSets.
+/// The Prometheus version that last wrote the data on the volumes, and the retention that was in effect. The operator records both because
+/// volumes outlive pods and StatefulSets.
 /// </summary>
 public sealed record KeptHistory(PrometheusVersion Version, Retention Retention)
 {
     public const string Annotation = "gitops-operator.dev/kept-history";
 
     /// <summary>
-    /// Parses the annotation. Returns null if the annotation is missing or invalid. For agents, the annotation has a version but no
-    /// retention.
+    /// Parses the annotation that stores the version and retention. Returns null if the annotation is missing or invalid. For agents, the
+    /// annotation has a version but no retention.
     /// </summary>
     public static KeptHistory? Read(string? annotation) =>
         annotation?.Split(' ', 2) is [var version, var retention]

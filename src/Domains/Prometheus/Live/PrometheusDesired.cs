@@ -29,14 +29,14 @@ public sealed record PrometheusDesired(
     public PrometheusVersion? Running { get; init; }
 
     /// <summary>
-    /// Returns a copy of the desired state that is adjusted to the observed state. The copy defaults to the version that was last rolled
-    /// out, and its pods mount all required configuration and rule files.
+    /// Returns a copy of the desired state that is adjusted to the observed state. If the manifest specifies no version, the copy uses the
+    /// version that was last rolled out. The copy also has enough mounts for all required configuration and rule files.
     /// </summary>
     public PrometheusDesired For(PrometheusLive live) => WithRoomFor(live) with { Running = live.VersionInForce };
 
     /// <summary>
-    /// Returns a copy of the desired state that uses the observed node count. The pods of the copy mount enough ConfigMaps and Secrets for
-    /// both the rendered files and the last known good files.
+    /// Returns a copy of the desired state with the observed node count and an updated set of mounts. The copy mounts enough ConfigMaps and
+    /// Secrets for both the rendered files and the last known good files.
     /// </summary>
     public PrometheusDesired WithRoomFor(PrometheusLive live) =>
         this with
@@ -74,8 +74,9 @@ public sealed record PrometheusDesired(
     public override int Replicas => OnEachNode ? Nodes : (int)Math.Clamp(Spec["replicas"].WholeNumber ?? 1, 0, 1000);
 
     /// <summary>
-    /// Returns true if a shard was scaled away and its pods must be deleted after the other shards take over its targets. The pods of an
-    /// agent shard are always deleted. The pods of a server shard can be retained for queries (see <see cref="ShardRetention"/>).
+    /// Returns true if a scale-down removed the shard and its pods must be deleted. The deletion happens after the other shards take over
+    /// the targets. The pods of an agent shard are always deleted. The pods of a server shard can be retained for queries (see
+    /// <see cref="ShardRetention"/>).
     /// </summary>
     public override bool IsLeaving(ShardLive shard) =>
         base.IsLeaving(shard) && (IsAgent || shard.IsRetentionOver || ShardRetention.FromSpec(Spec).Period == TimeSpan.Zero);
@@ -98,14 +99,14 @@ public sealed record RenderedFiles(
     public static readonly RenderedFiles None = new(null, "the configuration has not been rendered yet", [], []);
 
     /// <summary>
-    /// The files for the same monitors and rules as <see cref="Files"/>, but with the version, shard count and retention of the running
-    /// pods. Null if no separate files are needed for the running pods.
+    /// A variant of <see cref="Files"/> that the running pods can load. The variant keeps the version, shard count and retention of those
+    /// pods. Null if the running pods need no separate variant.
     /// </summary>
     public PrometheusFiles? ForWhatRuns { get; init; }
 
     /// <summary>
-    /// The files for the monitors and rules in Git, rendered with the last known good Prometheus settings. Null unless the new settings
-    /// were rejected.
+    /// The files to use if the new Prometheus settings were rejected, otherwise null. These files combine the last known good settings with
+    /// the monitors and rules in Git.
     /// </summary>
     public PrometheusFiles? Fallback { get; init; }
 }

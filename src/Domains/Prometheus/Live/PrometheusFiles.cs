@@ -20,14 +20,14 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
 {
     private readonly Lazy<string?>? _shown;
 
-    /// <summary>The first shard's configuration with Secret values masked, for display to users. Null if it is unavailable.</summary>
+    /// <summary>The first shard's configuration with Secret values masked, for display to users. Null if the text is unavailable.</summary>
     public string? Shown
     {
         get => _shown?.Value;
         init => _shown = new(value);
     }
 
-    /// <summary>Sets <c>Shown</c> lazily. The text is as large as all job files together and is rarely needed.</summary>
+    /// <summary>Computes <c>Shown</c> on first use, because the text is as large as all job files together and is rarely needed.</summary>
     internal Lazy<string?> ShownLater
     {
         init => _shown = value;
@@ -41,7 +41,7 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
 
     /// <summary>
     /// The Git path of each included monitor and rule, keyed by <c>Kind namespace/name</c>. The path is empty for resources from the
-    /// cluster. Null if an older operator version stored the files.
+    /// Kubernetes cluster. Null if the files were stored by an operator version that did not record paths.
     /// </summary>
     public ImmutableSortedDictionary<string, string>? Sources { get; init; }
 
@@ -51,10 +51,13 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     /// </summary>
     public ImmutableArray<MarkedJobs> JobsOfNewShards { get; init; } = [];
 
-    /// <summary>The settings of the Prometheus resource itself. Null if an older operator version stored the files.</summary>
+    /// <summary>
+    /// The settings of the Prometheus resource itself. Null if the files were stored by an operator version that did not record these
+    /// settings.
+    /// </summary>
     public OwnSettings? Own { get; init; }
 
-    /// <summary>Returns the separate job files of one shard.</summary>
+    /// <summary>Returns the scrape job files that one shard mounts in addition to its configuration.</summary>
     public ImmutableArray<MarkedJobs> JobsOf(int shard)
     {
         if (!Shards[shard].Scrapes)
@@ -72,8 +75,8 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     public bool IsNewShard(int shard) => shard > 0 && Shards[shard].ScrapingShards > Shards[0].ScrapingShards;
 
     /// <summary>
-    /// Returns a copy of these files plus the configurations of the shards that <c>desired</c> adds. The new shards start scraping before
-    /// the existing shards drop any targets. Some targets are temporarily scraped twice, but no target is missed.
+    /// Returns a copy of these files that also contains the configurations of the new shards in <c>desired</c>. The new shards start
+    /// scraping before the existing shards drop any targets. Some targets are temporarily scraped twice, but no target is missed.
     /// </summary>
     public PrometheusFiles WithNewShardsOf(PrometheusFiles desired)
     {
@@ -105,7 +108,7 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
 public sealed record MarkedText(string Digest, string Text)
 {
     /// <summary>
-    /// True if the configuration has a section for scrape jobs. False for a shard that was scaled away and is retained only for its data.
+    /// True if the configuration has a section for scrape jobs. False for a shard that is retained only for its data after a scale-down.
     /// </summary>
     public bool Scrapes =>
         (Text.Contains("scrape_configs:", StringComparison.Ordinal) || Text.Contains("scrape_config_files:", StringComparison.Ordinal))

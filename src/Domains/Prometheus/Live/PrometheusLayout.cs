@@ -25,7 +25,7 @@ public static class PrometheusLayout
     /// </summary>
     public static readonly FileLayout Smallest = new(RuleMaps: 3, JobSecrets: 0);
 
-    /// <summary>Returns the minimum layout for a cluster. Agents mount no rule ConfigMaps.</summary>
+    /// <summary>Returns the minimum layout for a Prometheus server or agent. Agents mount no rule ConfigMaps.</summary>
     public static FileLayout SmallestOf(ClusterKey cluster) =>
         PrometheusMode.FromKey(cluster).IsAgent ? new(RuleMaps: 0, JobSecrets: 0) : Smallest;
 
@@ -46,7 +46,7 @@ public static class PrometheusLayout
 
     /// <summary>
     /// Returns the number of rule ConfigMaps and scrape job Secrets that every shard mounts. If this operator manages no StatefulSet or
-    /// DaemonSet for the Prometheus yet, the result allows the maximum number of Secrets.
+    /// DaemonSet for the Prometheus yet, the number of Secrets is <c>MaxJobSecrets</c>.
     /// </summary>
     public static FileLayout Mounted(PrometheusLive? live)
     {

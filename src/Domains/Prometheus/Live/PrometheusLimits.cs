@@ -4,14 +4,14 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 public static class PrometheusLimits
 {
     /// <summary>
-    /// The ConfigMap size in bytes up to which new rule files are added. As in prometheus-operator, this size is half of the Kubernetes
-    /// limit.
+    /// The size in bytes at which a rule ConfigMap stops accepting new rule files. As in prometheus-operator, this size is half of the
+    /// Kubernetes limit.
     /// </summary>
     public const int RuleMapBytes = 512 << 10;
 
     /// <summary>
-    /// The maximum size of a rule ConfigMap in bytes. Rule files that grow are not moved until the ConfigMap exceeds this size. Kubernetes
-    /// allows 1 MiB of data.
+    /// The maximum size of a rule ConfigMap in bytes. A rule file that grows remains in its ConfigMap until the ConfigMap exceeds this
+    /// size. Kubernetes allows 1 MiB of data.
     /// </summary>
     public const int MaxRuleMapBytes = 1000 << 10;
 

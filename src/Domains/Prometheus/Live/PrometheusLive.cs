@@ -34,7 +34,8 @@ public sealed record PrometheusLive : ServersLive
     public ImmutableArray<OtherModeLive> OtherMode { get; init; } = [];
 
     /// <summary>
-    /// The digest of the configuration and rules that each replica reported when the operator last verified the replica, keyed by pod name.
+    /// The stored digest of each replica, keyed by pod name. A digest covers the configuration and rules that the replica reported when the
+    /// operator last verified it.
     /// </summary>
     public ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown { get; init; } =
         ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty;
@@ -60,22 +61,22 @@ public sealed record PrometheusLive : ServersLive
         ?? Kept?.Version;
 
     /// <summary>
-    /// The last version that was fully rolled out. This version is used if the manifest specifies no version. The StatefulSets are only a
-    /// fallback source, because they may still have a version from a reverted commit. Null for a new Prometheus.
+    /// The last Prometheus version that was fully rolled out, or null for a new Prometheus. This version is used if the manifest specifies
+    /// no version. The version of the StatefulSets is only a fallback, because it may come from a commit that was later reverted.
     /// </summary>
     public PrometheusVersion? VersionInForce => Kept?.Version ?? Version;
 
     /// <summary>
     /// The old Prometheus version that is still serving while no pod with the newest template can start. The operator renders the
-    /// configuration for this old version. The value becomes null when a new pod starts. The configuration is then rendered for the new
-    /// version, and the old pods keep the configuration that they have loaded.
+    /// configuration for this old version. As soon as a new pod starts, this property becomes null and the operator renders the
+    /// configuration for the new version. The old pods keep the configuration that they have already loaded.
     /// </summary>
     public PrometheusVersion? VersionLeftServing => VersionWithoutFiles is null ? OldestLeft : null;
 
     /// <summary>
-    /// The old Prometheus version that is still serving during a stuck upgrade, if the operator cannot safely render a configuration for
-    /// that version. Otherwise null. The old version reads retention from flags, but the new version reads retention from the
-    /// configuration. A configuration for the old version would have no retention setting, and a new pod could start with that
+    /// The old Prometheus version that is still serving during a stuck upgrade. This property is null unless rendering a configuration for
+    /// that version is unsafe. Rendering is unsafe if the old version reads retention from flags and the new version reads retention from
+    /// the configuration. A configuration for the old version would have no retention setting, and a new pod could start with that
     /// configuration at any time.
     /// </summary>
     public PrometheusVersion? VersionWithoutFiles => HasRetentionInFiles && OldestLeft is { } left && !ReadsRetention(left) ? left : null;
@@ -113,12 +114,14 @@ public sealed record PrometheusLive : ServersLive
     private static bool ReadsRetention(PrometheusVersion release) => (release.Major, release.Minor).CompareTo((3, 11)) >= 0;
 
     /// <summary>
-    /// The files that were rendered from Git and from the referenced cluster objects. The observer does not set this property.
+    /// The files that were rendered from Git and from the referenced Kubernetes objects. <c>PrometheusObserver</c> does not set this
+    /// property.
     /// </summary>
     public RenderedFiles Rendered { get; init; } = RenderedFiles.None;
 
     /// <summary>
-    /// Every variant of the configuration and rule files whose content is known: the rendered variants and the last known good files.
+    /// All variants of the configuration and rule files that the operator has in memory. These are the rendered variants and the last known
+    /// good files.
     /// </summary>
     public IEnumerable<PrometheusFiles> KnownFiles =>
         new[] { Rendered.Files, Rendered.ForWhatRuns, Rendered.Fallback, Confirmed }.OfType<PrometheusFiles>();

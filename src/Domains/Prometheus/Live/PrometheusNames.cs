@@ -59,14 +59,14 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     public int? RulesOf(string name) => NumberOf(name, FilesApart ? $"{Base}-rules-" : $"{Base}-rulefiles-");
 
     /// <summary>
-    /// Returns the mount folder of a rule ConfigMap. The folder does not depend on the ConfigMap's actual name, because Prometheus tracks
-    /// alert state by path.
+    /// Returns the mount folder of a rule ConfigMap. Prometheus tracks alert state by path, so the folder is the same even if the ConfigMap
+    /// has an alternative name.
     /// </summary>
     public string RuleFolder(int index) => Numbered($"{Base}-rulefiles-", index);
 
     /// <summary>
-    /// Returns the volume name of a rule ConfigMap. The volume is named after the mount folder, unless that name is too long for
-    /// Kubernetes.
+    /// Returns the volume name of a rule ConfigMap. The volume is named after the mount folder, unless the folder name is too long for a
+    /// volume name.
     /// </summary>
     public string RuleVolume(int index) =>
         RuleFolder(index) is { Length: <= VolumeName.MaxLength } name ? name : Numbered(ShortRuleVolume, index);

@@ -25,7 +25,9 @@ public sealed class PrometheusObserver(
 {
     private const string StatefulSet = "StatefulSet";
 
-    /// <summary>Caches the decompressed files of each watched Secret, because they can be many megabytes in size.</summary>
+    /// <summary>
+    /// Caches the decompressed last known good files for each watched Secret, because the files can be many megabytes in size.
+    /// </summary>
     private readonly ConditionalWeakTable<V1Secret, StrongBox<PrometheusFiles?>> _confirmed = [];
 
     private readonly ReplicaObserver _replicas = new(view, endpoints, certificates, time);
@@ -234,7 +236,7 @@ public sealed class PrometheusObserver(
     private static bool IsOurs(IKubernetesObject<V1ObjectMeta> item, ClusterKey cluster, OwnerId owner) =>
         Ownership.IsOurs(item.Metadata, owner) && item.GetLabel(ObjectLabels.Cluster) == cluster.Name;
 
-    /// <summary>Returns true if prometheus-operator created the object, whether or not it still manages the object.</summary>
+    /// <summary>Returns true if prometheus-operator created the object, even if prometheus-operator no longer manages it.</summary>
     private static bool IsOthers(ClusterKey cluster, IKubernetesObject<V1ObjectMeta>? item, OwnerId owner) =>
         item is not null && !Ownership.IsOurs(item.Metadata, owner) && UpstreamSets.Made(cluster, item);
 
@@ -271,8 +273,8 @@ public sealed class PrometheusObserver(
             : IsOthers(names.Cluster, view.ConfigMaps.Find(names.Cluster.Namespace, names.Rules(0)), owner);
 
     /// <summary>
-    /// Returns true if this operator already uses alternative Secret and ConfigMap names for a Prometheus that it adopted from
-    /// prometheus-operator.
+    /// Returns true if this operator already uses alternative names for its Secrets and ConfigMaps. After adopting a Prometheus, the
+    /// operator uses these names to avoid conflicts with prometheus-operator's objects.
     /// </summary>
     private static bool HasFilesApart(PrometheusNames names, IEnumerable<V1StatefulSet> sets, IEnumerable<string> secrets)
     {

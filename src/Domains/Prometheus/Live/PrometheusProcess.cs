@@ -46,12 +46,14 @@ public sealed record PrometheusProcess(
     public int FailingRules { get; init; }
 
     /// <summary>
-    /// The target counts, or null if they were not queried. They are queried only while the replicas of a shard run different versions.
+    /// The target counts, or null if the operator did not query them. The operator queries the counts only while the replicas of a shard
+    /// run different versions.
     /// </summary>
     public ScrapedTargets? Targets { get; init; }
 
     /// <summary>
-    /// The age and size of the stored data, or null if they are unknown. They are queried only when the retention is about to be shortened.
+    /// The age and size of the stored data, or null if unknown. The operator queries these values only when the retention is about to be
+    /// shortened.
     /// </summary>
     public HistoryLive? History { get; init; }
 }

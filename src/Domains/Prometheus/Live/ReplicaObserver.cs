@@ -22,7 +22,8 @@ internal sealed class ReplicaObserver(
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// The maximum time to wait for the first scrape. Queries look back five minutes, so a job with a longer interval can have gaps anyway.
+    /// The maximum time to wait for the first scrape. PromQL queries look back only five minutes, so a job with a longer scrape interval
+    /// can have gaps even if the operator waits longer.
     /// </summary>
     private static readonly TimeSpan MaxScrapeWait = TimeSpan.FromMinutes(2);
 

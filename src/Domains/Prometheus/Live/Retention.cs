@@ -12,7 +12,9 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
 
     private const string Or = " or ";
 
-    /// <summary>The text that names this retention when a user approves the data loss from shortening the retention.</summary>
+    /// <summary>
+    /// The text that identifies this retention in a data loss approval. A user must approve any change that shortens the retention.
+    /// </summary>
     public string Effect => $"retention {Text}";
 
     /// <summary>The time limit in manifest syntax, or null if no time limit is set.</summary>

@@ -6,9 +6,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// Determines how long the pods of a shard are retained for queries after the shard is scaled away (<c>spec.shardRetentionPolicy</c>). The
+/// Determines how long the pods of a removed shard are retained for queries after a scale-down (<c>spec.shardRetentionPolicy</c>). The
 /// behavior follows prometheus-operator, with two exceptions. Pods are retained if the manifest sets no policy. Pods are also retained if
-/// their data would be deleted with them.
+/// deleting them would delete their data.
 /// </summary>
 /// <param name="Period">
 /// The retention period, measured from the time that the shard stops scraping. Null to retain the pods indefinitely.
@@ -16,7 +16,8 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 public sealed record ShardRetention(TimeSpan? Period)
 {
     /// <summary>
-    /// The annotation that records when each removed shard stopped scraping. The shard's own objects do not contain this time.
+    /// The annotation that records when each removed shard stopped scraping. That time cannot be derived from the shard's own Kubernetes
+    /// objects.
     /// </summary>
     public const string Annotation = "gitops-operator.dev/removed-shards";
 

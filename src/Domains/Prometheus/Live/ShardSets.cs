@@ -14,7 +14,7 @@ internal static class ShardSets
 
     /// <summary>
     /// Returns the StatefulSets whose names match shards of this Prometheus, keyed by shard index. A StatefulSet of another Prometheus is
-    /// included only if its name conflicts with a desired shard.
+    /// included only if it has a name that a desired shard needs.
     /// </summary>
     public static Dictionary<int, V1StatefulSet> ByShard(PrometheusDesired desired, IEnumerable<V1StatefulSet> sets)
     {

@@ -7,9 +7,9 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// Reads the StatefulSets and DaemonSets that prometheus-operator created, or has taken back, for the same Prometheus. This operator must
-/// not modify a workload while prometheus-operator manages the workload. The Prometheus or PrometheusAgent object in the Kubernetes cluster
-/// shows whether prometheus-operator is still managing the workload.
+/// Reads the StatefulSets and DaemonSets of a Prometheus that prometheus-operator created or has taken back from this operator. This
+/// operator must not modify a workload while prometheus-operator manages the workload. The Prometheus or PrometheusAgent object in the
+/// Kubernetes cluster shows whether prometheus-operator is still managing the workload.
 /// </summary>
 public sealed class UpstreamSets(IKubernetes client)
 {

@@ -5,7 +5,8 @@ using GitOpsOperator.Domains.Prometheus.Live;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// Lists the names of the jobs and rule files that differ between two configurations. Values are omitted, because they may be sensitive.
+/// Lists the names of the jobs and rule files that differ between two configurations. The changed values are not listed, because they may
+/// be sensitive.
 /// </summary>
 public static partial class ConfigurationChanges
 {

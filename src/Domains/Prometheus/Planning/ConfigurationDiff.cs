@@ -82,7 +82,7 @@ internal static class ConfigurationDiff
             ("", _) => [.. SplitLines(becomes).Select(line => "+" + line)],
             (_, "") => [.. SplitLines(was).Select(line => "-" + line)],
 
-            // Skip the two header lines, which would contain file names.
+            // Skip the two header lines of the diff, which would contain file names.
             _ =>
             [
                 .. SplitLines(UnidiffRenderer.GenerateUnidiff(was, becomes, contextLines: ContextLines))

@@ -6,9 +6,9 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 internal static class ModeRules
 {
     /// <summary>
-    /// Rejects adoption if prometheus-operator's workload is not the kind (StatefulSet or DaemonSet) that <c>spec.mode</c> requires. Only a
-    /// workload of the same kind can adopt the pods. With a different kind, the old agents would keep running next to the new ones, and
-    /// every sample would be sent twice.
+    /// Rejects adoption if prometheus-operator runs the agents in a different kind of workload (StatefulSet or DaemonSet) than
+    /// <c>spec.mode</c> requires. Only a workload of the same kind can adopt the pods. Otherwise, the old agents would keep running next to
+    /// the new ones, and every sample would be sent twice.
     /// </summary>
     public static Refused? OtherMode(PrometheusComparison context)
     {

@@ -9,15 +9,15 @@ using GitOpsOperator.Reconcile.Recording;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// The recorded observation of one reconcile pass, together with the states that the model predicts for the next pass. Manifests and
-/// configurations are omitted, because they are large and may contain secrets.
+/// The recorded observation of one reconcile pass, together with the states that <c>PrometheusModel</c> predicts for the next pass.
+/// Manifests and configurations are omitted, because they are large and may contain secrets.
 /// </summary>
 /// <param name="Seen">
 /// The observed state of each item, such as a StatefulSet, pod or PVC, keyed by name. Items that do not exist have no entry.
 /// </param>
 /// <param name="Possible">
-/// The states that each item can have in the next observation. These are the current state and the state after the chosen step. Any state
-/// that can follow without operator action is also included.
+/// The states that each item can have in the next observation. These include the current state and the state after the planned step. They
+/// also include any state that the item can reach without operator action.
 /// </param>
 /// <param name="Plan">The plan that was computed from this observation.</param>
 public sealed record PrometheusFacts(
@@ -26,7 +26,7 @@ public sealed record PrometheusFacts(
     RecordedPlan Plan
 )
 {
-    // Without operator action, the model reaches a stable state within this number of rounds.
+    // Without operator action, the simulated Prometheus reaches a stable state within this number of rounds.
     private const int Rounds = 100;
 
     internal static PrometheusFacts Capture(

@@ -11,7 +11,8 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 public static class PrometheusForecast
 {
     /// <summary>
-    /// The maximum number of DaemonSet agents that a plan simulates. All agents are handled identically, so the rest are only counted.
+    /// The maximum number of DaemonSet agents that a plan simulates. All agents are handled identically, so any further agents are counted
+    /// but not simulated.
     /// </summary>
     private const int MostNodes = 50;
 
@@ -66,7 +67,7 @@ public static class PrometheusForecast
     }
 
     /// <summary>
-    /// Returns the blocker that applies until prometheus-operator releases the workloads, or null if no release is needed.
+    /// Returns a blocker if prometheus-operator must release the workloads before this operator can adopt them, otherwise null.
     /// </summary>
     private static Blocker? Release(PrometheusLive start) => start.Foreign.IsEmpty ? UpstreamSets.Blocks(start) : null;
 

@@ -17,8 +17,8 @@ internal static class ShardRules
             : null;
 
     /// <summary>
-    /// Removes pods that are no longer desired, after the remaining pods have discovered their targets. Agents flush their pending samples
-    /// on shutdown. Some targets are temporarily scraped twice, but no target is missed.
+    /// Removes surplus pods after the remaining pods have discovered their targets. Agents flush their pending samples on shutdown. Some
+    /// targets are temporarily scraped twice, but no target is missed.
     /// </summary>
     public static Decision<ServerStep>? RemovedShards(PrometheusComparison context)
     {

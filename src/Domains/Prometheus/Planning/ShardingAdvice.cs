@@ -6,8 +6,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// Warns if the list of zones for zone-aware sharding changes. Every shard then hands targets over to other shards. Some targets are
-/// temporarily not scraped, regardless of the order in which the shards reload.
+/// Warns if the list of zones for zone-aware sharding changes. Such a change makes every shard hand targets over to other shards. Some
+/// targets are temporarily not scraped, regardless of the order in which the shards reload.
 /// </summary>
 internal static class ShardingAdvice
 {

@@ -5,7 +5,8 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// Warns about the effects on stored data when uploads by the Thanos sidecar are enabled or disabled. This class has no side effects.
+/// Warns about the effects on stored data when a change enables or disables the uploads of the Thanos sidecar. This class has no side
+/// effects.
 /// </summary>
 internal static class ThanosAdvice
 {

@@ -20,8 +20,7 @@ internal static class NodeConfiguration
     private const string Variable = "NODE_NAME";
 
     /// <summary>
-    /// The volume for the configuration that contains the node name. The volume is backed by memory, because the configuration may contain
-    /// passwords.
+    /// The volume that holds the per-node configuration. The volume is backed by memory, because the configuration may contain passwords.
     /// </summary>
     public static V1Volume Volume =>
         new()
@@ -71,7 +70,10 @@ internal static class NodeConfiguration
             mounts
         );
 
-    /// <summary>Returns a sidecar that also triggers the reload, for a Prometheus that listens only on loopback.</summary>
+    /// <summary>
+    /// Returns a sidecar that keeps the configuration up to date and also triggers the reload. This sidecar is used if Prometheus listens
+    /// only on loopback.
+    /// </summary>
     /// <param name="reload">The URL path of the reload request.</param>
     public static V1Container AlwaysLoaded(V1Container prometheus, string folder, string reload, IEnumerable<V1VolumeMount> mounts)
     {

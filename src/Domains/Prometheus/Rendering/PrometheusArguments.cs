@@ -152,7 +152,7 @@ internal static class PrometheusArguments
         }
     }
 
-    /// <summary>Returns the feature flags that this version requires in order to accept the configured settings.</summary>
+    /// <summary>Returns the feature flags that the Prometheus version requires for the settings in the spec.</summary>
     private static IEnumerable<string> NeededFeatures(SpecNode spec, PrometheusVersion version)
     {
         var release = (version.Major, version.Minor);

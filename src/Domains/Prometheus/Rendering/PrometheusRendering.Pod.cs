@@ -15,9 +15,9 @@ public static partial class PrometheusRendering
     internal const string DataFolder = PrometheusNames.DataFolder;
 
     /// <summary>
-    /// Returns the Prometheus version to deploy. The order of precedence is the manifest's version, the running version and the default
-    /// version. Preferring the running version ensures that changing the operator version does not change the Prometheus version. After a
-    /// downgrade, Prometheus might be unable to read the stored data.
+    /// Returns the Prometheus version to deploy. This is the version in the manifest if one is set, otherwise the running version,
+    /// otherwise the default version. Because the running version takes precedence over the default, changing the operator version never
+    /// changes the Prometheus version. An accidental downgrade could leave Prometheus unable to read its stored data.
     /// </summary>
     public static PrometheusVersion VersionOf(PrometheusDesired desired) =>
         PrometheusVersion.TryParse(desired.Spec["version"].Text, out var version)
@@ -130,8 +130,8 @@ public static partial class PrometheusRendering
                 Capabilities = new V1Capabilities { Drop = ["ALL"] },
             },
 
-            // Replaying the write-ahead log can be slow. The probe allows the same total time as in prometheus-operator but runs more
-            // often.
+            // Replaying the write-ahead log can be slow. This probe allows the same total startup time as prometheus-operator's probe, but
+            // it runs more often.
             StartupProbe = Probe(desired, "-/ready", period: 5, failures: (int)((budget + 4) / 5)),
             ReadinessProbe = Probe(desired, "-/ready", period: 5, failures: 3),
             LivenessProbe = Probe(desired, "-/healthy", period: 5, failures: 6),

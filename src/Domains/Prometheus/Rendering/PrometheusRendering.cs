@@ -13,9 +13,8 @@ using static GitOpsOperator.Reconcile.Rendering.RenderedHash;
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
 /// <summary>
-/// Renders the Kubernetes objects of a Prometheus as pure functions of the desired state. Names, selectors and the PVC template match those
-/// of prometheus-operator. The objects have no owner references, so uninstalling the operator does not garbage collect any object that
-/// stores or serves data.
+/// Renders the Kubernetes objects of a Prometheus from the desired state, without side effects. Names, selectors and the PVC template match
+/// those of prometheus-operator. The objects have no owner references, so uninstalling the operator does not delete data or stop servers.
 /// </summary>
 public static partial class PrometheusRendering
 {
@@ -23,8 +22,8 @@ public static partial class PrometheusRendering
 
     /// <summary>
     /// Renders the headless Service that provides a DNS name for every replica. All Prometheus instances in a namespace share the Service,
-    /// so the Service has no instance-specific metadata. Port settings that another instance added are preserved. Otherwise, reconciling
-    /// one instance would revert the settings of another.
+    /// so the Service has no instance-specific metadata. Port settings that were added for another instance are preserved, so that the
+    /// instances do not overwrite each other's settings.
     /// </summary>
     /// <param name="there">The hash of the existing Service, or null if the Service does not exist.</param>
     public static V1Service GoverningService(PrometheusDesired desired, string? there)
@@ -130,7 +129,10 @@ public static partial class PrometheusRendering
         return secret;
     }
 
-    /// <summary>Renders one of the Secrets that hold a shard's scrape jobs if the jobs do not fit into the configuration Secret.</summary>
+    /// <summary>
+    /// Renders one of the Secrets that hold a shard's scrape jobs. These Secrets are used if the jobs do not fit into the configuration
+    /// Secret.
+    /// </summary>
     /// <param name="generation">The generation marker, or null for the first write.</param>
     public static V1Secret Jobs(PrometheusDesired desired, PrometheusFiles files, int shard, int index, string? generation = null)
     {
@@ -218,7 +220,8 @@ public static partial class PrometheusRendering
         Hash(CanonicalJson.Serialize(JsonSerializer.Deserialize<JsonElement>(desired.Spec.ToString())));
 
     /// <summary>
-    /// The Service port for Thanos sidecars. Kubernetes skips pods without a sidecar, because they have no port with this name.
+    /// The Service port for Thanos sidecars. Pods without a sidecar have no port with this name, so Kubernetes does not route this port's
+    /// traffic to them.
     /// </summary>
     private static V1ServicePort SidecarPort =>
         new()

@@ -77,9 +77,7 @@ internal static class RevertedObject
             ? PrometheusRendering.Rules(desired, files, index, generation ?? live.RuleGenerations.ElementAtOrDefault(index))
             : null;
 
-    /// <summary>
-    /// Returns the live state that results from rewriting the files in a Secret or ConfigMap with a new generation marker.
-    /// </summary>
+    /// <summary>Returns the expected live state after the operator rewrites a Secret or ConfigMap with a new generation marker.</summary>
     public static PrometheusLive InGeneration(PrometheusLive live, string target, string generation)
     {
         var names = live.Names;

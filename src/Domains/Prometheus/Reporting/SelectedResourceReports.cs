@@ -53,8 +53,8 @@ internal static partial class SelectedResourceReports
     private static string PathOf(string place) => place[..Math.Max(0, place.LastIndexOf(':'))];
 
     /// <summary>
-    /// Returns the rendered text of a resource. For a PrometheusRule, the lookup tries both the normal file name and the name that is used
-    /// after a collision (see <see cref="RuleFile.NamesOf"/>).
+    /// Returns the rendered text of a monitor or rule. A rule file gets a different name if its normal name collides with another file, so
+    /// the lookup tries both names (see <see cref="RuleFile.NamesOf"/>).
     /// </summary>
     private static string? TextOf(Dictionary<string, string>? texts, SelectedObject item) =>
         item.Name.Split(' ', '/') is [var kind, var space, var name] && kind == MonitoringKind.PrometheusRule.Name

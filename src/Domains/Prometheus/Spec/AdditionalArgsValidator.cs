@@ -139,8 +139,8 @@ internal static class AdditionalArgsValidator
         PrometheusVersion.TryParse(version.Text, out var known) ? (known.Major, known.Minor) : null;
 
     /// <summary>
-    /// Returns the Thanos release of the sidecar. The default is the newest known release. Returns null if the manifest sets a custom image
-    /// without a version.
+    /// Returns the Thanos release of the sidecar. If the manifest sets neither a version nor an image, returns the newest known release.
+    /// Returns null if the manifest sets a custom image without a version.
     /// </summary>
     private static (int Major, int Minor)? ReleaseOfSidecar(SpecNode thanos) =>
         Release(thanos["version"]) ?? (HasText(thanos["image"]) ? null : PrometheusFlags.Sidecar.Newest);

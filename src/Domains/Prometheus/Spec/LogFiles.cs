@@ -19,7 +19,10 @@ internal static class LogFiles
     private const string DataFolder = "/prometheus";
     private const string QueryLogField = "queryLogFile";
 
-    /// <summary>The log file fields, each with the first version that supports it. The field is not rendered for older versions.</summary>
+    /// <summary>
+    /// The log file fields, each with the first Prometheus version that supports the field. Older versions get a configuration without the
+    /// field.
+    /// </summary>
     private static readonly (string Name, PrometheusVersion Since)[] Files =
     [
         (QueryLogField, PrometheusVersion.Parse("2.16.0")),
@@ -35,8 +38,8 @@ internal static class LogFiles
     public static bool HasFolder(string file) => file.Contains('/', StringComparison.Ordinal);
 
     /// <summary>
-    /// Returns true if the pod may need <see cref="Volume"/>. Even then, the volume is omitted if the Prometheus version does not support
-    /// the log file.
+    /// Returns true if the pod may need <see cref="Volume"/>. The pod still omits the volume if the Prometheus version does not support the
+    /// log file.
     /// </summary>
     public static bool HaveVolume(SpecNode spec) =>
         !IsMounted(spec, Folder) && Files.Any(file => spec[file.Name].NonEmptyText is { } path && !HasFolder(path));
@@ -72,8 +75,9 @@ internal static class LogFiles
                 $"Prometheus cannot write to {DisplayText.Quoted(file)} and would reject the configuration. Specify a file name without a "
                 + "directory, such as query.log, or mount a volume at that path with spec.volumes and spec.volumeMounts";
 
-            // Report an error only if Prometheus will definitely fail to open the file. Otherwise, only warn. A custom image may declare a
-            // writable volume, and Prometheus does not open the scrape failure log if no jobs exist.
+            // Report an error only if Prometheus will definitely fail to open the file, and a warning otherwise. Failure is not certain
+            // with a custom image, which may declare a writable volume. It is also not certain for the scrape failure log, which Prometheus
+            // opens only if jobs exist.
             if (field == QueryLogField && read["image"].NonEmptyText is null)
             {
                 spec.Error(field, fault, PrometheusRules.RefusedByPrometheus);

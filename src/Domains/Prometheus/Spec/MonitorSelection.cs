@@ -16,7 +16,10 @@ public static class MonitorSelection
 {
     private static readonly string[] TlsFiles = ["caFile", "certFile", "keyFile"];
 
-    /// <summary>The prefix of the selector field names for each selectable kind.</summary>
+    /// <summary>
+    /// The prefix of the selector fields for each selectable kind. For example, <c>serviceMonitor</c> is the prefix of
+    /// <c>serviceMonitorSelector</c>.
+    /// </summary>
     public static IEnumerable<string> Prefixes => MonitoringKind.InCluster.Select(kind => Prefix(kind.Name));
 
     /// <summary>The Prometheus fields that restrict the behavior of selected monitors and rules.</summary>

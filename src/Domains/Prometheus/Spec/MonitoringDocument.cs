@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
 /// A prometheus-operator manifest. The <c>Domain</c> part of the manifest's key is the kind in lowercase, such as <c>prometheus</c> or
-/// <c>servicemonitor</c>. A Prometheus manifest defines a cluster that the operator manages. Monitors and rules are resources that such a
-/// cluster selects.
+/// <c>servicemonitor</c>. A Prometheus manifest defines a workload that the operator manages. Monitors and rules are resources that a
+/// Prometheus selects.
 /// </summary>
 /// <param name="Spec">The spec with the API server's defaults applied.</param>
 public sealed record MonitoringDocument(
@@ -29,7 +29,7 @@ public sealed record MonitoringDocument(
     /// <summary>The locations of a PrometheusRule's expressions.</summary>
     public RuleLocations RulesAt { get; init; } = RuleLocations.None;
 
-    /// <summary>True for a Prometheus or PrometheusAgent, and false for the resources that they select.</summary>
+    /// <summary>True for a Prometheus or PrometheusAgent. False for monitors and rules.</summary>
     public bool DefinesCluster => Kind == MonitoringKind.Prometheus.Name || Kind == MonitoringKind.PrometheusAgent.Name;
 
     /// <summary>

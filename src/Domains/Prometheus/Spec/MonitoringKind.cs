@@ -32,7 +32,8 @@ public sealed class MonitoringKind : DocumentKind
     }
 
     /// <summary>
-    /// The Prometheus kind. The listed fields have no effect, mostly because prometheus-operator has deprecated them or also ignores them.
+    /// The Prometheus kind. This operator ignores the fields listed here, mostly because prometheus-operator has deprecated them or also
+    /// ignores them.
     /// </summary>
     public static readonly MonitoringKind Prometheus = new(
         "Prometheus",
@@ -55,7 +56,7 @@ public sealed class MonitoringKind : DocumentKind
         "thanos.tag"
     );
 
-    /// <summary>The PrometheusAgent kind. The listed fields have no effect.</summary>
+    /// <summary>The PrometheusAgent kind. This operator ignores the fields listed here.</summary>
     public static readonly MonitoringKind PrometheusAgent = new(
         "PrometheusAgent",
         "v1alpha1",
@@ -85,7 +86,8 @@ public sealed class MonitoringKind : DocumentKind
 
     /// <summary>
     /// The monitor and rule kinds, configured for reading objects from the API server. The installed CRDs may be newer than the operator's
-    /// built-in schema. An unknown field therefore produces a warning and is ignored, as it would be by an older prometheus-operator.
+    /// built-in schema. The operator therefore warns about an unknown field and ignores it. An older prometheus-operator would also ignore
+    /// the field.
     /// </summary>
     public static readonly ImmutableArray<MonitoringKind> InCluster =
     [
@@ -199,8 +201,8 @@ public sealed class MonitoringKind : DocumentKind
         DefinesCluster ? [] : UnknownClasses(document, all);
 
     /// <summary>
-    /// Warns if a Prometheus selects a monitor but does not define the monitor's scrape class. That Prometheus excludes the monitor, as in
-    /// prometheus-operator.
+    /// Warns if a Prometheus selects a monitor but does not define the monitor's scrape class. The monitor is skipped for that Prometheus,
+    /// as in prometheus-operator.
     /// </summary>
     private static IEnumerable<Finding> UnknownClasses(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all)
     {

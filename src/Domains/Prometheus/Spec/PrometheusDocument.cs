@@ -5,8 +5,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// A Prometheus manifest together with all resources that it could select. <see cref="MonitorSelection"/> determines which of them are
-/// selected.
+/// A Prometheus manifest together with all resources that the Prometheus could select. <see cref="MonitorSelection"/> determines which
+/// resources are actually selected.
 /// </summary>
 /// <param name="Prometheus">The Prometheus or PrometheusAgent manifest.</param>
 /// <param name="Objects">All monitors, Probes, ScrapeConfigs and rules in the same repository, sorted by key.</param>
@@ -45,7 +45,9 @@ public sealed record PrometheusDocument(
 
     public override IEnumerable<string> PartFiles => Objects.Select(part => part.Location.Path);
 
-    /// <summary>The monitors and rules whose manifests in Git are currently invalid. Their previous versions remain active.</summary>
+    /// <summary>
+    /// The monitors and rules whose manifests in Git are currently invalid. Their last known good versions remain active.
+    /// </summary>
     public ImmutableArray<ClusterKey> BrokenObjects { get; init; } = [];
 
     /// <summary>

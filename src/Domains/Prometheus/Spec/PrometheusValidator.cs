@@ -11,8 +11,8 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 internal static partial class PrometheusValidator
 {
     /// <summary>
-    /// The first Prometheus release that may support only cipher suites with forward secrecy. Go 1.22 removed the other suites from its
-    /// defaults.
+    /// The first Prometheus release whose builds may lack the cipher suites that have no forward secrecy. Go 1.22 removed those suites from
+    /// its defaults.
     /// </summary>
     private static readonly PrometheusVersion ForwardSecrecyOnly = PrometheusVersion.Parse("2.50.0");
 
@@ -51,7 +51,7 @@ internal static partial class PrometheusValidator
     }
 
     /// <summary>
-    /// Returns true if the operator reserves the volume name. Some of these volumes exist only if there are many rules or monitors.
+    /// Returns true if the operator reserves the volume name. Some reserved volumes exist only if there are many rules or monitors.
     /// </summary>
     private static bool IsOwnVolume(string name, SpecNode spec, ClusterKey? cluster) =>
         name switch
@@ -64,8 +64,8 @@ internal static partial class PrometheusValidator
         };
 
     /// <summary>
-    /// Returns true if the name belongs to a volume of a rule ConfigMap. These volume names include the name of the Prometheus, unless the
-    /// result would be too long.
+    /// Returns true if the name belongs to the volume of a rule ConfigMap. Such a volume name includes the name of the Prometheus, unless
+    /// that would make the volume name too long.
     /// </summary>
     private static bool IsOfRules(string name, ClusterKey cluster)
     {

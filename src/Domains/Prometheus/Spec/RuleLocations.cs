@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>The locations of the expressions of a PrometheusRule in its file, group by group.</summary>
+/// <summary>The source locations of a PrometheusRule's expressions, organized by rule group.</summary>
 public sealed record RuleLocations(ImmutableArray<ImmutableArray<SourceLocation>> Groups)
 {
     public static readonly RuleLocations None = new([]);

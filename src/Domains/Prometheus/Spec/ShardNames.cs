@@ -30,8 +30,8 @@ internal static partial class ShardNames
     }
 
     /// <summary>
-    /// Checks whether the operator uses the name of the first StatefulSet plus <c>-SUFFIX</c> for one of its own objects. Returns a
-    /// description of that object, or null if the operator does not use the name.
+    /// Checks whether a name is reserved for one of the operator's own objects. The name to check is the name of the first StatefulSet
+    /// followed by <c>-SUFFIX</c>. Returns a description of the operator's object, or null if the name is not reserved.
     /// </summary>
     public static OwnObject? FindObject(string suffix, SpecNode spec)
     {

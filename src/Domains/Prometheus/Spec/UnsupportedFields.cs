@@ -23,8 +23,9 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
 
     /// <summary>
     /// The path suffix of the <c>optional</c> field in a Secret key selector. This operator and prometheus-operator usually ignore the
-    /// field and report a missing key anyway. The field takes effect if Kubernetes itself evaluates the selector. The field also takes
-    /// effect in <c>additionalScrapeConfigs</c>, <c>additionalAlertRelabelConfigs</c> and <c>additionalAlertManagerConfigs</c>.
+    /// field and report a missing key even if the key is marked as optional. The field does take effect in selectors that Kubernetes itself
+    /// evaluates. It also takes effect in <c>additionalScrapeConfigs</c>, <c>additionalAlertRelabelConfigs</c> and
+    /// <c>additionalAlertManagerConfigs</c>.
     /// </summary>
     private const string Optional = ".optional";
 

@@ -37,7 +37,8 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     }
 
     /// <summary>
-    /// Returns an error message if some targets would be scraped by no shard or by several shards. Returns null if the settings are valid.
+    /// Returns an error message if the sharding settings would leave a target unscraped or assign a target to several shards. Returns null
+    /// if the settings are valid.
     /// </summary>
     public static string? FindError(SpecNode spec)
     {
@@ -65,9 +66,9 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     }
 
     /// <summary>
-    /// Returns the zone of a shard. Zones are assigned round-robin, so adding a shard to each zone does not move the existing shards. With
-    /// this assignment, resharding can use the same arithmetic with or without zones: shard i of n scrapes the targets whose hash modulo n
-    /// is i.
+    /// Returns the zone of a shard. Zones are assigned round-robin, so adding a shard to each zone does not move the existing shards to
+    /// other zones. Round-robin assignment also lets resharding use the same formula with or without zones. Shard <c>i</c> of <c>n</c>
+    /// scrapes the targets whose hash modulo <c>n</c> is <c>i</c>.
     /// </summary>
     public string ZoneOf(int shard) => Zones[shard % Zones.Length];
 

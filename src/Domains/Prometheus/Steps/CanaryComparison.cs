@@ -11,12 +11,12 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 internal static class CanaryComparison
 {
     /// <summary>
-    /// The minimum target count of the new replica, as a fraction of the old replica's count. An equal count is not required, because some
-    /// targets are always down and each replica sees different failures.
+    /// The minimum target count of the upgraded replica, as a fraction of the old replica's count. The counts do not have to be equal,
+    /// because some targets are always down and each replica sees different failures.
     /// </summary>
     private const double LeastShare = 0.9;
 
-    /// <summary>Returns a decision to wait or block, or null if the remaining replicas can be restarted.</summary>
+    /// <summary>Returns a decision that pauses or blocks the upgrade, or null if the remaining replicas can be restarted.</summary>
     public static Decision<ServerStep>? Judge(PrometheusComparison context, ShardLive shard)
     {
         var before = shard.Replicas.FirstOrDefault(replica =>

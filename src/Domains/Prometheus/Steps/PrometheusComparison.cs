@@ -127,7 +127,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
 
     /// <summary>
     /// Returns true if a new pod can safely start with these files. The files are unsafe if the pod reads retention from the configuration
-    /// and the files set no retention. Such a pod would delete all data older than the default of 15 days.
+    /// and the files set no retention. Such a pod would apply the default retention and delete all data older than 15 days.
     /// </summary>
     public override bool CanStartWith(ServerFiles files) =>
         !live.HasRetentionInFiles || ((PrometheusFiles)files).Shards[0].Text.Contains("\n    retention:\n", StringComparison.Ordinal);
@@ -162,8 +162,8 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     }
 
     /// <summary>
-    /// Returns true if a process has loaded a manually edited file that was restored before the operator observed the edit. Such a process
-    /// reports the expected digest markers, but its configuration or rules differ from those that it reported previously.
+    /// Returns true if a process has loaded a manual edit that was undone before the operator observed it. Such a process reports the
+    /// expected digest markers, but the configuration or rules that it reports have changed.
     /// </summary>
     public override bool HasReadAnEdit(ShardLive shard, ReplicaLive replica) =>
         ShownBy(shard, replica) is { } shows
@@ -206,8 +206,8 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     }
 
     /// <summary>
-    /// The digest of the configuration and rules that each replica reports, keyed by pod name. A replica is included only if it has loaded
-    /// the files that the operator last wrote.
+    /// The digest of the configuration and rules that each replica reports, keyed by pod name. A replica is included only after it has
+    /// loaded the files that the operator last wrote.
     /// </summary>
     private ImmutableSortedDictionary<string, ReplicaReportedDigest> Shown =>
         Current

@@ -71,8 +71,8 @@ internal static class PrometheusLosses
     }
 
     /// <summary>
-    /// Returns the current retention that a shard's processes report. If no process reports a retention, the StatefulSet's flags are used.
-    /// The retention that the operator recorded is the last fallback.
+    /// Returns the current retention of a shard, as reported by its processes. If no process reports a retention, the value comes from the
+    /// StatefulSet's flags. If the flags set no retention either, the value that the operator recorded is used.
     /// </summary>
     private static (string Name, Retention Retention, HistoryLive? History)[] Kept(PrometheusComparison s, ShardLive shard)
     {
@@ -132,7 +132,7 @@ internal static class PrometheusLosses
         }
     }
 
-    /// <summary>Reports the data loss from scaling down. Data is lost only if it is deleted together with the removed replicas.</summary>
+    /// <summary>Reports the data loss from scaling down. No loss is reported if the volumes of the removed replicas are retained.</summary>
     private static IEnumerable<DataEffect> Replicas(PrometheusComparison s)
     {
         if (KeptVolumes.Has(s.Desired.Spec))

@@ -32,8 +32,8 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     public override string Mask(string words, int shard) => ProcessOutput.Mask(words, view, desired, live, shard);
 
     /// <summary>
-    /// Writes the rules before the configurations, so that a configuration never refers to missing rule files. When shards are added, only
-    /// the configurations of the new shards are written. The existing configurations and rules remain unchanged.
+    /// Writes the rules before the configurations, so that a configuration never refers to missing rule files. If the step adds shards, it
+    /// writes only the configurations of the new shards and leaves the existing configurations and rules unchanged.
     /// </summary>
     public override async Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken)
     {

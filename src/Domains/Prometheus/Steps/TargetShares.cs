@@ -4,14 +4,14 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 /// <summary>
 /// Calculates which shards scrape which targets. Shard <c>i</c> of <c>n</c> scrapes the targets whose hash modulo <c>n</c> is <c>i</c>.
-/// During resharding, shards use different values of <c>n</c>. To verify that no target is dropped, the check computes the least common
-/// multiple of those values and tests every possible remainder.
+/// During resharding, shards use different values of <c>n</c>. To verify that no target is dropped, this class tests every hash remainder
+/// up to the least common multiple of those values.
 /// </summary>
 internal static class TargetShares
 {
     /// <summary>
-    /// The maximum number of hash remainders that the check for dropped targets tests. Above this limit, the check is skipped and the
-    /// replica may load the new files. Reaching the limit requires hundreds of shards.
+    /// The maximum number of hash remainders to test when checking for dropped targets. If there are more remainders, the check is skipped
+    /// and the replica may load the new files. Reaching the limit requires hundreds of shards.
     /// </summary>
     private const long MaxClasses = 100_000;
 

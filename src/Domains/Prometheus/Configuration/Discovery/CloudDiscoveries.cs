@@ -4,12 +4,11 @@ using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.Discovery
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
-/// <summary>Defines the service discoveries for cloud providers.</summary>
 internal static class CloudDiscoveries
 {
     /// <summary>
-    /// The minimum Prometheus version for the cloud discovery settings that prometheus-operator added together with its support for that
-    /// version. These settings are omitted for older versions, so that existing configurations do not change.
+    /// The minimum Prometheus version for some cloud discovery settings. prometheus-operator added these settings when it added support for
+    /// this version. The settings are omitted for older versions, so that existing configurations do not change.
     /// </summary>
     private static readonly PrometheusVersion LaterSettings = PrometheusVersion.Parse("3.8.0");
 

@@ -44,7 +44,7 @@ internal static class DiscoveryBuilders
     public static DiscoveryPart Field(string field, VersionGate gate) =>
         entry => entry.Rendered.Copy(entry.Context, gate, entry.Source[field]);
 
-    /// <summary>Renders a required field unconditionally.</summary>
+    /// <summary>Renders a required field, even if the manifest does not set it.</summary>
     public static DiscoveryPart Required(string field, string key) =>
         entry => entry.Rendered.Add(key, CopiedFields.Copy(entry.Source[field]));
 
@@ -86,7 +86,10 @@ internal static class DiscoveryBuilders
         entry => entry.Rendered.Add(key, entry.Context.Secret(entry.Namespace, entry.Source[field]) ?? "");
 
     /// <summary>Renders a setting only for the given Prometheus release or later.</summary>
-    /// <param name="fields">The manifest fields of the setting. On an older release, each field that is set produces a warning.</param>
+    /// <param name="fields">
+    /// The manifest fields that make up the setting. If Prometheus is older, the operator warns about each of these fields that the
+    /// manifest sets.
+    /// </param>
     public static DiscoveryPart Since(PrometheusVersion release, DiscoveryPart part, params string[] fields) =>
         entry =>
         {

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Renders the jobs in <c>additionalScrapeConfigs</c>, which use the native Prometheus format. The only modification is the addition of
-/// sharding rules.
+/// Renders the jobs in <c>additionalScrapeConfigs</c>, which use the native Prometheus format. The operator adds sharding rules and
+/// otherwise leaves the jobs unchanged.
 /// </summary>
 internal static class AdditionalJobs
 {

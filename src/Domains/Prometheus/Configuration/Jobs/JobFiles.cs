@@ -20,7 +20,7 @@ public static class JobFiles
     /// <summary>The folder in which a pod mounts the job files.</summary>
     public const string Folder = "/etc/prometheus/jobs";
 
-    /// <summary>The jobs from which each file was built.</summary>
+    /// <summary>Maps each job file to the scrape jobs that it contains.</summary>
     private static readonly ConditionalWeakTable<MarkedJobs, JobText[]> JobsOf = [];
 
     /// <summary>
@@ -80,8 +80,8 @@ public static class JobFiles
         );
 
     /// <summary>
-    /// Builds a file of scrape jobs. The first job is a marker that has no targets and has the file's digest in its name. Prometheus lists
-    /// the marker among its jobs, so the operator can determine which version of the file is loaded.
+    /// Builds a file of scrape jobs. The first job is a dummy job that has no targets and whose name contains the file's digest. Prometheus
+    /// lists the dummy job with its other jobs, so the operator can determine which version of the file is loaded.
     /// </summary>
     /// <remarks>Prometheus does not expose the contents of job files, and it reports no error if a listed file is missing.</remarks>
     private static MarkedJobs Mark(int index, JobText[] jobs)

@@ -55,7 +55,10 @@ internal sealed class JobText
         return text.ToString();
     }
 
-    /// <summary>Returns strings that uniquely identify the result of <see cref="Join"/> without building the full text.</summary>
+    /// <summary>
+    /// Returns strings that uniquely identify the result of <see cref="Join"/>. Computing these strings does not require building the full
+    /// configuration text.
+    /// </summary>
     public static IEnumerable<string> IdentityOf(ConfigMapping rest, IEnumerable<ConfigNode> jobs, SpecNode spec) =>
         jobs.Select(job => Render(job).RenderForFirstShard(spec).Digest).Prepend(ShardConfiguration.TextOf(rest, 0, spec));
 

@@ -28,7 +28,7 @@ internal static class KubernetesDiscovery
     public static string EndpointLabel(string role) => $"__meta_kubernetes_{(role == EndpointSlice ? EndpointSlice : "endpoint")}";
 
     /// <param name="owner">The monitor's namespace. By default, Prometheus discovers targets in this namespace.</param>
-    /// <param name="secrets">The namespace of the Secrets, or null to use the monitor's namespace.</param>
+    /// <param name="secrets">The namespace of the Secrets that the discovery refers to, or null to use the monitor's namespace.</param>
     public static ConfigMapping Discover(
         RenderingContext context,
         string role,

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 internal static partial class Relabeling
 {
     /// <summary>
-    /// A rule that copies the job name to a temporary label, so that user rules can still read the original name after <c>job</c> is
-    /// overwritten.
+    /// A rule that copies the job name to a temporary label. User-defined relabeling rules can then read the original name after the
+    /// <c>job</c> label is overwritten.
     /// </summary>
     public static ConfigMapping RememberJobName =>
         new() { { "source_labels", Labels("job") }, { "target_label", "__tmp_prometheus_job_name" } };

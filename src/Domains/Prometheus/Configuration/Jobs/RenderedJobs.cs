@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 internal sealed class RenderedJobs
 {
     /// <summary>
-    /// The maximum number of Prometheus instances whose jobs are cached. Exceeding the limit only makes rendering slower.
+    /// The maximum number of Prometheus instances whose jobs are cached. With more instances, rendering is slower but still correct.
     /// </summary>
     private const int Most = 32;
 

@@ -40,7 +40,7 @@ internal static class ScrapeSettings
         }
     }
 
-    /// <summary>Adds the limits of a job, capped at the enforced limits.</summary>
+    /// <summary>Adds the limits of a job, capped at the enforced limits in the Prometheus spec.</summary>
     public static void AddLimits(this ConfigMapping job, RenderingContext context, SpecNode monitor)
     {
         foreach (var (field, enforcedField, gate) in Limits)

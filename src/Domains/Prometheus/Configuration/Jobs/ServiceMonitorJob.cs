@@ -78,7 +78,7 @@ internal static class ServiceMonitorJob
         rules.AddRange(Relabeling.CopyLabels("service", spec["targetLabels"].Texts));
         rules.AddRange(Relabeling.CopyLabels("pod", spec["podTargetLabels"].Texts.Concat(context.Spec["podTargetLabels"].Texts)));
 
-        // Default the job label to the Service name even if jobLabel is set, because a target may lack the label that jobLabel names.
+        // Use the Service name as the default job label even if jobLabel is set. A target may lack the label that jobLabel refers to.
         rules.Add(
             new ConfigMapping
             {

@@ -26,7 +26,8 @@ public static class RuleFile
     /// <summary>
     /// Returns the file name of each PrometheusRule. Prometheus tracks alert state by file name and group name, so the file name never
     /// depends on the content. Two resources such as <c>a/b-c</c> and <c>a-b/c</c> would get the same file name. In that case, the resource
-    /// with the longer namespace uses an underscore as the separator. Kubernetes names cannot contain underscores, so the result is unique.
+    /// with the longer namespace gets an underscore between its namespace and name. Kubernetes names cannot contain underscores, so the
+    /// result is unique.
     /// </summary>
     public static IReadOnlyDictionary<MonitoringDocument, string> NamesOf(IEnumerable<MonitoringDocument> rules) =>
         rules
@@ -52,8 +53,8 @@ public static class RuleFile
     public static string TextOf(MonitoringDocument rule, PrometheusVersion version) => TextOf(rule, version, label: null);
 
     /// <summary>
-    /// Returns the rule file for a specific Prometheus. If that Prometheus enforces a namespace label, the rules read only the series of
-    /// their own namespace.
+    /// Returns the rule file for a specific Prometheus. If that Prometheus enforces a namespace label, the rules read only the series from
+    /// the PrometheusRule's namespace.
     /// </summary>
     public static string TextOf(MonitoringDocument rule, RenderingInput input) =>
         TextOf(rule, input.Version, Relabeling.EnforcedLabel(input.Spec, rule.Key.Namespace, rule.Key.Name, MonitorKind.PrometheusRule));

@@ -242,8 +242,8 @@ internal sealed partial class ScopedExpression
     private static partial Regex Number();
 
     /// <summary>
-    /// Matches the label name in a PromQL label matcher. A quoted string matches only if an operator follows, because the string is
-    /// otherwise a metric name.
+    /// Matches the label name in a PromQL label matcher. A quoted string matches only if it is followed by a matching operator such as
+    /// <c>=</c>. Without an operator, the string is a metric name.
     /// </summary>
     [GeneratedRegex(
         """\A(?<name>[a-zA-Z_][a-zA-Z0-9_]*|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)\s*(?:=|!)""",

@@ -132,7 +132,8 @@ internal static class RemoteWriteSection
     }
 
     /// <param name="hasOwn">
-    /// True if the remote write message format already includes metadata with the samples. Metadata is then not sent separately.
+    /// True if the remote write message format already includes metadata with the samples. In that case, Prometheus sends no separate
+    /// metadata requests.
     /// </param>
     private static void AddMetadata(ConfigMapping rendered, RenderingContext context, SpecNode settings, bool hasOwn)
     {

@@ -3,8 +3,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Renders the <c>storage</c> section. The section includes retention if the Prometheus version supports it. Older versions use
-/// command-line flags for retention.
+/// Renders the <c>storage</c> section. The section includes the retention if the Prometheus version reads retention from the configuration.
+/// Older versions read retention from command-line flags.
 /// </summary>
 internal static class StorageSection
 {

@@ -12,7 +12,7 @@ public static class SelectedObjects
     /// </summary>
     public static readonly PrometheusVersion DefaultVersion = PrometheusVersion.Parse("3.5.3");
 
-    /// <summary>Maps each manifest to a single monitor instance. The instance is the cache key for the monitor's rendered jobs.</summary>
+    /// <summary>Caches one <c>MonitorObject</c> for each manifest. That object is the cache key for the monitor's rendered jobs.</summary>
     private static readonly ConditionalWeakTable<MonitoringDocument, MonitorObject> Monitors = [];
 
     /// <param name="prometheus">The Prometheus or PrometheusAgent manifest.</param>

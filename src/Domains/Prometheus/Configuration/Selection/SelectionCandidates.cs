@@ -47,7 +47,8 @@ internal sealed class SelectionCandidates
     public ImmutableArray<MonitoringDocument> Objects { get; }
 
     /// <param name="unread">
-    /// The loaded resources whose files in Git are unreadable. A copy in the Kubernetes cluster must not replace such a resource.
+    /// The resources that Prometheus has loaded but whose files in Git are unreadable. A copy in the Kubernetes cluster must not replace
+    /// such a resource.
     /// </param>
     public static SelectionCandidates Collect(PrometheusDocument document, ISelectableObjects? cluster, IEnumerable<ClusterKey> unread) =>
         new(
@@ -109,6 +110,9 @@ internal sealed class SelectionCandidates
     private bool MayBeSelected(Finding finding) =>
         finding.Subject is not { } broken || MonitorSelection.LooksInto(_prometheus, broken, LabelsOf(broken.Namespace));
 
-    /// <summary>Returns the object's name, which is the path of the finding without the file extension.</summary>
+    /// <summary>
+    /// Returns the name of the Kubernetes object that a validation finding refers to. The name is the finding's path without the file
+    /// extension.
+    /// </summary>
     private static string NameOf(Finding finding) => Path.ChangeExtension(finding.Location.Path, null);
 }

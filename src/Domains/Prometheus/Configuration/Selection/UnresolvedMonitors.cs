@@ -4,9 +4,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Handles monitors that refer to a missing or unreadable Secret or ConfigMap. If the object is missing, the monitor keeps its last known
-/// good version for a grace period of a few minutes. If the API server denies access, the monitor keeps that version until the object is
-/// readable.
+/// Handles monitors that refer to a missing or unreadable Secret or ConfigMap. If the Secret or ConfigMap is missing, the monitor keeps its
+/// last known good version for a grace period of a few minutes. If the API server denies access, the monitor keeps that version until
+/// access is granted.
 /// </summary>
 /// <param name="AtWork">The last known good files, or null if no files have been loaded yet.</param>
 internal sealed record UnresolvedMonitors(ClusterKey Prometheus, PrometheusFiles? AtWork, IncompleteResources Incomplete)

@@ -21,8 +21,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     private readonly ServerClient _client = new(time, connections);
 
     /// <summary>
-    /// Returns the status of a Prometheus process, or null if the process is unresponsive. All requests except the readiness check have an
-    /// extended deadline, because a CPU-starved process responds quickly only to that check.
+    /// Returns the status of a Prometheus process, or null if the process is unresponsive. A CPU-starved process responds quickly only to
+    /// the readiness check, so all other requests have a longer timeout.
     /// </summary>
     public async Task<PrometheusProcess?> StatusAsync(ServerAddress server, CancellationToken cancellationToken)
     {
@@ -75,7 +75,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             server,
             async (session, stop) =>
             {
-                // Read the process's own metrics, because an instant query cannot find samples older than the lookback period.
+                // Read the process's own metrics endpoint, because an instant query cannot find samples older than the lookback period.
                 var metrics = await session.MetricsAsync([Oldest, Stored], stop);
                 return
                     metrics[Oldest] is { } seconds
@@ -137,8 +137,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     /// <summary>
     /// Returns the digest markers of the loaded scrape job files. The markers are read from the list of scrape pools, because the
-    /// configuration API omits the content of those files. A successful reload is no proof either, because Prometheus reports no error if a
-    /// file pattern matches no files.
+    /// configuration API omits the content of those files. A successful reload does not prove that the files were loaded, because
+    /// Prometheus accepts a file pattern that matches no files.
     /// </summary>
     private static async Task<ImmutableSortedSet<string>> JobMarksAsync(ServerSession session, CancellationToken cancellationToken) =>
         [
@@ -150,8 +150,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         ];
 
     /// <summary>
-    /// Returns the longest scrape interval of any job. The first interval in the configuration text is the global interval, which is
-    /// returned only if the text contains no jobs.
+    /// Returns the longest scrape interval of any job. If the configuration has no jobs, returns the global interval, which is the first
+    /// interval in the text.
     /// </summary>
     private static TimeSpan LongestInterval(string configuration)
     {
@@ -175,7 +175,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     /// <summary>
     /// Returns true if a rule group is the operator's marker group, based on the group's name and file. Labels cannot identify the marker
-    /// group, because rules that a user exported from a running Prometheus can have the same labels.
+    /// group, because a user may have copied the same labels when exporting rules from a running Prometheus.
     /// </summary>
     private static bool IsMarker(JsonElement group) =>
         Text(group, "name") == PrometheusMarkers.RuleGroup

@@ -5,22 +5,23 @@ namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 /// <summary>
 /// Defines the markers that the operator embeds in files to determine which files a Prometheus process has loaded. A digest marker
 /// identifies the content that the operator wrote, but a manual edit leaves that marker unchanged. The operator therefore adds a new
-/// generation marker each time it rewrites a file. A process that reports the new generation has loaded the rewritten file.
+/// generation marker each time it rewrites a file. If a process reports the new generation marker, the process has loaded the rewritten
+/// file.
 /// </summary>
 /// <remarks>
 /// A reload can return HTTP 200 before the kubelet has delivered the new files, so only the markers prove which files were loaded.
 /// </remarks>
 public static class PrometheusMarkers
 {
-    /// <summary>The prefix of the dummy folder name in <c>rule_files</c> that contains the configuration's digest.</summary>
+    /// <summary>The prefix of a dummy folder name in <c>rule_files</c>. That name contains the configuration's digest.</summary>
     public const string ConfigurationPrefix = "gitops-operator-configuration-";
 
-    /// <summary>The prefix of the dummy folder name in <c>rule_files</c> that contains the configuration's generation marker.</summary>
+    /// <summary>The prefix of a dummy folder name in <c>rule_files</c>. That name contains the configuration's generation marker.</summary>
     public const string GenerationPrefix = "gitops-operator-generation-";
 
     /// <summary>
-    /// The name of the rule group that serves as a digest marker. The group's only rule produces no samples and has the digest as a label.
-    /// The name is constant, so that a rule change does not create new series in Prometheus' own metrics.
+    /// The name of the rule group that serves as a digest marker. The group has one rule, which produces no samples and has the digest as a
+    /// label. The group name is constant, so that a rule change does not create new series in Prometheus' own metrics.
     /// </summary>
     public const string RuleGroup = "gitops-operator-rules";
 
@@ -62,7 +63,7 @@ public static class PrometheusMarkers
         return int.Parse(end < 0 ? number : number[..end], NumberStyles.None, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Returns the name of the marker job that contains a job file's digest.</summary>
+    /// <summary>Returns the name of the dummy job that marks a scrape job file. The name contains the file's digest.</summary>
     public static string Jobs(int index, string digest, string? generation) =>
         string.Create(CultureInfo.InvariantCulture, $"{JobPrefix}{index}-{digest}{(generation is null ? "" : "-")}{generation}");
 

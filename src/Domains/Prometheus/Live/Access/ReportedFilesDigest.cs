@@ -6,15 +6,16 @@ using System.Text.Json;
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
 /// <summary>
-/// Computes a digest of the configuration and rules that a Prometheus process reports. Prometheus adds defaults, reformats expressions and
-/// masks secrets in this output, and the details differ between releases. Two digests are therefore comparable only if both processes have
-/// the same version and pod template.
+/// Computes a digest of the configuration and rules that a Prometheus process reports. In this output, Prometheus adds defaults, reformats
+/// expressions and masks secrets. The details differ between releases, so two digests are comparable only if both processes have the same
+/// version and pod template.
 /// </summary>
 /// <remarks>
-/// A replica can load a manual edit that is undone before the operator observes it, so no Kubernetes object shows the edit. To detect this,
-/// the operator stores each replica's digest once all replicas run the published files, together with the files, pod template and version.
-/// If the digest later differs for the same inputs, the operator publishes the files in a new generation. It accepts whatever the replica
-/// reports after that reload, so version-specific formatting cannot prevent convergence.
+/// A replica can load a manually edited file. If the edit is undone before the operator observes it, no Kubernetes object shows the edit.
+/// To detect this case, the operator stores each replica's digest after all replicas have loaded the published files. The operator also
+/// records the inputs: the files, the pod template and the version. If the digest later changes while the inputs do not, the operator
+/// publishes the files again with a new generation marker. The operator accepts the digest that the replica reports after that reload, so
+/// version-specific formatting cannot cause endless reloads.
 /// </remarks>
 internal static class ReportedFilesDigest
 {
