@@ -3,15 +3,17 @@ using System.Net;
 namespace GitOpsOperator.Sync;
 
 /// <summary>
-/// Selects the proxy for a URL. Git and the provider API clients share this logic, because libraries interpret the proxy environment
-/// variables differently. Only HTTPS uses a proxy, because a proxy could read the token in a plain HTTP request.
+/// Selects the proxy for a URL. Git and the provider API clients share this logic, because each HTTP library interprets the proxy
+/// environment variables differently. Only HTTPS requests use a proxy, because a proxy could read the token in a plain HTTP request.
 /// </summary>
 public static class ProxyChoice
 {
     /// <summary>The setting that disables the proxy, regardless of environment variables.</summary>
     public const string None = "none";
 
-    /// <summary>Returns the validation error as a sentence that starts with <c>proxy</c>, or null if the setting is valid.</summary>
+    /// <summary>
+    /// Returns the validation error, or null if the proxy setting is valid. The error is a sentence that starts with the word <c>proxy</c>.
+    /// </summary>
     public static string? Error(string configured)
     {
         if (configured is "" or None)
@@ -119,7 +121,7 @@ public static class ProxyChoice
             && (host.Equals(name, StringComparison.OrdinalIgnoreCase) || host.EndsWith("." + name, StringComparison.OrdinalIgnoreCase));
     }
 
-    /// <summary>Parses a proxy URL. As in most programs, the scheme is optional.</summary>
+    /// <summary>Parses a proxy URL. The scheme is optional, as it is in most other programs.</summary>
     private static bool TryParse(string? text, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out Uri? proxy) =>
         Uri.TryCreate(text?.Contains("://", StringComparison.Ordinal) ?? true ? text : $"http://{text}", UriKind.Absolute, out proxy)
         && proxy is { Scheme: "http", Host.Length: > 0 };

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sync;
 
 /// <summary>
 /// Removes secrets from external text, such as messages from a library, a server or a child process. Each error message is redacted once,
-/// where it enters the Sync project, so later code can use the message safely.
+/// when this assembly first receives the message. All other code can then use the message safely.
 /// </summary>
 internal sealed partial class Redaction
 {
@@ -54,7 +54,7 @@ internal sealed partial class Redaction
         return line.ToString().Trim();
     }
 
-    // Format characters include bidirectional controls, with which a server could disguise the content of a message.
+    // Unicode format characters include the bidirectional controls. A server could use those controls to disguise the content of a message.
     private static bool IsUnsafe(Rune rune) =>
         Rune.IsControl(rune)
         || Rune.GetUnicodeCategory(rune)
@@ -69,7 +69,7 @@ internal sealed partial class Redaction
         yield return JsonEncodedText.Encode(token).Value;
         foreach (var word in (string[])[$"{username}:{token}", token])
         {
-            // Omit the padding, so that the value also matches when its padding is missing or different.
+            // Omit the Base64 padding, so that the encoded secret is found regardless of how it is padded in the text.
             yield return Convert.ToBase64String(Encoding.UTF8.GetBytes(word)).TrimEnd('=');
         }
     }

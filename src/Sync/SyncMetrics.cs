@@ -17,7 +17,10 @@ public static class SyncMetrics
 
     private static int _rebuilds;
 
-    /// <summary>An observable counter reports 0 from startup, so that the first rebuild appears as an increase.</summary>
+    /// <summary>
+    /// Counts rebuilds of Git mirrors. An observable counter reports 0 as soon as the operator starts, so that Prometheus sees the first
+    /// rebuild as an increase.
+    /// </summary>
     private static readonly ObservableCounter<int> Rebuilds = Meter.CreateObservableCounter(
         "gitops_operator.git.rebuilds",
         () => Volatile.Read(ref _rebuilds),

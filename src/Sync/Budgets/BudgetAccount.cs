@@ -4,8 +4,8 @@ namespace GitOpsOperator.Sync.Budgets;
 public sealed class BudgetAccount(SharedBudget budget, string repository)
 {
     /// <summary>
-    /// The number of bytes that the repository can claim now, from its guaranteed share and from the pool that all repositories borrow
-    /// from.
+    /// The number of bytes that the repository can claim now. This includes the repository's guaranteed share and the unused part of the
+    /// shared pool.
     /// </summary>
     public long Room => budget.Room(repository, part: 1, withTemporary: true);
 
@@ -22,8 +22,8 @@ public sealed class BudgetAccount(SharedBudget budget, string repository)
     public BudgetClaim Reserve() => new(budget, repository, isTemporary: true);
 
     /// <summary>
-    /// Returns a message that explains why the budget rejected a claim. The message includes the limit and the repository's share, and has
-    /// no final period.
+    /// Returns a message that explains why the budget rejected a claim. The message includes the limit and the repository's share. The
+    /// message has no trailing period.
     /// </summary>
     /// <param name="room">The number of bytes that were available to the claim.</param>
     public string Describe(long room) => budget.Describe(repository, room);

@@ -1,7 +1,8 @@
 namespace GitOpsOperator.Sync.Budgets;
 
 /// <summary>
-/// Tracks how many bytes of a repository's budget one consumer uses, such as a mirror on disk. Disposing the claim releases the bytes.
+/// Tracks the bytes that one consumer, such as a Git mirror on disk, uses from a repository's budget. Disposing the claim releases the
+/// bytes.
 /// </summary>
 public sealed class BudgetClaim : IDisposable
 {
@@ -19,7 +20,7 @@ public sealed class BudgetClaim : IDisposable
 
     public long Bytes => Interlocked.Read(ref _bytes);
 
-    /// <summary>Records bytes that are already in use, even if they exceed the budget.</summary>
+    /// <summary>Sets the claim to a number of bytes that are already in use, even if that number exceeds the budget.</summary>
     public void Set(long bytes) => _budget.Add(_repository, bytes - Interlocked.Exchange(ref _bytes, bytes), _isTemporary);
 
     /// <summary>Resizes the claim if the budget allows it. Shrinking always succeeds.</summary>
@@ -35,8 +36,11 @@ public sealed class BudgetClaim : IDisposable
         return true;
     }
 
-    /// <summary>Grows the claim by as many of the requested bytes as are available, and returns the number of bytes granted.</summary>
-    /// <param name="part">The fraction of the budget that is usable for this request, from 0 to 1.</param>
+    /// <summary>
+    /// Grows the claim by the requested number of bytes, or by fewer bytes if the budget has less room. Returns the number of bytes
+    /// granted.
+    /// </summary>
+    /// <param name="part">The fraction of the budget that this request may use, from 0 to 1.</param>
     public long GrowUpTo(long wanted, double part = 1) => Grow(least: 0, most: wanted, part);
 
     public void Dispose() => Set(0);

@@ -1,14 +1,14 @@
 namespace GitOpsOperator.Sync.Budgets;
 
 /// <summary>
-/// Limits the combined memory of the operator and the child processes of all repositories. If the total exceeds the limit, this class finds
-/// the repository that uses the most memory and terminates that repository's largest child process. A repository that is within its
+/// Limits the combined memory usage of the operator and its child processes. If the total exceeds the limit, this class finds the
+/// repository whose child processes use the most memory, and terminates the largest of those processes. A repository that is within its
 /// guaranteed share is never affected.
 /// </summary>
 /// <remarks>
 /// The kernel's resource limits apply only to individual processes, and exceeding a container's limit kills every process in the container.
-/// This class measures actual usage instead of reserving memory. If each Git call reserved its worst-case memory, a few unresponsive
-/// servers could block all other repositories.
+/// This class measures actual usage instead of reserving memory. If each Git call reserved the most memory that the call could need, a few
+/// unresponsive servers could block all other repositories.
 /// </remarks>
 /// <param name="bytes">The combined limit for the operator and its child processes.</param>
 /// <param name="share">The number of bytes guaranteed to the child processes of each repository.</param>
@@ -21,7 +21,9 @@ public sealed class ChildMemory(long bytes, long share, string option)
     private bool _isWatching;
 
     /// <summary>Monitors a process and its descendants until the returned object is disposed.</summary>
-    /// <param name="end">A callback that terminates the process tree. It is never invoked after the returned object is disposed.</param>
+    /// <param name="end">
+    /// A callback that terminates the process tree. The callback is never invoked after the returned object is disposed.
+    /// </param>
     public WatchedChild Watch(string repository, int process, Action end, string program = "git")
     {
         var child = new WatchedChild(repository, process, end, Forget) { Program = program };
@@ -51,7 +53,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
     {
         lock (_children)
         {
-            // Monitor.Wait releases the lock while it waits. The monitor is never pulsed, so each wait lasts the full interval.
+            // Monitor.Wait releases the lock while waiting. No code calls Monitor.Pulse, so each wait lasts the full interval.
             while (!Monitor.Wait(_children, Interval) && _children.Count > 0)
             {
                 EndLargest();

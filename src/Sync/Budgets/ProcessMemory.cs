@@ -17,8 +17,8 @@ internal static class ProcessMemory
     }
 
     /// <summary>
-    /// Returns the combined memory usage of a process and its descendants, in bytes. Only child processes that were started by a main
-    /// thread are counted.
+    /// Returns the combined memory usage of a process and its descendants, in bytes. A child process is counted only if the main thread of
+    /// its parent started it.
     /// </summary>
     public static long MeasureTree(int process) =>
         Measure(process) + ReadNumbers($"/proc/{process}/task/{process}/children").Sum(child => MeasureTree((int)child));

@@ -31,7 +31,7 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
 
     /// <summary>Returns the number of additional bytes that a repository can claim.</summary>
     /// <param name="part">The fraction of the budget to treat as the limit.</param>
-    /// <param name="withTemporary">Whether temporary claims count as used.</param>
+    /// <param name="withTemporary">True to count temporary claims as used bytes.</param>
     internal long Room(string repository, double part, bool withTemporary)
     {
         var share = (long)(Share * part);
@@ -46,7 +46,8 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
     }
 
     /// <summary>
-    /// Grants as many of the requested bytes as are available. Returns 0 if fewer than <paramref name="least"/> bytes can be granted.
+    /// Grants up to <c>most</c> bytes and returns the number of bytes granted. Returns 0 if fewer than <paramref name="least"/> bytes are
+    /// available.
     /// </summary>
     internal long Grant(string repository, long least, long most, double part, bool isTemporary)
     {

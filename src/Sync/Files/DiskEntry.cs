@@ -3,8 +3,8 @@ using System.Text;
 
 namespace GitOpsOperator.Sync.Files;
 
-/// <summary>Represents an entry in a working directory, including uncommitted changes.</summary>
-/// <param name="isRoot">True for the top-level folder, which is not a submodule even though it contains <c>.git</c>.</param>
+/// <summary>A file or folder in a Git working directory. The content includes uncommitted changes.</summary>
+/// <param name="isRoot">True for the top-level folder. That folder contains <c>.git</c> but must not be treated as a submodule.</param>
 internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : SourceEntry
 {
     private const string GitFolder = ".git";

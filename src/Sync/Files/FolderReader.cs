@@ -29,20 +29,22 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     private long _inspectedBytes;
 
     /// <summary>
-    /// The filter that recognizes the files of other tools. If null, the size limit applies to every YAML file, and JSON files are not
-    /// read.
+    /// The filter that distinguishes this operator's manifests from the files of other tools. If the filter is null, the size limit applies
+    /// to every YAML file, and JSON files are not read.
     /// </summary>
     public ManifestFilter? Filter { get; init; }
 
-    /// <summary>Selects the files to read by path. A selected JSON file is kept only if it contains a manifest for this operator.</summary>
+    /// <summary>
+    /// Returns true if the file at the given path should be read. By default, a JSON file is kept only if it also contains a manifest for
+    /// this operator.
+    /// </summary>
     public Func<string, bool> ReadsFile { get; init; } = DocumentReader.IsDocumentFile;
 
-    /// <summary>Selects the subfolders to read by their path.</summary>
+    /// <summary>Returns true if the subfolder at the given path should be read.</summary>
     public Func<string, bool> ReadsFolder { get; init; } = _ => true;
 
     /// <summary>
-    /// Returns true for a JSON file that must be kept even though it contains no manifest for this operator. The argument is the file's
-    /// text.
+    /// Receives the text of a JSON file that contains no manifest for this operator. Returns true to keep the file anyway.
     /// </summary>
     public Func<string, bool> KeepsJson { get; init; } = _ => false;
 
@@ -86,7 +88,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     }
 
     /// <summary>
-    /// Loads the ignore files from the folders above the path, because their patterns also apply to the files under the path.
+    /// Loads the ignore files from the parent folders of the path, because their patterns also apply to the files under the path.
     /// </summary>
     private void ReadIgnoredAbove(SourceEntry root, string path)
     {
@@ -284,8 +286,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
         else
         {
-            // The linked file or submodule may contain manifests, so report it. Use a warning, because a link to a README must not block
-            // changes.
+            // Report the symbolic link or submodule, because it may lead to manifests. Use a warning instead of an error, because a
+            // harmless link, such as a link to a README, must not block changes.
             _refused.Add(path);
             _findings.Add(new(FindingSeverity.Warning, new(Redaction.Printable(path), 1, 1), "", message, rule));
         }

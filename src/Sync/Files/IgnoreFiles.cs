@@ -7,15 +7,17 @@ namespace GitOpsOperator.Sync.Files;
 /// Matches paths against a repository's <c>.gitopsignore</c> files. The files use the <c>.gitignore</c> syntax
 /// (https://git-scm.com/docs/gitignore), and libgit2 does the matching. Each file applies to the folder that contains it.
 /// </summary>
-/// <param name="repository">A repository handle that only the current read uses, because libgit2 stores the rules in the handle.</param>
+/// <param name="repository">
+/// A repository handle that is not shared with other readers, because libgit2 stores the ignore patterns in the handle.
+/// </param>
 internal sealed class IgnoreFiles(Repository repository)
 {
     public const string FileName = ".gitopsignore";
 
-    /// <summary>The maximum size of an ignore file. A real list of patterns is much smaller.</summary>
+    /// <summary>The maximum size of an ignore file, in bytes. Typical ignore files are much smaller.</summary>
     public const int MaxBytes = 64 * 1024;
 
-    /// <summary>True if any ignore patterns are loaded. If false, the caller can skip matching paths.</summary>
+    /// <summary>True if any ignore patterns are loaded. If false, the caller does not need to check paths against the patterns.</summary>
     public bool Any { get; private set; }
 
     /// <param name="folder">The path from the repository root, without a trailing slash. It is empty for the root.</param>

@@ -11,14 +11,14 @@ public abstract record RevisionFiles
     private RevisionFiles() { }
 
     /// <summary>
-    /// Returns a build failure if manifests are missing because the operator now skips a Flux, Argo CD or Kustomize source that it used to
-    /// read. Otherwise, returns this result unchanged.
+    /// Returns a build failure if manifests have disappeared because their source is newly skipped. The source can be a Flux, Argo CD or
+    /// Kustomize source. Otherwise, returns this object.
     /// </summary>
     public RevisionFiles RejectLostSource(SourceSummary before) =>
         this is Read read && read.Sources.FindLostSource(before) is { } error ? new BuildFailed(error) : this;
 
-    /// <param name="Findings">The errors and warnings. If a file or folder has an error, it was not read.</param>
-    /// <param name="Refused">The files and folders that were not read. Their last known content remains in effect.</param>
+    /// <param name="Findings">The errors and warnings. A file or folder with an error was not read.</param>
+    /// <param name="Refused">The files and folders that were not read. Their last known good content remains in effect.</param>
     public sealed record Read(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings, ImmutableArray<string> Refused)
         : RevisionFiles
     {
@@ -31,7 +31,8 @@ public abstract record RevisionFiles
         public ImmutableHashSet<string> Inputs { get; init; } = [];
 
         /// <summary>
-        /// The files in the configured folder that refer to other files, such as a kustomization or a Flux Kustomization.
+        /// The files in the configured folder that include other files. Examples are <c>kustomization.yaml</c> and a file with a Flux
+        /// Kustomization.
         /// </summary>
         public ImmutableHashSet<string> Entries { get; init; } = [];
 
@@ -40,7 +41,7 @@ public abstract record RevisionFiles
             finding is { Severity: FindingSeverity.Warning, Rule: "entry-symlink" or "entry-submodule" };
     }
 
-    /// <summary>The desired state could not be determined, so the operator changes no cluster.</summary>
+    /// <summary>The operator cannot determine the desired state from this revision, so it does not change any cluster.</summary>
     /// <param name="Message">The cause, the effect and the fix, as complete sentences.</param>
     public abstract record Unusable(string Message) : RevisionFiles;
 
@@ -55,7 +56,7 @@ public abstract record RevisionFiles
     /// </summary>
     public sealed record Empty(string Message, ImmutableArray<Finding> Findings) : Unusable(Message);
 
-    /// <summary>A Kustomize build failed, or a referenced folder is missing.</summary>
+    /// <summary>A Kustomize build failed, or a manifest refers to a folder that does not exist.</summary>
     public sealed record BuildFailed(Finding Error)
         : Unusable($"{Error.Location}: {Error.Message.TrimEnd('.')}. No changes are applied until the build succeeds.");
 

@@ -23,9 +23,9 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
     public static readonly SourceSummary Empty = new(ImmutableDictionary<string, int>.Empty, []);
 
     /// <summary>
-    /// Returns an error if manifests have disappeared because the operator now skips their source, for example after the source was pinned
-    /// to a tag. Flux and Argo CD still apply those manifests. If the operator treated them as removed, it would drop alerts and stop
-    /// managing clusters.
+    /// Returns an error if manifests have disappeared because the operator now skips their source. This happens, for example, after a Flux
+    /// source is pinned to a tag. Flux or Argo CD still applies those manifests. Treating the manifests as deleted would make the operator
+    /// drop alerts and stop managing clusters.
     /// </summary>
     public Finding? FindLostSource(SourceSummary before)
     {

@@ -1,7 +1,8 @@
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// Holds the rate limit state and the write throttle for all repositories that call the same Git provider with the same token.
+/// Tracks rate limits and throttles write requests for one account on a Git provider. All repositories that use the same token share one
+/// instance.
 /// </summary>
 #pragma warning disable CA1001 // SemaphoreSlim needs no disposal unless its wait handle is used.
 internal sealed class ForgeAccount(TimeProvider time)
@@ -13,7 +14,9 @@ internal sealed class ForgeAccount(TimeProvider time)
     /// <summary>The backoff that applies after the provider reports a rate limit or rejects the token.</summary>
     public ForgeBackoff Backoff { get; } = new(time);
 
-    /// <summary>Sends a write request. Waits first until the minimum interval has elapsed after the previous write.</summary>
+    /// <summary>
+    /// Sends a write request. If the previous write was too recent, waits until the minimum interval between writes has elapsed.
+    /// </summary>
     public async Task<HttpResponseMessage> WriteAsync(
         Func<Task<HttpResponseMessage>> send,
         TimeSpan distance,

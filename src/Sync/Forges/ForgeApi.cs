@@ -123,7 +123,10 @@ internal sealed class ForgeApi
     }
 }
 
-/// <summary>A Git provider resource that has an ID, which later requests need. A response without the ID is rejected as invalid.</summary>
+/// <summary>
+/// An object in a Git provider's response that must have an ID, because later requests refer to the object by that ID. A response without
+/// the ID is rejected as invalid.
+/// </summary>
 internal interface IIdentified
 {
     bool IsIdentified { get; }

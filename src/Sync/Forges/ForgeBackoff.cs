@@ -1,8 +1,9 @@
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// Suspends requests to a Git provider that is failing or has requested a delay. This class only determines whether the next request is
-/// sent. Requests run concurrently, so each request takes its error from its own response (see <see cref="ForgePause"/>).
+/// Suspends requests to a Git provider that is failing or has requested a delay. This class only decides whether the next request may be
+/// sent. Requests run concurrently, so the error for a failed request must come from that request's response (see <see cref="ForgePause"/>)
+/// and not from this shared state.
 /// </summary>
 internal sealed class ForgeBackoff(TimeProvider time)
 {
@@ -12,7 +13,7 @@ internal sealed class ForgeBackoff(TimeProvider time)
 
     /// <summary>Checks that no backoff is active. Call this method before each request.</summary>
     /// <returns>
-    /// The number of consecutive failures to record if this request fails. If several concurrent requests fail, they count as one failure.
+    /// The number of consecutive failures to record if this request fails. Concurrent requests that fail count as a single failure.
     /// </returns>
     /// <exception cref="ForgeException">A backoff is active, so the request must not be sent.</exception>
     public int Begin()
@@ -23,7 +24,7 @@ internal sealed class ForgeBackoff(TimeProvider time)
         }
     }
 
-    /// <summary>Starts the given backoff, unless the current backoff ends later.</summary>
+    /// <summary>Starts the given backoff. If a backoff is already active, keeps the backoff with the later end time.</summary>
     public void Keep(ForgePause pause)
     {
         lock (_lock)

@@ -97,8 +97,8 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     }
 
     /// <summary>
-    /// Returns true if a backoff applies to all repositories that share the provider account. The repositories of one app installation
-    /// share rate limits, but each repository has its own key and token.
+    /// Returns true if a backoff applies to all repositories that share the provider account. Repositories that use the same app
+    /// installation share rate limits. They do not share authentication failures, because each repository has its own key and token.
     /// </summary>
     private bool AppliesToAccount(ForgePause pause) =>
         pause.Kind == ForgeErrorKind.RateLimited || (pause.Kind == ForgeErrorKind.Auth && options.App is null);

@@ -7,8 +7,11 @@ namespace GitOpsOperator.Sync.Forges;
 /// <param name="repository">The URL of the repository's home page, without a trailing slash.</param>
 public sealed class ForgeLinks(string repository, ForgePages pages)
 {
-    /// <param name="kind">The configured type of Git provider, if any. It is needed for self-hosted servers.</param>
-    /// <returns>The link builder, or null for a local folder, an unknown provider, or an SSH URL of a self-hosted server.</returns>
+    /// <param name="kind">The configured type of Git provider, or null. The type is required for self-hosted servers.</param>
+    /// <returns>
+    /// The link builder, or null if links cannot be built. Links are unavailable for a local folder, an unknown provider and an SSH URL of
+    /// a self-hosted server.
+    /// </returns>
     public static ForgeLinks? FromUrl(string repositoryUrl, string? kind)
     {
         if (!Uri.TryCreate(RepositoryUrl.Normalize(repositoryUrl), UriKind.Absolute, out var url) || url.IsFile)

@@ -25,8 +25,8 @@ public sealed record ForgeOptions
     public ForgeAppOptions? App { get; init; }
 
     /// <summary>
-    /// The login of the account that posts comments. If empty, the operator queries the provider for the login. That query may fail if the
-    /// token is an app installation token that was issued outside the operator.
+    /// The username of the account that posts comments. If the value is empty, the operator queries the provider for the username. That
+    /// query may fail for an app installation token that another tool obtained.
     /// </summary>
     public string Login { get; init; } = "";
 

@@ -17,7 +17,7 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
     private static readonly TimeSpan Min = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The maximum delay. No provider needs a longer delay, and an incorrect clock must not suspend requests for a whole day.
+    /// The maximum delay. No provider needs a longer delay. Without this limit, an incorrect clock could suspend requests for a whole day.
     /// </summary>
     private static readonly TimeSpan Max = TimeSpan.FromHours(1);
 
@@ -26,12 +26,14 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
     /// </summary>
     private static readonly TimeSpan AfterRefusedToken = TimeSpan.FromMinutes(1);
 
-    /// <summary>GitHub's documentation requires a wait of at least one minute if a rate limit response specifies no retry time.</summary>
+    /// <summary>
+    /// The minimum delay after a rate limit response that specifies no retry time. GitHub's documentation requires at least one minute.
+    /// </summary>
     private static readonly TimeSpan WithoutTimeNamed = TimeSpan.FromMinutes(1);
 
-    /// <summary>Returns the backoff that a response requires, or null if no backoff is needed.</summary>
+    /// <summary>Returns the backoff to apply after a response, or null if no backoff is needed.</summary>
     /// <param name="said">The response body.</param>
-    /// <param name="failures">The consecutive failure count to record if this response is a failure.</param>
+    /// <param name="failures">The number of consecutive failures to record if this response is a failure.</param>
     public static ForgePause? After(
         HttpResponseMessage response,
         ReadOnlySpan<byte> said,

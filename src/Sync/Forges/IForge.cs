@@ -5,8 +5,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// Reads pull requests, and writes comments and commit statuses, for one repository on a Git provider. An <see cref="IForgeKind"/> creates
-/// the implementation for each provider. Every method throws <see cref="ForgeException"/> if a request fails.
+/// Accesses one repository on a Git provider to read pull requests and to write comments and commit statuses. An <see cref="IForgeKind"/>
+/// creates the implementation for each provider. Every method throws <see cref="ForgeException"/> if a request fails.
 /// </summary>
 public interface IForge
 {
@@ -20,7 +20,8 @@ public interface IForge
     bool ShowsFindings => false;
 
     /// <summary>
-    /// Returns the ref that exposes a pull request's head in the target repository. The ref also exists for pull requests from forks.
+    /// Returns the name of the ref in the target repository that points to a pull request's head commit. The ref also exists for pull
+    /// requests from forks.
     /// </summary>
     string HeadRef(int number);
 
@@ -54,7 +55,7 @@ public interface IForge
     /// </summary>
     Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken);
 
-    /// <returns>The new comment.</returns>
+    /// <summary>Posts a comment on a pull request and returns the new comment.</summary>
     Task<ForgeComment> CommentAsync(int number, string body, CancellationToken cancellationToken);
 
     /// <returns>The current version of the comment, or null if the comment was deleted.</returns>
@@ -74,13 +75,13 @@ public interface IForge
 /// <summary>A request to merge one branch into another.</summary>
 /// <param name="Head">The commit to merge.</param>
 /// <param name="Target">The short name of the target branch.</param>
-/// <param name="Author">The login of the user who opened the pull request.</param>
+/// <param name="Author">The username of the user who opened the pull request.</param>
 /// <param name="FromFork">
-/// True if the source branch is in another repository or a deleted repository. The author may not have write access to the target
-/// repository.
+/// True if the source branch is in another repository or a deleted repository. In that case, the author might not have write access to the
+/// target repository.
 /// </param>
 /// <param name="MergeCommit">The commit that the merge added to the target branch, or null if the provider reports no such commit.</param>
-/// <param name="IsLocked">True if the conversation is locked, which may also prevent the operator from commenting.</param>
+/// <param name="IsLocked">True if the conversation is locked. A lock may also prevent the operator from commenting.</param>
 public sealed record PullRequest(
     int Number,
     PullRequestState State,
@@ -92,15 +93,18 @@ public sealed record PullRequest(
     bool IsLocked
 )
 {
-    /// <summary>The title as the author wrote it, or an empty string if the title is not needed.</summary>
+    /// <summary>
+    /// The title of the pull request as the author wrote it. The value can be empty if the caller does not need the title.
+    /// </summary>
     public string Title { get; init; } = "";
 }
 
 /// <summary>
-/// A merge queue entry, which combines the target branch with one pull request and all pull requests ahead of it in the queue.
+/// An entry in a merge queue. The entry's commit combines the target branch, one pull request and all pull requests that are ahead in the
+/// queue.
 /// </summary>
 /// <param name="Ref">The ref under which the provider stores the combined commit.</param>
-/// <param name="Last">The entry's pull request, with the combined commit as its head.</param>
+/// <param name="Last">The entry's pull request. Its head is set to the combined commit.</param>
 public sealed record QueuedMerge(string Ref, PullRequest Last);
 
 public enum PullRequestState
@@ -116,8 +120,8 @@ public enum PullRequestState
 public sealed record ForgeComment(long Id, string Body, string? Url);
 
 /// <summary>A status to report on a commit. Two statuses with the same content are equal.</summary>
-/// <param name="Context">The name of the check. A commit has one status for each context.</param>
-/// <param name="Description">A single line of any length. The adapter truncates it to the provider's limit.</param>
+/// <param name="Context">The name of the check. A commit has one status for each check name.</param>
+/// <param name="Description">A single line of any length. The provider's client truncates the line to the provider's limit.</param>
 /// <param name="Url">An optional link to the details.</param>
 public sealed record CommitStatus(string Context, CommitState State, string Description, string? Url)
 {
@@ -149,8 +153,8 @@ public enum CommitState
     Success,
 
     /// <summary>
-    /// The pull request can be merged, but reviewers should read the operator's notice first. If the provider has no such state, the status
-    /// is set to success.
+    /// The pull request can be merged, but reviewers should first read the notice in the operator's review. If the Git provider has no
+    /// equivalent state, the commit status is set to success.
     /// </summary>
     Notice,
 

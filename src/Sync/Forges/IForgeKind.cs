@@ -3,9 +3,9 @@ using GitOpsOperator.Sync.Git;
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// Describes one type of Git provider, such as GitHub. Each provider has its own folder, which implements this interface and
-/// <see cref="IForge"/>. Providers are registered in <see cref="ForgeFactory"/>. Configuration, validation and messages use this interface,
-/// so they contain no provider-specific code.
+/// Describes one type of Git provider, such as GitHub. Each provider has its own source folder with implementations of this interface and
+/// <see cref="IForge"/>. Providers are registered in <see cref="ForgeFactory"/>. The code for configuration, validation and messages uses
+/// only this interface, so that code is independent of the provider.
 /// </summary>
 public interface IForgeKind
 {

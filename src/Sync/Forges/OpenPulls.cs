@@ -15,8 +15,8 @@ public sealed class OpenPulls
     /// <summary>Returns the pull requests that target a branch, oldest first.</summary>
     public IReadOnlyList<PullRequest> Into(string target) => [.. _pulls.Values.Where(pull => pull.Target == target)];
 
-    /// <summary>Adds the rows of one page and returns whether the caller should request the next page.</summary>
-    /// <param name="rows">The rows of the page. A row with a null pull request is skipped but does not end the list.</param>
+    /// <summary>Adds the pull requests from one page. Returns true if the caller should request the next page.</summary>
+    /// <param name="rows">The rows of the page. A row with a null pull request is skipped but does not stop the pagination.</param>
     internal bool Add(IEnumerable<(int Number, PullRequest? Pull)> rows)
     {
         var before = _numbers.Count;

@@ -11,12 +11,15 @@ namespace GitOpsOperator.Sync.Forges;
 internal sealed class ResponseCache
 {
     /// <summary>
-    /// The maximum number of cached responses. The cache must fit every page of the longest supported pull request list, plus some other
-    /// responses.
+    /// The maximum number of cached responses. The cache must be large enough for all pages of open pull requests, up to
+    /// <c>OpenPulls.MaxRows</c>, and for some other responses.
     /// </summary>
     private const int MaxResponses = 256;
 
-    /// <summary>The size limit for all cached bodies. Bodies are stored compressed, because the rows of a list are repetitive.</summary>
+    /// <summary>
+    /// The maximum total size of the cached response bodies, in bytes. The bodies are compressed, because list responses are very
+    /// repetitive.
+    /// </summary>
     private const int MaxBytes = 16 * 1024 * 1024;
 
     private readonly Lock _lock = new();

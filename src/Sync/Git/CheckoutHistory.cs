@@ -2,7 +2,7 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>Reads the history of a user's checkout without fetching or changing anything.</summary>
+/// <summary>Reads the commit history of a user's local Git checkout. This class never fetches and never modifies the checkout.</summary>
 public static class CheckoutHistory
 {
     /// <summary>Returns true if HEAD is the given commit or a descendant of that commit.</summary>

@@ -2,11 +2,13 @@ namespace GitOpsOperator.Sync.Git;
 
 /// <summary>
 /// Validates the file and folder names in a Git tree. The operator never checks out files, but the names appear in messages, in status
-/// files and in users' checkouts. If a normal Git client would not write a name, that name indicates an attack.
+/// files and in users' checkouts. A name that a normal Git client would reject is a sign of an attack.
 /// </summary>
 internal static class EntryName
 {
-    /// <summary>Returns the validation error as the end of a sentence, such as <c>is empty</c>, or null if the name is valid.</summary>
+    /// <summary>
+    /// Returns the validation error, or null if the name is valid. The error is a sentence fragment, such as <c>is empty</c>.
+    /// </summary>
     public static string? Error(string name) =>
         name switch
         {
@@ -24,8 +26,8 @@ internal static class EntryName
 
     public static string? PathError(string path) => path.Split('/').Select(Error).FirstOrDefault(error => error is not null);
 
-    // Also matches names that are equivalent to .git on Windows or macOS. Windows accepts git~1 and ignores trailing dots and spaces. macOS
-    // ignores some code points.
+    // Also matches names that are equivalent to .git on Windows or macOS. Windows accepts the short name git~1 and ignores trailing dots
+    // and spaces. macOS ignores some invisible Unicode characters.
     private static bool IsDotGit(string name)
     {
         var seen = new string([.. name.Where(c => char.GetUnicodeCategory(c) != System.Globalization.UnicodeCategory.Format)])

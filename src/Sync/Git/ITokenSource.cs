@@ -9,10 +9,10 @@ public interface ITokenSource
     /// <summary>The username that the server expects with these tokens.</summary>
     string Username { get; }
 
-    /// <summary>The fix to suggest if the server rejects a token, as a sentence without a final period.</summary>
+    /// <summary>The fix to suggest if the server rejects a token. The text has no trailing period.</summary>
     string Remedy { get; }
 
-    /// <summary>Returns either a token that is valid for at least a few minutes, or an error.</summary>
+    /// <summary>Returns a token, or an error if no token can be obtained. The token is valid for at least a few more minutes.</summary>
     Task<(string? Token, SyncError? Error)> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>Discards the cached token, so that the next token includes any newly granted permissions.</summary>

@@ -11,7 +11,7 @@ internal static class LibGit2
     private static readonly string[] Unwritable =
     [
         "no space left",
-        // libgit2 reports this text when it fails to write a small file.
+        // libgit2 misleadingly reports "no error" when it fails to write a small file.
         "no error",
         "quota",
         "permission denied",

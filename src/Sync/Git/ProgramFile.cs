@@ -1,6 +1,8 @@
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>Locates executables in the same way as a shell. .NET would search the current directory before PATH.</summary>
+/// <summary>
+/// Locates executables in PATH in the same way as a shell. The lookup in .NET is not used, because it searches the current directory first.
+/// </summary>
 internal static class ProgramFile
 {
     /// <param name="program">A path, or a name to look up in PATH.</param>

@@ -8,7 +8,10 @@ namespace GitOpsOperator.Sync.Git;
 /// </summary>
 public static partial class RepositoryUrl
 {
-    /// <summary>The clone URLs of Azure DevOps include the organization as a username, which has no effect on authentication.</summary>
+    /// <summary>
+    /// The host of Azure DevOps. Clone URLs on this host include the organization name as a username, but that username has no effect on
+    /// authentication.
+    /// </summary>
     private const string AzureHost = "dev.azure.com";
 
     /// <summary>

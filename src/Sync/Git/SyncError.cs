@@ -17,7 +17,7 @@ public enum SyncErrorKind
 
     RefMissing,
 
-    /// <summary>The branch no longer contains the most recently accepted commit.</summary>
+    /// <summary>The branch was force-pushed and no longer contains the last commit that the operator accepted.</summary>
     Rewritten,
 
     /// <summary>The commit lacks a valid signature from a trusted key.</summary>

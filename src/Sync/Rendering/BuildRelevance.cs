@@ -26,7 +26,8 @@ internal sealed partial class BuildRelevance(SourceTree tree)
     public bool MentionsOwnKind(string file) => Summarize(file).MentionsOwnKind;
 
     /// <summary>
-    /// Returns whether a file can affect the operator. Names are matched as substrings, because Kustomize can add a prefix or suffix.
+    /// Returns true if a file can affect the operator. The names of ConfigMaps and Secrets are matched as substrings, because Kustomize can
+    /// add a prefix or suffix.
     /// </summary>
     private bool IsRelevant(FileSummary summary) =>
         summary.MentionsOwnKind
@@ -56,8 +57,11 @@ internal sealed partial class BuildRelevance(SourceTree tree)
     private static partial Regex Name();
 
     /// <param name="IsDamaged">
-    /// True if the file has content but no manifest, like a Git LFS pointer. The real content might include manifests for this operator.
+    /// True if the file is not empty but contains no Kubernetes manifest. An example is a Git LFS pointer, which may stand in for a file
+    /// with manifests for this operator.
     /// </param>
-    /// <param name="DataNames">The <c>name</c> values in the file, if the file may define ConfigMaps or Secrets.</param>
+    /// <param name="DataNames">
+    /// The values of all <c>name</c> fields in the file. The array is empty unless the file may define ConfigMaps or Secrets.
+    /// </param>
     private sealed record FileSummary(bool MentionsOwnKind, bool MayContainDelivery, bool IsDamaged, string[] DataNames);
 }

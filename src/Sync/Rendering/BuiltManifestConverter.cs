@@ -75,8 +75,8 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             DefaultNamespace.Apply(manifest, defaultNamespace);
             if (variables is not null && !result.Problems.IsEmpty)
             {
-                // Locate the variables in the text from before substitution, because a variable that was replaced by its default no longer
-                // appears in the result.
+                // Look for the variables in the original text. A variable that was replaced by its default value no longer appears in the
+                // substituted text.
                 var original = traced.MapToSources(YamlTrees.Parse(start.Path, new(builtText, 1)).Root ?? root);
                 FluxVariables.Report(original, result.Problems, variables, manifest.Findings);
             }
@@ -84,8 +84,8 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
     }
 
     /// <summary>
-    /// Repeats the substitution without the defaults that may differ from the values that Flux uses. Those variables remain unresolved, so
-    /// that the manifests that depend on them report an error.
+    /// Repeats the variable substitution, but ignores the default value of any variable for which Flux might use a different value. Such a
+    /// variable remains unresolved, which causes an error in the manifests that depend on the variable.
     /// </summary>
     private static SubstitutionResult WithoutUntrustedDefaults(string text, SubstitutionResult result, VariableSet variables)
     {

@@ -6,9 +6,9 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>
-/// Renders the configured folder of a repository. Rendering starts from the folder's entries, which are its plain files and its outermost
-/// Kustomize folders. If a Kustomize build, Flux Kustomization or Argo CD Application includes an entry, that entry is not rendered a
-/// second time. A base next to its overlay therefore does not define a second set of clusters.
+/// Renders the configured folder of a repository. Rendering starts from the plain files and the outermost Kustomize folders. A file or
+/// folder is not rendered on its own if a Kustomize build, Flux Kustomization or Argo CD Application already includes it. For example, a
+/// Kustomize base next to its overlay does not define a second set of clusters.
 /// </summary>
 internal sealed class FolderRenderer(
     SourceTree tree,
@@ -19,8 +19,8 @@ internal sealed class FolderRenderer(
 )
 {
     /// <summary>
-    /// The maximum number of passes over the folder. If the ConfigMaps that provide Flux variables depend on each other, each pass resolves
-    /// one more level.
+    /// The maximum number of rendering passes over the folder. A ConfigMap that provides Flux variables can itself use variables from
+    /// another ConfigMap. Each pass resolves one level of such dependencies.
     /// </summary>
     private const int MaxWalks = 10;
 
@@ -91,7 +91,8 @@ internal sealed class FolderRenderer(
         scanner.IsIgnored(source.Folder) || (source.Folder == path && source is { IsPlain: true, DefaultNamespace: null, Directory: null });
 
     /// <summary>
-    /// Returns the top-level Kustomize folders and their inputs. Bases and components are excluded before any build runs.
+    /// Returns the top-level Kustomize folders and their input files. Folders that are only Kustomize bases or components are excluded, so
+    /// they are never built on their own.
     /// </summary>
     private (List<string> Folders, HashSet<string> Inputs) FindTopLevelBuilds(IReadOnlyList<string> folders)
     {

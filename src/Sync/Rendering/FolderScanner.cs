@@ -11,10 +11,10 @@ namespace GitOpsOperator.Sync.Rendering;
 internal sealed record FolderScan(RevisionFiles Files, IReadOnlyList<string> BuildFolders);
 
 /// <summary>
-/// Lists the manifest files and Kustomize folders below a path. The operator, Flux and Argo CD select files differently, so each has its
-/// own method.
+/// Lists the manifest files and Kustomize folders below a path. The operator, Flux and Argo CD select files differently, so this class has
+/// one method for each tool.
 /// </summary>
-/// <param name="name">The revision's name in messages.</param>
+/// <param name="name">The name of the revision, for use in messages.</param>
 internal sealed class FolderScanner(SourceTree tree, Repository repository, string name, bool holesAreDamage) : IDisposable
 {
     private readonly IgnoreRules _ignored = new(tree, repository.Info.Path, IgnoreFiles.FileName);

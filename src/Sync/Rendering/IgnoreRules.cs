@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>Tests whether a path is excluded by the ignore files in its parent folders. The ignore files are loaded on demand.</summary>
 /// <param name="gitFolder">
-/// The folder of any Git repository. It is needed because libgit2 stores ignore patterns in a repository handle.
+/// The folder of an arbitrary Git repository. A repository is needed only because libgit2 stores ignore patterns in a repository handle.
 /// </param>
 /// <param name="fileName">The name of the ignore files.</param>
 internal sealed class IgnoreRules(SourceTree tree, string gitFolder, string fileName) : IDisposable

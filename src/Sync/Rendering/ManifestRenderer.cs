@@ -13,7 +13,9 @@ namespace GitOpsOperator.Sync.Rendering;
 /// Renders a folder to manifests the way Kustomize, Flux and Argo CD do. The operator, pull request reviews and all CLI commands use this
 /// class to read manifests. Keep one instance for each repository, because the instance caches build results.
 /// </summary>
-/// <param name="kinds">Every manifest kind that the operator supports, including the kinds of workloads that are disabled.</param>
+/// <param name="kinds">
+/// Every manifest kind that the operator supports. This includes the kinds for disabled workload types (etcd, Prometheus or Alertmanager).
+/// </param>
 public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimeProvider time)
 {
     private readonly BuildCache _cache = new(time);
@@ -63,7 +65,7 @@ public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimePro
             : files;
 }
 
-/// <param name="Name">The revision's name in messages.</param>
+/// <param name="Name">The name of the revision, for use in messages.</param>
 /// <param name="Path">The folder or file to render, relative to the root of the tree.</param>
 internal sealed record RenderRequest(string Name, string Path, RenderMode Mode, RepositoryIdentity Identity)
 {
@@ -72,6 +74,6 @@ internal sealed record RenderRequest(string Name, string Path, RenderMode Mode, 
     /// <summary>The repository's part of the shared budgets, or null in a CLI command.</summary>
     public RepositoryShare? Share { get; init; }
 
-    /// <summary>True if a missing object means that the local copy of the repository is damaged.</summary>
+    /// <summary>True if a missing Git object means that the local mirror of the repository is corrupt.</summary>
     public bool HolesAreDamage { get; init; }
 }

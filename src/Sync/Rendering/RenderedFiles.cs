@@ -80,8 +80,8 @@ internal sealed class RenderedFiles(SourceTree tree)
             _origins[(source, file.Inputs)] = shared = (new(source.Entry, new(inputs.Select(tree.Show))), digest);
         }
 
-        // DocumentReader uses the ID as its cache key. The ID covers the source files too, because moving a line in those files changes the
-        // locations of findings.
+        // DocumentReader uses the blob ID as its cache key. Compute the ID from the source files as well as the rendered text, because
+        // moving a line in a source file changes the line numbers in findings.
         var ownFile = file.Content.IsEmpty || tree.Find(file.Path) is null ? "" : tree.BlobIdOf(file.Path);
         return new(tree.Show(file.Path), BuildInput.Digest([file.Identity, ownFile, shared.Digest]), file.Content)
         {

@@ -11,8 +11,8 @@ namespace GitOpsOperator.Sync.Rendering;
 internal sealed class RenderedSource
 {
     /// <summary>
-    /// The file, if this result represents a single file that is read without Kustomize, Flux or Argo CD. Otherwise null. If this property
-    /// is set, <see cref="Files"/> is not used.
+    /// The file that this result represents, if a single file was read without Kustomize, Flux or Argo CD. Otherwise, the value is null. If
+    /// this property is set, <see cref="Files"/> is not used.
     /// </summary>
     public SourceFile? PlainFile { get; init; }
 
@@ -24,7 +24,9 @@ internal sealed class RenderedSource
 
     public List<SkippedSource> Skipped { get; } = [];
 
-    /// <summary>The files whose manifests are unknown because of an error or warning in <see cref="Findings"/>.</summary>
+    /// <summary>
+    /// The files whose manifests could not be read. <see cref="Findings"/> contains the corresponding errors and warnings.
+    /// </summary>
     public List<string> Refused { get; } = [];
 
     /// <summary>Every file that was used to render the folder.</summary>

@@ -19,8 +19,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     private readonly Dictionary<string, RenderedSource> _rendered = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Registers the names of ConfigMaps and Secrets to search for. Returns true if any name is new, in which case folders must be rendered
-    /// again.
+    /// Registers the names of the ConfigMaps and Secrets that provide Flux variables, so that rendering searches for those objects. Returns
+    /// true if any name is new. In that case, the folders must be rendered again.
     /// </summary>
     public bool WantVariableSources(IReadOnlySet<string> names)
     {
@@ -38,8 +38,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     public Kustomization? TryLoad(string folder) => _loader.TryLoad(folder);
 
     /// <summary>
-    /// Renders a source. A failure is returned instead of thrown, because the repository is walked several times, and the final walk may no
-    /// longer need this source.
+    /// Renders a source. A failure is returned instead of thrown, because the repository is rendered in several passes, and the final pass
+    /// may no longer need this source.
     /// </summary>
     public RenderedSource Render(ManifestSource source)
     {

@@ -7,18 +7,20 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>A rendered folder or file, together with the chain of Flux and Argo CD references that led to it.</summary>
+/// <summary>
+/// A rendered folder or file, together with the chain of Flux Kustomizations and Argo CD Applications through which the operator found it.
+/// </summary>
 /// <param name="Entry">The location in the configured folder where the chain starts.</param>
-/// <param name="Inputs">The files of the Flux and Argo CD manifests in the chain.</param>
+/// <param name="Inputs">The files that define the Kustomizations and Applications in the chain.</param>
 internal sealed record ReachedSource(RenderedSource Rendered, SourceLocation Entry, IReadOnlyList<string> Inputs)
 {
-    /// <summary>The IDs of the Flux Kustomizations and Applications in the chain.</summary>
+    /// <summary>The IDs of the Flux Kustomizations and Argo CD Applications through which the operator found this source.</summary>
     public IReadOnlyList<string> Owners { get; init; } = [];
 }
 
 /// <summary>
-/// Renders the folders that Flux Kustomizations and Argo CD Applications refer to. The walk is breadth-first and starts from the configured
-/// folder.
+/// Performs one rendering pass over the folders that Flux Kustomizations and Argo CD Applications refer to. The pass starts from the
+/// configured folder and follows references breadth-first.
 /// </summary>
 internal sealed class SourceWalk
 {
@@ -31,8 +33,8 @@ internal sealed class SourceWalk
     private readonly FluxKustomization _flux;
     private readonly ArgoApplication _argo;
 
-    /// <param name="previous">The previous walk, or null for the first walk.</param>
-    /// <param name="isSkipped">Selects the sources to skip without a warning.</param>
+    /// <param name="previous">The previous rendering pass, or null for the first pass.</param>
+    /// <param name="isSkipped">Returns true for a source that must be skipped without a warning.</param>
     public SourceWalk(
         SourceTree tree,
         SourceRenderer renderer,
@@ -57,12 +59,12 @@ internal sealed class SourceWalk
 
     public IReadOnlyList<SkippedSource> Skipped => _matcher.Skipped;
 
-    /// <summary>The Flux and Argo CD sources that this walk rendered, keyed by <c>ManifestSource.Key</c>.</summary>
+    /// <summary>The Flux and Argo CD sources that were rendered in this pass, keyed by <c>ManifestSource.Key</c>.</summary>
     public OrderedDictionary<string, ReachedSource> Followed { get; } = [];
 
     public List<Finding> Warnings { get; } = [];
 
-    /// <summary>The first error that prevents a complete result, or null if the walk succeeded.</summary>
+    /// <summary>The first error that prevents a complete result, or null if the rendering pass succeeded.</summary>
     public Finding? Failure { get; private set; }
 
     /// <summary>
@@ -71,8 +73,9 @@ internal sealed class SourceWalk
     /// </summary>
     /// <param name="entries">The files and Kustomize folders that are read directly.</param>
     /// <param name="included">
-    /// The files and Kustomize folders that a Flux or Argo CD source already includes, with their paths. In these entries, the walk uses
-    /// only manifests that refer to their own folder, such as the Kustomization with which Flux manages itself.
+    /// The files and Kustomize folders that a Flux or Argo CD source already includes, with their paths. A manifest in these files and
+    /// folders is used only if it applies a folder that contains the manifest itself. An example is the Kustomization that Flux uses to
+    /// manage its own installation.
     /// </param>
     public void Run(IReadOnlyList<ReachedSource> entries, IEnumerable<(ReachedSource Entry, string Path)> included)
     {

@@ -35,7 +35,9 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
     }
 
     /// <param name="scratch">An empty folder for temporary files.</param>
-    /// <param name="followed">The path to render, from the root of the working copy. If null, the named folder is rendered.</param>
+    /// <param name="followed">
+    /// The path to render, relative to the root of the working copy. If null, the folder that the user specified is rendered.
+    /// </param>
     /// <exception cref="IOException">The folder cannot be read.</exception>
     public RevisionFiles Read(string scratch, RenderMode mode, RepositoryIdentity identity, string? followed = null)
     {

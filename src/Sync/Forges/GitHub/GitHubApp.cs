@@ -19,7 +19,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, Func<ICredentialStore, ICon
 
     private static readonly TimeSpan ClockDifference = TimeSpan.FromMinutes(1);
 
-    /// <summary>A token is renewed if it expires within this time.</summary>
+    /// <summary>A token is renewed when its remaining lifetime is shorter than this duration.</summary>
     private static readonly TimeSpan Reserve = TimeSpan.FromMinutes(5);
 
     private readonly SemaphoreSlim _lock = new(1, 1);
@@ -31,7 +31,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, Func<ICredentialStore, ICon
     /// <summary>Discards a rejected token, so that the next call requests a new token.</summary>
     public void Forget() => _token = null;
 
-    /// <summary>Returns the login under which the App posts comments.</summary>
+    /// <summary>Returns the username under which the GitHub App posts comments.</summary>
     public async Task<string> LoginAsync() => $"{(await new GitHubClient(await StatedAsync()).GitHubApps.GetCurrent()).Slug}[bot]";
 
     public async Task<Credentials> GetCredentials()

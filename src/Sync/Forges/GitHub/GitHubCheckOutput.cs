@@ -10,7 +10,10 @@ namespace GitOpsOperator.Sync.Forges.GitHub;
 /// </summary>
 internal static class GitHubCheckOutput
 {
-    /// <summary>The maximum number of annotations. The summary reports how many findings were omitted.</summary>
+    /// <summary>
+    /// The maximum number of annotations for one check run. If there are more findings, the check run's summary reports how many were
+    /// omitted.
+    /// </summary>
     public const int MaxLines = 200;
 
     private const int MaxMessageLength = 500;

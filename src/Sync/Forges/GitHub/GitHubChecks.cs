@@ -6,22 +6,22 @@ using Octokit;
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
 /// <summary>
-/// Reports the review result for a commit as a check run, which can also annotate lines with findings. Only GitHub Apps can create check
-/// runs. If a check run and a commit status both have the name of a required check, GitHub requires both to pass. The operator therefore
-/// never creates both for one commit. See "Troubleshooting required status checks" on docs.github.com.
+/// Reports the result of a pull request review as a GitHub check run. A check run can also display findings as line annotations. Only
+/// GitHub Apps can create check runs. If a required check exists both as a check run and as a commit status, GitHub requires both to pass.
+/// The operator therefore never creates both for one commit. See "Troubleshooting required status checks" on docs.github.com.
 /// </summary>
 internal sealed class GitHubChecks(GitHubConnection connection, string owner, string name)
 {
     /// <summary>
-    /// The maximum number of annotations that GitHub accepts per request. Later requests append to the existing annotations.
+    /// The maximum number of annotations that GitHub accepts per request. Each further request adds its annotations to the check run.
     /// </summary>
     private const int PageSize = 50;
 
     private readonly GitHubClient _client = new(connection.Octokit);
 
     /// <returns>
-    /// False if the commit already has a status with this name or the App lacks the checks permission. The caller must then set a commit
-    /// status.
+    /// True if the check run was created or updated. False if the commit already has a commit status with the same name, or if the App
+    /// lacks the checks permission. After a false result, the caller must set a commit status instead.
     /// </returns>
     public async Task<bool> TrySetAsync(string commit, CommitStatus status, CancellationToken cancellationToken)
     {
@@ -36,8 +36,8 @@ internal sealed class GitHubChecks(GitHubConnection connection, string owner, st
                 return false;
             }
 
-            // GitHub cannot remove annotations or restart a completed check run. If either is needed, create a new check run. GitHub uses
-            // the newest check run that has a given name.
+            // GitHub cannot remove annotations or restart a completed check run, so create a new check run in those cases. If several check
+            // runs have the same name, GitHub uses the newest.
             var digest = DigestOf(lines);
             var begins = status.State == CommitState.Pending && newest?.Status == CheckStatus.Completed;
             var run = newest?.ExternalId == digest && !begins ? newest : null;

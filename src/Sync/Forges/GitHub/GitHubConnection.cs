@@ -37,7 +37,7 @@ internal sealed class GitHubConnection
     public void ForgetToken() => _app?.Forget();
 
     /// <summary>
-    /// Returns the login of the account that posts comments. If no login is configured, queries GitHub and caches the result.
+    /// Returns the username of the account that posts comments. If no username is configured, queries GitHub and caches the result.
     /// </summary>
     public async Task<string> LoginAsync(CancellationToken cancellationToken) =>
         _login ??= await CallAsync(
@@ -92,7 +92,8 @@ internal sealed class GitHubConnection
                         or KeyNotFoundException
             )
         {
-            // Octokit throws these exceptions for a malformed response. The try block only runs the call and reads its response.
+            // Octokit throws these exceptions for a malformed response. Catching them is safe, because the try block only runs the call and
+            // reads the response.
             throw new ForgeException(
                 ForgeErrorKind.BadResponse,
                 $"{_options.Api.Host} returned an invalid GitHub API response. Check pullRequests.api.",

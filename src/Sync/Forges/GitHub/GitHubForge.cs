@@ -9,8 +9,8 @@ internal sealed class GitHubForge : IForge
     private const int RecentlyClosed = 30;
 
     /// <summary>
-    /// The maximum number of pages to search for the operator's comment. The search reads the first page and then the last pages, because a
-    /// recreated comment appears at the end.
+    /// The maximum number of pages to search for the operator's comment. The search reads the first page and then the last pages. If the
+    /// operator had to post its comment again, the comment is near the end of the list.
     /// </summary>
     private const int MaxCommentPages = 20;
 
@@ -47,7 +47,7 @@ internal sealed class GitHubForge : IForge
 
     public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
     {
-        // Sort the oldest pull requests first, so that a new pull request changes only the last page.
+        // Sort pull requests from oldest to newest, so that opening a pull request changes only the last page.
         var request = new PullRequestRequest
         {
             State = ItemStateFilter.Open,

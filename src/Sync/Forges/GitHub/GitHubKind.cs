@@ -2,7 +2,7 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
-/// <summary>Describes github.com and GitHub Enterprise on any host.</summary>
+/// <summary>Supports github.com, and GitHub Enterprise on any host.</summary>
 internal sealed class GitHubKind : IForgeKind
 {
     public string Name => "github";

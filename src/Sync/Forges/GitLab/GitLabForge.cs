@@ -7,8 +7,8 @@ internal sealed class GitLabForge : IForge
     private const int RecentlyMerged = 30;
 
     /// <summary>
-    /// The maximum number of pages to search for the operator's note. The search reads the oldest page and then the newest pages, because a
-    /// recreated note appears at the end.
+    /// The maximum number of pages to search for the operator's comment, which GitLab calls a note. The search reads the oldest page and
+    /// then the newest pages. If the operator had to post its comment again, the comment is among the newest.
     /// </summary>
     private const int MaxNotePages = 20;
 
@@ -129,7 +129,10 @@ internal sealed class GitLabForge : IForge
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken) =>
         await _statuses.SetAsync((await ProjectAsync(cancellationToken)).Id, pull, status, cancellationToken);
 
-    /// <summary>Throws if a 403 response was caused by a locked discussion. GitLab's response does not state this cause.</summary>
+    /// <summary>
+    /// Throws an exception if a 403 response was caused by a locked merge request discussion. A separate check is needed, because the
+    /// response does not state the cause.
+    /// </summary>
     private async Task<ForgeResponse> JudgeAsync(int number, ForgeResponse answer, CancellationToken cancellationToken)
     {
         if (answer.Status == System.Net.HttpStatusCode.Forbidden && await FindAsync(number, cancellationToken) is { IsLocked: true })

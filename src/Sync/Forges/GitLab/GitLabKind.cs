@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
 /// <summary>
-/// Describes gitlab.com and self-managed GitLab. If GitLab is installed under a URL subpath, the API URL must be configured explicitly,
-/// because the subpath looks like a nested group.
+/// Supports gitlab.com and self-managed GitLab. If GitLab is installed under a URL subpath, the API URL must be configured explicitly. In a
+/// repository URL, the subpath cannot be distinguished from a GitLab group.
 /// </summary>
 internal sealed class GitLabKind : IForgeKind
 {

@@ -3,9 +3,9 @@ using System.Net;
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
 /// <summary>
-/// Sets commit statuses on GitLab, which treats each status as a pipeline job. GitLab rejects a transition from pending to pending. After a
-/// job has finished, GitLab adds a new row for every further status. This class therefore reads the current status first and writes only if
-/// the status has changed.
+/// Sets commit statuses on GitLab, which treats each status as a pipeline job. GitLab rejects an attempt to set a pending status to pending
+/// again. If the job has already finished, each update adds another job to the pipeline. This class therefore reads the current status
+/// first and writes only if the status has changed.
 /// </summary>
 internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
 {

@@ -17,8 +17,8 @@ internal sealed record GiteaPull(
 )
 {
     /// <summary>
-    /// Converts the pull request. Returns null if the head commit or the target branch is missing. If any other field is missing or
-    /// invalid, the conversion makes the safer assumption.
+    /// Converts the API response to a <c>PullRequest</c>. Returns null if the head commit or the target branch is missing. For any other
+    /// missing or invalid field, the conversion assumes the safer value.
     /// </summary>
     public PullRequest? ToPullRequest() =>
         RefSelector.IsCommit(Head?.Sha ?? "") && Base?.Ref is not null

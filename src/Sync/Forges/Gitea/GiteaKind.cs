@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Sync.Forges.Gitea;
 
-/// <summary>Describes Gitea and Forgejo on any host and under any URL subpath.</summary>
+/// <summary>Supports Gitea and Forgejo on any host and under any URL subpath.</summary>
 internal sealed class GiteaKind : IForgeKind
 {
     public string Name => "gitea";

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Stores the last revision that the operator accepted from the remote. The file survives a rebuild of the mirror. Without this file, the
-/// operator could not detect a force push after a rebuild.
+/// Stores the last accepted revision of the remote repository in a file. The file is kept when the local mirror is rebuilt. Without the
+/// file, the operator could not detect a force push after a rebuild.
 /// </summary>
 /// <param name="source">The repository URL and ref. A revision that was stored for a different URL or ref is ignored.</param>
 internal sealed class AcceptedRevision(string directory, string source)

@@ -12,7 +12,7 @@ internal sealed class BareFolder : IDisposable
 
     private const string LockFile = OwnPrefix + "lock";
 
-    /// <summary>The Git configuration key that records the remote repository and refs from which the mirror was fetched.</summary>
+    /// <summary>The Git configuration key that stores the URL and the refs that the mirror was fetched from.</summary>
     private const string SourceKey = "gitops-operator.source";
 
     /// <summary>The Linux error code EWOULDBLOCK, which means that another process holds the lock file.</summary>
@@ -34,7 +34,7 @@ internal sealed class BareFolder : IDisposable
         {
             Directory.CreateDirectory(path);
 
-            // The lock belongs to the open file, so the kernel releases it even if the process crashes.
+            // The kernel releases the lock when the file is closed, so a crashed process cannot leave a stale lock.
             var exclusive = new FileStream(Path.Combine(path, LockFile), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             var folder = new BareFolder(path, exclusive);
             RemoveLeftovers(path);
@@ -55,8 +55,8 @@ internal sealed class BareFolder : IDisposable
     }
 
     /// <summary>
-    /// Initializes a bare repository in the folder if necessary. Removes all refs if the existing repository was fetched from a different
-    /// URL or for different refs.
+    /// Initializes a bare repository in the folder if necessary. If the folder already has a repository that mirrors a different URL or
+    /// different refs, removes all refs from that repository.
     /// </summary>
     /// <param name="purpose">
     /// A value that identifies the refs to fetch. If this value differs from the value stored in the repository, all refs are removed.
@@ -87,8 +87,8 @@ internal sealed class BareFolder : IDisposable
     public static bool IsPrepared(Repository repository) => repository.Config.Get<string>(SourceKey, ConfigurationLevel.Local) is not null;
 
     /// <summary>
-    /// Replaces this folder's repository with the repository from another folder. If the replacement is interrupted, the repository is left
-    /// corrupt, and the next operation detects the corruption.
+    /// Replaces this folder's repository with the repository from another folder. An interrupted replacement leaves a corrupt repository.
+    /// The next operation detects that corruption.
     /// </summary>
     public void ReplaceBy(string other)
     {
@@ -109,7 +109,7 @@ internal sealed class BareFolder : IDisposable
         Delete(other);
     }
 
-    /// <summary>Removes the repository but keeps the operator's own files.</summary>
+    /// <summary>Removes the Git repository but keeps the operator's own files, whose names start with <c>OwnPrefix</c>.</summary>
     public void Clear()
     {
         Directory.CreateDirectory(_path);
@@ -166,7 +166,9 @@ internal sealed class BareFolder : IDisposable
         return (bytes, files);
     }
 
-    /// <summary>Removes all packs except the named pack, and all loose objects that are older than the given time.</summary>
+    /// <summary>
+    /// Removes all pack files except the named pack. Also removes all loose objects that were written before the given time.
+    /// </summary>
     public void KeepPack(string name, DateTime before)
     {
         var objects = new DirectoryInfo(Path.Combine(_path, "objects"));

@@ -9,37 +9,37 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 internal sealed partial class BareRepository
 {
     /// <summary>
-    /// The disk space that a fetch reserves first, which is enough for a typical fetch. A small reservation prevents a slow server from
-    /// holding much of the shared disk budget.
+    /// The number of bytes that a fetch initially reserves. This is enough for a typical fetch. The reservation is small, so that a slow
+    /// server cannot tie up much of the shared disk budget.
     /// </summary>
     private const long FirstReservation = 4L * 1024 * 1024;
 
     private const long LeastReservation = 16 * 1024;
 
-    /// <summary>The factor by which the reservation grows when a fetch exceeds it and restarts.</summary>
+    /// <summary>If a fetch exceeds its disk reservation, the reservation is multiplied by this factor and the fetch restarts.</summary>
     private const int Growth = 8;
 
     /// <summary>
-    /// Fetching pull requests can use only half of the disk budget, so that untrusted authors cannot exhaust the space that the configured
-    /// branches need.
+    /// The fraction of the disk budget that pull request fetches may use. The limit prevents untrusted authors from exhausting the space
+    /// that the configured branches need.
     /// </summary>
     private const double ProposalBudgetShare = 0.5;
 
     private readonly PackInspection _packs = new();
     private BudgetClaim? _stored;
 
-    /// <summary>The number of bytes that were available when a fetch last failed for lack of disk budget.</summary>
+    /// <summary>The number of bytes that were available the last time that a fetch exceeded the disk budget.</summary>
     private long _refusedRoom;
 
     /// <summary>The number of bytes that this process has fetched for pull requests and has not yet removed.</summary>
     private long _proposalBytes;
 
-    /// <summary>The size of the mirror in bytes when this operator process first measured it, or null before that measurement.</summary>
+    /// <summary>The size of the mirror in bytes when this operator process first measured the mirror. Null until then.</summary>
     private long? _inheritedBytes;
 
     /// <summary>
-    /// True if clearing the mirror could free enough disk budget for a failed fetch. Clearing is unnecessary if temporary reservations
-    /// caused the shortage, because those reservations will be released.
+    /// True if clearing the mirror could free enough disk space for a failed fetch to succeed. If temporary reservations caused the
+    /// shortage, clearing is unnecessary, because those reservations will be released.
     /// </summary>
     private bool IsWorthEmptying => _options.Share!.Disk.LastingRoom <= _refusedRoom && EstimateDispensableBytes() > _refusedRoom / 4;
 
@@ -70,8 +70,8 @@ internal sealed partial class BareRepository
             Count();
         }
 
-        // The repository has two local copies, the mirror and the status branch. Leave some space for the other copy, which may be fetching
-        // concurrently.
+        // The operator keeps two local copies of a repository: one for the manifests and one for the status branch. Leave some space for
+        // the other copy, which may be fetching concurrently.
         var first = Math.Max(disk.RoomInShare / 2, Math.Clamp(disk.Room / 4, LeastReservation, FirstReservation));
         for (var wanted = first; ; wanted *= Growth)
         {
@@ -127,7 +127,8 @@ internal sealed partial class BareRepository
 
         try
         {
-            // Try to pack with less space than requested, because the reachable objects may be much smaller than the whole mirror.
+            // The budget granted less space than requested. Try to repack anyway, because the reachable objects may be much smaller than
+            // the whole mirror.
             return await _network.PackAsync(_directory, _options, room, PackTimeout, cancellationToken);
         }
         catch (IOException e) when (e is not CorruptMirrorException)

@@ -6,13 +6,13 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 internal sealed partial class BareRepository
 {
     /// <summary>
-    /// The minimum number of bytes by which the mirror must grow before it is pruned. By default, the mirror must also have grown by 50%
-    /// after the last pruning.
+    /// The minimum number of bytes by which the mirror must grow before it is pruned. By default, the mirror must also be 50% larger than
+    /// it was after the last pruning.
     /// </summary>
     private const long MinGrowth = 16L * 1024 * 1024;
 
     /// <summary>
-    /// The mirror is pruned if it has more files than this. Every fetch and every trial merge of a pull request adds files.
+    /// The number of object files above which the mirror is pruned. Every fetch and every trial merge of a pull request adds files.
     /// </summary>
     private const int MaxFiles = 500;
 
@@ -20,14 +20,14 @@ internal sealed partial class BareRepository
     private static readonly TimeSpan PackTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// The minimum age of a loose object before it is removed. A trial merge of a pull request writes unreachable objects and reads them
-    /// shortly afterward.
+    /// The minimum age that a loose object must reach before it can be removed. The delay protects the trial merge of a pull request, which
+    /// writes unreachable objects and reads them shortly afterward.
     /// </summary>
     private static readonly TimeSpan MinAge = TimeSpan.FromHours(1);
 
     private string PrunedFile => Path.Combine(_directory, BareFolder.OwnPrefix + "pruned");
 
-    /// <summary>The size of the mirror's objects on disk in bytes, or 0 before the first use.</summary>
+    /// <summary>The size of the mirror's objects on disk, in bytes. The value is 0 until the mirror is first used.</summary>
     public long Size => Measure().Bytes;
 
     /// <summary>
@@ -35,8 +35,8 @@ internal sealed partial class BareRepository
     /// merges.
     /// </summary>
     /// <param name="growth">
-    /// The number of bytes by which the mirror must have grown after the last pruning. If null, the threshold is half of the mirror's
-    /// previous size.
+    /// The growth in bytes that triggers pruning, relative to the mirror's size after the last pruning. If null, the threshold is half of
+    /// that size, but at least <c>MinGrowth</c>.
     /// </param>
     /// <returns>The size in bytes before and after pruning, or null if pruning was not needed.</returns>
     /// <exception cref="IOException">The mirror is unusable.</exception>
@@ -66,9 +66,10 @@ internal sealed partial class BareRepository
     }
 
     /// <summary>
-    /// Clears the mirror if it has too many files, so that the next fetch stores the objects in one pack. The caller must hold the lock.
+    /// Clears the mirror if it has too many files, so that the next fetch stores the objects in one pack. The caller must hold the lock
+    /// from <c>LockAsync</c>.
     /// </summary>
-    /// <returns>The previous size in bytes, or null if the mirror was not cleared.</returns>
+    /// <returns>The size in bytes before clearing, or null if the mirror was not cleared.</returns>
     public long? ClearIfScattered()
     {
         var (bytes, files) = Measure();
@@ -81,7 +82,7 @@ internal sealed partial class BareRepository
         return bytes;
     }
 
-    /// <summary>Removes all objects and refs. The caller must hold the lock.</summary>
+    /// <summary>Removes all objects and refs. The caller must hold the lock from <c>LockAsync</c>.</summary>
     public void Clear() => Exchange(null);
 
     private async Task<bool> PackAsync(CancellationToken cancellationToken)

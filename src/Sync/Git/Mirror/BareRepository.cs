@@ -20,7 +20,7 @@ internal sealed partial class BareRepository : IDisposable
     private readonly SemaphoreSlim _lock = new(1, 1);
     private readonly Lock _opening = new();
 
-    /// <summary>The write lock is held while the mirror's files are replaced.</summary>
+    /// <summary>Blocks reads while the mirror's files are being replaced.</summary>
     private readonly ReaderWriterLockSlim _files = new();
 
     private BareFolder? _folder;
@@ -41,16 +41,17 @@ internal sealed partial class BareRepository : IDisposable
 
     public TimeProvider Time => _network.Time;
 
-    /// <summary>True if enough time has passed after the last rebuild that a corrupt mirror may be rebuilt again.</summary>
+    /// <summary>True if the backoff after the last rebuild has expired, so a corrupt mirror may be rebuilt again.</summary>
     public bool MayRebuild => _pause.IsOver;
 
     /// <summary>
-    /// True if the mirror was just rebuilt for the current operation. Any corruption that remains must then come from the remote.
+    /// True if the mirror was just rebuilt for the current operation. If a rebuilt mirror is still corrupt, the remote repository must be
+    /// corrupt.
     /// </summary>
     public bool IsFresh { get; private set; }
 
     /// <summary>
-    /// Creates the object without accessing the folder. If the folder is unusable, the first operation reports the error.
+    /// Creates a <c>BareRepository</c> without accessing its folder. If the folder is unusable, the first operation reports the error.
     /// </summary>
     /// <param name="purpose">
     /// A value that identifies the refs to fetch. If this value differs from the value stored in the mirror, all refs are removed.
@@ -74,7 +75,9 @@ internal sealed partial class BareRepository : IDisposable
         return new(directory, options, network, purpose, followed);
     }
 
-    /// <summary>Runs a function with its own repository handle. Git objects are immutable, so a read does not wait for a fetch.</summary>
+    /// <summary>
+    /// Opens a new repository handle and passes the handle to a function. Git objects are immutable, so a read does not wait for a fetch.
+    /// </summary>
     /// <exception cref="IOException">The mirror is corrupt, or the disk is full or not writable.</exception>
     public T Read<T>(Func<Repository, T> read)
     {
@@ -106,8 +109,8 @@ internal sealed partial class BareRepository : IDisposable
     }
 
     /// <summary>
-    /// Runs an operation while the caller holds the lock. If the mirror is found to be corrupt before or during the operation, this method
-    /// rebuilds the mirror and runs the operation on the new mirror.
+    /// Runs an operation on the mirror. The caller must hold the lock from <c>LockAsync</c>. If corruption is detected before or during the
+    /// operation, this method rebuilds the mirror and runs the operation on the new mirror.
     /// </summary>
     /// <exception cref="IOException">The mirror is unusable and could not be rebuilt.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
@@ -136,7 +139,7 @@ internal sealed partial class BareRepository : IDisposable
         }
     }
 
-    /// <summary>Runs one network operation. The caller must hold the lock.</summary>
+    /// <summary>Runs one fetch or push. The caller must hold the lock from <c>LockAsync</c>.</summary>
     /// <exception cref="IOException">The mirror is unusable.</exception>
     public async Task<GitNetworkReply> CallAsync(GitNetworkRequest request, CancellationToken cancellationToken)
     {
@@ -205,8 +208,8 @@ internal sealed partial class BareRepository : IDisposable
     }
 
     /// <param name="damage">
-    /// The corruption error. If a read raised the error, the mirror is known to be corrupt. If a network operation raised it, the cause may
-    /// also be the remote.
+    /// The corruption error. An error from a local read proves that the mirror is corrupt. An error from a fetch or push may instead be
+    /// caused by the remote repository.
     /// </param>
     /// <returns>True if the mirror was replaced.</returns>
     private async Task<bool> RebuildAsync(CorruptMirrorException damage, CancellationToken cancellationToken)
@@ -220,8 +223,8 @@ internal sealed partial class BareRepository : IDisposable
         {
             if (!isCertain)
             {
-                // Fetching into a new mirror also failed, so the problem is in the remote. The caller retries the operation, which reports
-                // the error.
+                // Fetching into a new mirror also failed, so the problem is in the remote repository. The caller retries the operation, and
+                // that retry reports the error.
                 _pause.Begin();
                 return false;
             }

@@ -7,10 +7,10 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 public sealed partial class GitMirror
 {
     /// <summary>
-    /// Returns the versions of a file from newest to oldest, starting at the given revision. Each version is read only when it is
-    /// enumerated. The sequence ends at the history limit, or at a commit in which the file is missing or too large.
+    /// Returns the versions of a file from newest to oldest, starting at the given revision. The versions are read lazily. The sequence
+    /// ends after a search reaches <c>MaxHistoryCommits</c>, or at a commit in which the file is missing or too large.
     /// </summary>
-    /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
+    /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public IEnumerable<SourceFile> ReadFileVersions(string revision, string path)
     {
         var commit = revision;
@@ -21,13 +21,15 @@ public sealed partial class GitMirror
         }
     }
 
-    /// <summary>Reads a file from the tree that a trial merge produced. Returns null if the file is missing or too large.</summary>
-    /// <exception cref="IOException">The mirror is damaged.</exception>
+    /// <summary>Reads a file from the merged tree of a pull request. Returns null if the file is missing or too large.</summary>
+    /// <exception cref="IOException">The mirror is corrupt.</exception>
     public SourceFile? ReadFileOfTree(string tree, string path) =>
         _repository.Read(repository => ReadEntry(repository, repository.Lookup<Tree>(tree)?[path], path));
 
-    /// <summary>Returns the paths whose content differs between a revision and the tree that a trial merge produced.</summary>
-    /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
+    /// <summary>
+    /// Compares the given paths between a revision and the merged tree of a pull request. Returns the paths whose content differs.
+    /// </summary>
+    /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public IReadOnlyList<string> FindChangedFiles(string revision, string tree, IEnumerable<string> paths) =>
         _repository.Read(repository =>
         {

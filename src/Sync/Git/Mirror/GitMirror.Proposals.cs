@@ -11,8 +11,8 @@ public sealed partial class GitMirror
     internal const string ProposalsRef = "refs/gitops/proposals/";
 
     /// <summary>
-    /// True if the mirror may still contain the objects of pull requests whose refs were removed. The value starts as true, because a
-    /// previous operator process may have left such objects.
+    /// True if the mirror may still contain objects from pull requests whose refs were removed. The initial value is true, because such
+    /// objects may remain from before the operator restarted.
     /// </summary>
     private volatile bool _mayHoldRemoved = true;
 
@@ -121,7 +121,7 @@ public sealed partial class GitMirror
         _repository.Read(repository => repository.Lookup<Commit>(commit)?.Parents.FirstOrDefault()?.Sha);
 
     /// <summary>
-    /// Returns whether a revision is the given commit or one of its descendants. Returns false if the commit is not in the mirror.
+    /// Returns true if a revision is the given commit or a descendant of that commit. Returns false if the commit is not in the mirror.
     /// </summary>
     public bool Contains(string revision, string commit) =>
         _repository.Read(repository =>

@@ -12,13 +12,15 @@ public sealed partial class GitMirror
     public ManifestRenderer? Renderer { get; private init; }
 
     /// <summary>
-    /// The default render mode. After the operator has observed the live clusters, it replaces <see cref="RenderMode.Auto"/> with a
-    /// specific mode.
+    /// The default render mode. If the mode is <see cref="RenderMode.Auto"/>, the operator selects a specific mode after observing the
+    /// running clusters.
     /// </summary>
     public RenderMode Mode { get; set; }
 
-    /// <summary>Reads the files of a revision that a poll has reported.</summary>
-    /// <param name="spend">A callback that receives the size of each file before the file is read. It throws to abort the read.</param>
+    /// <summary>Reads the manifest files of a revision that <c>PollAsync</c> has returned.</summary>
+    /// <param name="spend">
+    /// A callback that receives the size of each file before the file is read. The callback can throw to abort the read.
+    /// </param>
     /// <param name="mode">Overrides <see cref="Mode"/> for this call.</param>
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public RevisionFiles ReadFiles(string revision, Action<long>? spend = null, RenderMode? mode = null) =>
@@ -26,9 +28,9 @@ public sealed partial class GitMirror
             Read(repository, Find(repository, revision).Tree, Request($"revision {revision[..12]}") with { Mode = mode ?? Mode }, spend)
         );
 
-    /// <summary>Reads the tree that merging a pull request produced.</summary>
-    /// <param name="name">The tree's name in messages.</param>
-    /// <exception cref="IOException">The tree is missing, or the local copy is damaged.</exception>
+    /// <summary>Reads the manifest files from the merged tree of a pull request.</summary>
+    /// <param name="name">The name of the tree, for use in messages.</param>
+    /// <exception cref="IOException">The tree is missing, or the mirror is corrupt.</exception>
     public RevisionFiles ReadTree(string tree, string name, Action<long>? spend = null) =>
         _repository.Read(repository =>
         {

@@ -5,8 +5,8 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Verifies commit and tag signatures. If signatures are required, each operator process verifies a revision itself before trusting it,
-/// because a previous process may have run without verification.
+/// Verifies commit and tag signatures. If signatures are required, the operator verifies each revision again after a restart, because
+/// verification may have been disabled before the restart.
 /// </summary>
 public sealed partial class GitMirror
 {

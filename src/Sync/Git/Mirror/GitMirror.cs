@@ -7,8 +7,8 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Follows one remote ref in a local bare mirror and reads manifests directly from the object database, without a working tree. All methods
-/// are thread-safe. Polls run one at a time, and reads do not wait for polls.
+/// Tracks one remote ref in a local bare mirror and reads manifests directly from the object database, without a working tree. All methods
+/// are thread-safe. Only one poll runs at a time. A running poll does not block read operations.
 /// </summary>
 public sealed partial class GitMirror : IDisposable
 {
@@ -16,8 +16,8 @@ public sealed partial class GitMirror : IDisposable
     private const string FetchedRef = "refs/gitops/fetched";
 
     /// <summary>
-    /// The local ref for the last accepted commit, which a poll reported as <see cref="PollResult.Advanced"/>. This ref differs from
-    /// <c>FetchedRef</c> while the operator rejects a force push.
+    /// The local ref that points to the last accepted commit. A commit is accepted when a poll reports it as
+    /// <see cref="PollResult.Advanced"/>. This ref differs from <c>FetchedRef</c> while the operator is rejecting a force push.
     /// </summary>
     private const string AcceptedRef = "refs/gitops/accepted";
 
@@ -36,8 +36,8 @@ public sealed partial class GitMirror : IDisposable
     public RepositoryOptions Options => _repository.Options;
 
     /// <summary>
-    /// The last revision that the operator accepted from the remote, possibly before a restart. Null if no trusted revision is known or the
-    /// mirror's folder is unreadable. A poll then reports the cause.
+    /// The last revision that the operator accepted from the remote repository. The value is preserved across restarts. It is null if no
+    /// trusted revision is known or the mirror's folder is unreadable. In those cases, the next poll reports the cause.
     /// </summary>
     public string? Revision => Accepted is { } accepted && IsTrusted(accepted) ? accepted : null;
 
@@ -45,8 +45,9 @@ public sealed partial class GitMirror : IDisposable
     private string? Accepted => _revision ??= _accepted.Read() ?? AcceptedInCopy();
 
     /// <summary>
-    /// Overrides the accepted revision that is stored on disk, because another operator replica may have accepted a newer revision. If the
-    /// remote branch does not contain the given revision, the branch is treated as force-pushed.
+    /// Sets the last accepted revision, overriding the value that is stored on disk. The stored value can be outdated, because another
+    /// operator replica may have accepted a newer revision. If the remote branch does not contain the given revision, the branch is treated
+    /// as force-pushed.
     /// </summary>
     public void Recall(string revision)
     {
@@ -137,8 +138,8 @@ public sealed partial class GitMirror : IDisposable
         );
 
     /// <summary>
-    /// Returns the commit that last changed the files of each manifest. A manifest is omitted if its file does not exist or its last change
-    /// is beyond the history limit.
+    /// Returns the commit that last changed the files of each manifest. A manifest is omitted if its file does not exist, or if no change
+    /// is found within <c>MaxHistoryCommits</c> commits.
     /// </summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public ImmutableDictionary<ManifestFiles, string> LastCommitsThatChanged(string revision, IEnumerable<ManifestFiles> manifests) =>
@@ -224,8 +225,8 @@ public sealed partial class GitMirror : IDisposable
             throw Lost(repository, before);
         }
 
-        // Check only branches for force pushes, because a tag or commit ID selects one exact revision. Even a rebuilt mirror has the
-        // branch's full history. If the last accepted commit is missing, the branch was therefore rewritten.
+        // Check only branches for force pushes, because a tag or commit ID selects one exact revision. The mirror always has the branch's
+        // full history, even after a rebuild. If the last accepted commit is missing, the branch must have been force-pushed.
         var rewritten =
             before is not null
             && remoteRef.StartsWith("refs/heads/", StringComparison.Ordinal)
@@ -261,7 +262,9 @@ public sealed partial class GitMirror : IDisposable
         }
     }
 
-    /// <summary>Reads the accepted revision from the mirror's ref, as a fallback for a missing revision file.</summary>
+    /// <summary>
+    /// Reads the last accepted revision from <c>AcceptedRef</c>. This is the fallback if the file that stores the revision is missing.
+    /// </summary>
     private string? AcceptedInCopy()
     {
         try
@@ -275,7 +278,10 @@ public sealed partial class GitMirror : IDisposable
         }
     }
 
-    /// <summary>Resolves an ID through any annotated tags to the final object. Returns null if an object in the chain is missing.</summary>
+    /// <summary>
+    /// Returns the Git object with the given ID. If the object is an annotated tag, follows the chain of tags and returns the final target.
+    /// Returns null if an object is missing.
+    /// </summary>
     private static GitObject? Peel(Repository repository, string id)
     {
         var found = repository.Lookup(id);

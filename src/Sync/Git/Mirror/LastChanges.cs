@@ -5,9 +5,9 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Finds the commit that last changed a manifest's files, like <c>git log -1 -- PATH…</c>. The search moves from a commit to a parent in
-/// which the files are identical, until no such parent exists. One search handles all manifests. Results are cached, so each poll examines
-/// only new commits.
+/// Finds the commit that last changed a manifest's files, like <c>git log -1 -- PATH…</c>. The search walks back through the history for as
+/// long as a parent commit has identical files. One search handles all manifests. Results are cached, so each poll examines only new
+/// commits.
 /// </summary>
 internal sealed class LastChanges(int maxCommits)
 {
@@ -32,7 +32,7 @@ internal sealed class LastChanges(int maxCommits)
     /// Returns the commit that last changed one file. This method uses the cached results of <see cref="Find"/> but does not update the
     /// cache.
     /// </summary>
-    /// <returns>Null if the file does not exist, or its last change is beyond the history limit.</returns>
+    /// <returns>The commit ID. Null if the file does not exist, or if no change is found within <c>maxCommits</c> commits.</returns>
     public string? FindOne(Repository repository, Commit start, string path) =>
         start.Tree[path] is null ? null : Walk(repository, start, [new(path)], _known).GetValueOrDefault(new ManifestFiles(path));
 

@@ -10,10 +10,8 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
 {
     private int _entries;
 
-    /// <summary>Checks the tree entries that differ between the pull request and its merge base.</summary>
-    /// <returns>
-    /// A description of the exceeded limit, worded as the end of a sentence. Null if the pull request is within the limits.
-    /// </returns>
+    /// <summary>Applies the size limits to the files and folders that differ between the pull request and its merge base.</summary>
+    /// <returns>A sentence fragment that describes the exceeded limit, or null if the pull request is within the limits.</returns>
     public string? Excess(Tree from, Tree proposed) => from.Id == proposed.Id ? null : Excess(from, proposed, 0);
 
     private string? Excess(Tree? from, Tree proposed, int depth)

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
 /// Removes fetched packs that contain an oversized commit, tag or tree. A few kilobytes of pack data can expand to hundreds of megabytes.
-/// The operator checks the size of a blob before reading it, but walking the history loads commits, tags and trees into memory without such
-/// a check.
+/// Blobs need no check here, because the operator checks the size of a blob before reading it. Commits, tags and trees are loaded into
+/// memory without a size check.
 /// </summary>
 internal sealed class PackInspection
 {
@@ -24,7 +24,7 @@ internal sealed class PackInspection
 
     private HashSet<string> _inspected = [];
 
-    /// <summary>Inspects the packs that were added since the last call and removes any pack with an oversized object.</summary>
+    /// <summary>Inspects the packs that were added after the previous call, and removes any pack with an oversized object.</summary>
     /// <returns>The reason that a pack was removed, or null if all packs were kept.</returns>
     /// <exception cref="IOException">The mirror is corrupt.</exception>
     public string? RemoveOversized(string directory)

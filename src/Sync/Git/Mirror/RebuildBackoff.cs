@@ -18,7 +18,8 @@ internal sealed class RebuildBackoff(TimeProvider time)
     public TimeSpan Left => _last is { } last ? Pause.After(_rebuilds) - time.GetElapsedTime(last) : TimeSpan.Zero;
 
     /// <summary>
-    /// Starts a pause that is twice as long as the previous pause. The backoff resets after a long period without rebuilds.
+    /// Starts the waiting period before the next rebuild. The period doubles with each consecutive rebuild, and resets after a long time
+    /// without rebuilds.
     /// </summary>
     public void Begin()
     {

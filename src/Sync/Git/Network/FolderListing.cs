@@ -19,8 +19,8 @@ internal static class FolderListing
         }
         catch (LibGit2SharpException)
         {
-            // Fall back to the git executable, which also reports any error. It can read repositories that libgit2 rejects, such as a
-            // repository that another user owns.
+            // Fall back to the git executable, which can read some repositories that libgit2 rejects, such as a repository that another
+            // user owns. If git also fails, git reports the error.
             return null;
         }
     }

@@ -26,7 +26,7 @@ internal static class GitConfiguration
 
     /// <summary>
     /// Additional settings for commands that contact a server. Each fetch writes a single pack, so the kernel's file size limit also limits
-    /// the size of the fetch. Redirects are disabled in Git, because <see cref="HttpListing"/> has already followed them and allows only
+    /// the size of the fetch. Git does not follow redirects. <see cref="HttpListing"/> resolves redirects beforehand and allows only
     /// redirects to the same host.
     /// </summary>
     private const string Remote = """

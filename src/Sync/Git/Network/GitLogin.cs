@@ -16,7 +16,9 @@ internal sealed class GitLogin
         Id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)));
     }
 
-    /// <summary>A hash that identifies the credentials without revealing them. It changes when a credential file is replaced.</summary>
+    /// <summary>
+    /// A hash that identifies the credentials without revealing them. The hash changes when a credential file is replaced.
+    /// </summary>
     public string Id { get; }
 
     /// <summary>The value of the <c>Authorization</c> header, or null if no token is configured.</summary>
@@ -49,7 +51,7 @@ internal sealed class GitLogin
         }
     }
 
-    /// <summary>Returns the text with all encodings of the token removed.</summary>
+    /// <summary>Removes the token from a text, in both its plain and its encoded forms.</summary>
     public string Redact(string text) => new Redaction(_username, _token).Apply(text);
 
     private static (GitLogin? Login, SyncError? Error) ForSsh(string[] files) =>

@@ -3,16 +3,16 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// Fetches from and pushes to Git servers by running <c>git</c>. For local folders and HTTP servers, this class looks up refs without
-/// starting a process. A call is canceled if the server is unresponsive or the call takes too long. This class also removes secrets from
-/// all text that a remote sends.
+/// Runs <c>git</c> to fetch from and push to Git servers. For local folders and HTTP servers, this class looks up refs without starting a
+/// process. A call is canceled if the server is unresponsive or the call takes too long. This class also removes secrets from all text that
+/// a server sends.
 /// </summary>
 /// <param name="git">The path of the Git executable, or its name in PATH.</param>
 public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposable
 {
     /// <summary>
-    /// The time limit for a call that keeps receiving data, as a multiple of the network timeout. With the default timeout, the limit is 10
-    /// minutes, which is sized for a fetch of 512 MiB.
+    /// The maximum duration of a call that keeps receiving data, as a multiple of the network timeout. With the default timeout, a call can
+    /// run for 10 minutes. That duration was chosen to allow a fetch of 512 MiB.
     /// </summary>
     private const int MostTimeouts = 20;
 
@@ -23,10 +23,10 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
     internal TimeProvider Time => time;
 
-    /// <summary>The ID of the most recently started process, so that tests can verify that the process has exited.</summary>
+    /// <summary>The ID of the most recently started Git process. Tests use the ID to verify that the process has exited.</summary>
     internal int LastChild => _program.LastId;
 
-    /// <summary>The number of progress notifications received, so that tests can observe a transfer.</summary>
+    /// <summary>The number of progress notifications received. Tests use this number to observe a transfer.</summary>
     internal long LastArrived { get; private set; }
 
     public void Dispose() => _listing.Dispose();
@@ -225,7 +225,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var options = call.Options;
         var request = call.Request;
 
-        // A failed call clears the cached URL of the repository. In that case, resolve the URL again.
+        // The cached repository URL is missing after a failed call, so resolve the URL again.
         if (IsHttp(options) && _listing.GetLocation(options.Url) is null)
         {
             var listed = await _listing.FindAsync(options, [], call.Login.Header, call.ReportProgress, cancellationToken);
@@ -261,7 +261,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var place = _listing.GetLocation(options.Url);
         var address = RemoteAddress.Create(options, place?.Url ?? options.Url);
 
-        // A push always sends the token. A fetch over plain HTTP sends it only if the server has requested authentication.
+        // A push always sends the token. A fetch over plain HTTP sends the token only if the server has requested authentication.
         var needsToken = place is null || place.TakesLogin || call.Request.Operation == GitNetworkOperation.Push;
         var proxy =
             address.Protocol == "https" ? ProxyChoice.For(new(address.Url), options.Proxy, Environment.GetEnvironmentVariable) : null;
@@ -293,7 +293,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     private static bool HasPackOf(long bytes, string directory) =>
         new DirectoryInfo(directory).EnumerateFiles("objects/pack/tmp_*").Any(file => file.Length >= bytes);
 
-    /// <summary>Returns the ID that the mirror has stored for the remote ref, or null if the ref has not been fetched.</summary>
+    /// <summary>Returns the object ID that was last fetched for the remote ref, or null if the ref has not been fetched.</summary>
     private static string? LocalId(GitNetworkRequest request)
     {
         try

@@ -11,8 +11,8 @@ internal static partial class GitNetworkErrors
     private const int MaxLines = 3;
 
     /// <summary>
-    /// The maximum length of an output line. Longer lines are dropped, because a truncated line could contain part of a token, which
-    /// redaction would miss.
+    /// The maximum length of a line in Git's output. Longer lines are dropped instead of truncated. Truncation could cut a token in two,
+    /// and redaction would not recognize the partial token.
     /// </summary>
     private const int MaxLineLength = 500;
 
@@ -136,7 +136,8 @@ internal static partial class GitNetworkErrors
     }
 
     /// <summary>
-    /// Classifies an error. An unrecognized error counts as unreachable, because the remote did not respond like a Git server.
+    /// Classifies Git's error output. An unrecognized error is classified as <c>Unreachable</c>, because the remote did not respond like a
+    /// Git server.
     /// </summary>
     private static SyncErrorKind Kind(string said, bool isSsh)
     {

@@ -6,7 +6,7 @@ internal enum GitNetworkOperation
     Push,
 }
 
-/// <summary>Describes one fetch from or push to a remote repository.</summary>
+/// <summary>Describes one fetch or push operation on a remote repository.</summary>
 internal sealed record GitNetworkRequest
 {
     public required GitNetworkOperation Operation { get; init; }
@@ -15,7 +15,8 @@ internal sealed record GitNetworkRequest
     public string Directory { get; init; } = "";
 
     /// <summary>
-    /// The remote refs. A fetch tries them in order, and an empty list selects all branches and tags. A push requires exactly one ref.
+    /// The names of the remote refs. A fetch uses the first ref that exists. If the list is empty, a fetch retrieves all branches and tags.
+    /// A push requires exactly one ref.
     /// </summary>
     public IReadOnlyList<string> RemoteRefs { get; init; } = [];
 
@@ -25,18 +26,18 @@ internal sealed record GitNetworkRequest
     /// <summary>The local ref that a fetch updates.</summary>
     public string LocalRef { get; init; } = "";
 
-    /// <summary>Whether a fetch retrieves only the newest commit, without its history.</summary>
+    /// <summary>True to fetch only the newest commit, without its history.</summary>
     public bool IsShallow { get; init; }
 
     public long MaxBytes { get; init; }
 
-    /// <summary>Whether the fetch is for a pull request, whose content is untrusted.</summary>
+    /// <summary>True if the fetch is for a pull request. The content of a pull request is untrusted.</summary>
     public bool IsProposal { get; init; }
 
     /// <summary>The commit to push to the remote ref.</summary>
     public string Commit { get; init; } = "";
 
-    /// <summary>Whether a push can update the remote ref even if the update is not a fast-forward.</summary>
+    /// <summary>True to allow a push that is not a fast-forward.</summary>
     public bool Force { get; init; }
 }
 
@@ -47,10 +48,10 @@ internal sealed record GitNetworkReply
 
     public string Message { get; init; } = "";
 
-    /// <summary>Whether the cause of the error may be a corrupt local repository rather than the remote.</summary>
+    /// <summary>True if the error may be caused by a corrupt local repository rather than by the remote.</summary>
     public bool MayBeDamage { get; init; }
 
-    /// <summary>Whether the fetch was terminated because it reached <see cref="GitNetworkRequest.MaxBytes"/>.</summary>
+    /// <summary>True if the fetch was terminated because it reached <see cref="GitNetworkRequest.MaxBytes"/>.</summary>
     public bool HasPassedMaxBytes { get; init; }
 
     /// <summary>True if the server reported a rate limit. The rate limit also applies to other repositories on that server.</summary>
@@ -65,6 +66,6 @@ internal sealed record GitNetworkReply
     /// <summary>The object ID that the remote ref points to. For an annotated tag, this is the ID of the tag object.</summary>
     public string RemoteId { get; init; } = "";
 
-    /// <summary>Whether the server rejected the push. <c>Message</c> contains the reason.</summary>
+    /// <summary>True if the server rejected the push. <c>Message</c> contains the reason.</summary>
     public bool Rejected { get; init; }
 }

@@ -27,7 +27,7 @@ internal sealed partial class GitProgram(string file)
 
     private bool _isVersionChecked;
 
-    /// <summary>The ID of the most recently started process, so that tests can verify that the process has exited.</summary>
+    /// <summary>The ID of the most recently started Git process. Tests use the ID to verify that the process has exited.</summary>
     public int LastId { get; private set; }
 
     /// <param name="heard">
@@ -72,7 +72,7 @@ internal sealed partial class GitProgram(string file)
         using var errors = process.StandardError;
         try
         {
-            // A fetch first waits for its standard input, so the limits are in place before the fetch starts working.
+            // Git reads its standard input before it starts a fetch, so these limits take effect before any data is transferred.
             ProcessLimits.Set(process.Id, call.Limits.MaxMemoryBytes, call.MaxFileBytes);
             var answered = ReadAsync(output.BaseStream, cancellationToken);
             var said = ListenAsync(errors, heard, cancellationToken);

@@ -18,7 +18,7 @@ internal sealed class GitServerBackoffs(TimeProvider time)
     private static readonly TimeSpan AfterRateLimit = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// The upper limit for a delay that the server requests. An incorrect value must not suspend polling for a whole day.
+    /// The upper limit for a delay that the server requests. Without this limit, an incorrect value could suspend polling for a whole day.
     /// </summary>
     private static readonly TimeSpan MaxRequestedDelay = TimeSpan.FromHours(1);
 
@@ -50,8 +50,8 @@ internal sealed class GitServerBackoffs(TimeProvider time)
             return;
         }
 
-        // A rate limit pauses all repositories that use these credentials on the server. An authentication failure during a push pauses
-        // only pushes, because the credentials may still allow reads.
+        // A rate limit pauses all repositories that use these credentials on the server. If authentication fails during a push, only pushes
+        // are paused, because the credentials may still grant read access.
         var (key, first) = reply switch
         {
             { IsRateLimit: true } => (Server(options, login), AfterRateLimit),

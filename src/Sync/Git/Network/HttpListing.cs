@@ -64,8 +64,8 @@ internal sealed class HttpListing : IDisposable
             }
             else
             {
-                // Start the next call from the configured URL, because the repository may have moved or the server software may have
-                // changed.
+                // Discard the cached location, so that the next call starts from the configured URL. The repository may have moved, or the
+                // server software may have changed.
                 _places.TryRemove(options.Url, out _);
             }
         }
@@ -283,8 +283,8 @@ internal sealed class HttpListing : IDisposable
     }
 
     /// <summary>
-    /// Returns the server's plain-text error message, which may report an archived repository or a token that is not authorized for single
-    /// sign-on.
+    /// Returns the server's plain-text error message. For example, the message may report that the repository is archived or that the token
+    /// is not authorized for single sign-on.
     /// </summary>
     private static async Task<string> ReadErrorTextAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
@@ -301,7 +301,7 @@ internal sealed class HttpListing : IDisposable
 
     private static GitNetworkReply Failed(SyncErrorKind kind, string message) => new() { Error = kind, Message = message };
 
-    /// <summary>Holds the state that the requests of one listing share.</summary>
+    /// <summary>The state that is shared by the HTTP requests of one ref lookup.</summary>
     private sealed record Call(RepositoryOptions Options, string? Login, Action<string> ReportProgress)
     {
         /// <summary>The repository's location and the server's capabilities, as learned from the responses received so far.</summary>

@@ -29,7 +29,9 @@ internal sealed class MemoryFile : IDisposable
         RandomAccess.Write(_handle, Encoding.UTF8.GetBytes(content), fileOffset: 0);
     }
 
-    /// <summary>The path that processes of the same user can open until this object is disposed.</summary>
+    /// <summary>
+    /// The path of the in-memory file. Any process that runs as the same user can open the path until this object is disposed.
+    /// </summary>
     public string Path { get; }
 
     public void Dispose() => _handle.Dispose();

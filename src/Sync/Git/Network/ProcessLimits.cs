@@ -9,7 +9,8 @@ internal static class ProcessLimits
     private const int CoreSize = 4;
 
     /// <summary>
-    /// RLIMIT_DATA. Since Linux 4.7, it counts writable memory but not address space that is only reserved. See setrlimit(2).
+    /// RLIMIT_DATA. On Linux 4.7 and later, this limit applies to writable memory but not to address space that is only reserved. See
+    /// setrlimit(2).
     /// </summary>
     private const int Data = 2;
 
@@ -30,7 +31,7 @@ internal static class ProcessLimits
         var isSet = Read(process, resource, 0, out var former) == 0;
         if (isSet)
         {
-            // Keep an existing lower hard limit, because only root can raise it.
+            // If the existing hard limit is lower, keep that limit, because only root can raise a hard limit.
             var value = Math.Min(most, former.Hard);
             isSet = Change(process, resource, new() { Soft = value, Hard = value }, 0) == 0;
         }
@@ -41,7 +42,7 @@ internal static class ProcessLimits
         }
     }
 
-    /// <summary>ESRCH, which means that the process has already exited. Its exit code reports the cause.</summary>
+    /// <summary>ESRCH, which means that the process has already exited. The exit code of the process reports the cause.</summary>
     private const int NoSuchProcess = 3;
 
     [DllImport("libc", EntryPoint = "prlimit", SetLastError = true)]

@@ -40,8 +40,8 @@ internal sealed record GitSignature(string Text, string Signed)
 
     /// <summary>
     /// Extracts the signature from the end of a tag's message. LibGit2Sharp does not expose the raw tag, so this method reconstructs the
-    /// signed payload from the tag's fields. This is safe, because an incorrect payload fails verification. If verification succeeds, the
-    /// signature covers the tag's name and its target commit.
+    /// signed payload from the tag's fields. The reconstruction is safe, because an incorrect payload fails verification. If verification
+    /// succeeds, the signature covers the tag's name and its target commit.
     /// </summary>
     /// <returns>The signature, or null if the tag is unsigned.</returns>
     public static GitSignature? FromTag(TagAnnotation tag)

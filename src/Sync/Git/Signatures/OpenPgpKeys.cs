@@ -7,8 +7,8 @@ using Org.BouncyCastle.Bcpg.OpenPgp;
 namespace GitOpsOperator.Sync.Git.Signatures;
 
 /// <summary>
-/// Verifies signatures against the OpenPGP keys in a file. A key is trusted until it is removed from the file, expires or is revoked.
-/// Validity is checked at the current time, because the holder of an expired key could backdate a signature.
+/// Verifies signatures against the OpenPGP keys in a file. A key is trusted until it is removed from the file, expires or is revoked. A key
+/// must be valid now, not just at the time of signing, because the holder of an expired key could backdate a signature.
 /// </summary>
 internal sealed class OpenPgpKeys
 {
@@ -97,7 +97,7 @@ internal sealed class OpenPgpKeys
     }
 
     /// <param name="primary">The primary key if <c>key</c> is a subkey, otherwise null.</param>
-    /// <returns>The reason for rejecting the key, worded as the end of a sentence. Null if the key is valid.</returns>
+    /// <returns>A sentence fragment that explains why the key is rejected, or null if the key is valid.</returns>
     private string? FindSignatureError(PgpPublicKey key, PgpPublicKey? primary)
     {
         if (key.HasRevocation())

@@ -15,7 +15,7 @@ internal static class OpenPgpSelfSignatures
         var ofKey = Newest(primary.GetSignaturesOfType(PgpSignature.DirectKey), primary, made => made.VerifyCertification(primary));
         var all = primary.GetUserIds().Select(name => StatementOn(name, primary)).Where(name => name.Made is not null).ToList();
 
-        // If all user IDs are revoked, their expiration times still apply to the key.
+        // Ignore revoked user IDs, unless all user IDs are revoked. In that case, their expiration times still apply to the key.
         var counted = all.TrueForAll(name => name.IsRevoked) ? all : all.Where(name => !name.IsRevoked);
         var ofNames = counted.Select(name => name.Made).OrderByDescending(made => made!.CreationTime);
         return ((PgpSignature?[])[ofKey, .. ofNames]).Select(made => EndIn(made, primary)).FirstOrDefault(end => end is not null);
@@ -30,8 +30,8 @@ internal static class OpenPgpSelfSignatures
         statement?.GetHashedSubPackets()?.GetKeyExpirationTime() is > 0 and var seconds ? Utc(key.CreationTime).AddSeconds(seconds) : null;
 
     /// <summary>
-    /// Returns whether a subkey has the signing flag and a valid back signature. Without the back signature, an attacker could bind another
-    /// user's subkey to the attacker's primary key.
+    /// Returns true if a subkey has the signing flag and a valid back signature, which proves that the subkey belongs to the primary key.
+    /// Without the back signature, an attacker could bind another user's subkey to the attacker's primary key.
     /// </summary>
     public static bool MaySign(PgpSignature binding, PgpPublicKey subkey, PgpPublicKey primary) =>
         (binding.GetHashedSubPackets().GetKeyFlags() & PgpKeyFlags.CanSign) != 0

@@ -1,13 +1,14 @@
 namespace GitOpsOperator.Sync.Git.Signatures;
 
 /// <summary>
-/// Verifies an SSH signature. Key validity is checked at the current time, because the holder of an expired key could backdate a commit.
+/// Verifies an SSH signature. The key must be valid now, not just at the time of the commit, because the holder of an expired key could
+/// backdate a commit.
 /// </summary>
 /// <param name="file">The file that contains the signature.</param>
 /// <param name="signed">The signed payload.</param>
 internal sealed class SshSignature(string file, string signed)
 {
-    /// <summary>Returns whether any key in the allowed signers file made the signature.</summary>
+    /// <summary>Returns true if the signature was made with one of the keys in the <c>allowed_signers</c> file.</summary>
     /// <exception cref="IOException">ssh-keygen failed to start or timed out.</exception>
     public async Task<bool> IsByAnyAsync(string keysFile, CancellationToken cancellationToken)
     {

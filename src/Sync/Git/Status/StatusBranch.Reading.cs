@@ -16,7 +16,7 @@ public sealed partial class StatusBranch
 
     /// <inheritdoc cref="ReadAsync(string, CancellationToken)"/>
     /// <param name="spend">
-    /// A callback that receives each file's in-memory size in bytes before the file is read. It throws to abort the read.
+    /// A callback that receives each file's in-memory size in bytes before the file is read. The callback can throw to abort the read.
     /// </param>
     public async Task<IReadOnlyDictionary<string, string>> ReadAsync(string folder, Action<long> spend, CancellationToken cancellationToken)
     {

@@ -6,8 +6,9 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Status;
 
 /// <summary>
-/// Manages the orphan branch <c>gitops-status/ID</c>, on which one operator reports its observations and actions. The operator never bases
-/// decisions about an existing cluster on this branch. The branch has its own local repository, so a stalled push cannot block a poll.
+/// Manages the orphan branch <c>gitops-status/ID</c>, on which one operator reports its observations and actions. The operator never uses
+/// the content of this branch to make decisions about an existing cluster. The branch has its own local repository, so a stalled status
+/// push cannot block polling for new manifests.
 /// </summary>
 public sealed partial class StatusBranch : IDisposable
 {
@@ -26,12 +27,12 @@ public sealed partial class StatusBranch : IDisposable
     private readonly Random _random;
     private long? _lastSeen;
 
-    /// <summary>A remote tip that was unreadable even after the local copy was rebuilt.</summary>
+    /// <summary>The ID of a tip commit of the remote status branch that was unreadable even after the local copy was rebuilt.</summary>
     private string? _unusableTip;
 
     /// <summary>
-    /// The last known tip of the branch and the status in that tip. With this information, the next commit writes only the files that
-    /// changed.
+    /// The last known tip commit of the status branch, and the status that the commit contains. This lets the next commit write only the
+    /// files that changed.
     /// </summary>
     private (string Tip, StatusCommit Status)? _written;
 
@@ -140,7 +141,8 @@ public sealed partial class StatusBranch : IDisposable
             Conflict = other is null ? null : SyncErrors.Writing(SyncErrorKind.OtherCluster, $"ID {other}", _repository.Options, Name);
             if (Conflict is not null)
             {
-                // Users resolve the conflict by deleting the branch, so the next write must fetch the branch again.
+                // Discard the cached branch tip. Users resolve the conflict by deleting the branch, and the next status update must detect
+                // that deletion.
                 _lastSeen = null;
                 return new StatusWriteResult.Failed(Conflict);
             }
@@ -293,8 +295,8 @@ public sealed partial class StatusBranch : IDisposable
 
     /// <param name="Commit">The commit to push, or null if no push is needed.</param>
     /// <param name="Unreadable">
-    /// The reason that the branch tip is unreadable, in which case the commit replaces the branch's history. Null if the commit builds on
-    /// the tip.
+    /// The reason that the branch tip is unreadable, or null if the tip is readable. If the tip is unreadable, the new commit replaces the
+    /// branch's history.
     /// </param>
     /// <param name="OtherCluster">
     /// The ID of another Kubernetes cluster whose status is on the branch, or null if there is no conflict.

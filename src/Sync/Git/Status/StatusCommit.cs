@@ -13,12 +13,12 @@ public sealed record StatusCommit
     public required ImmutableSortedDictionary<string, string> Files { get; init; }
 
     /// <summary>
-    /// The revision of the configured branch that the status describes, or null if no revision is readable. If null, the commit copies the
-    /// source revision from its parent commit and does not record <see cref="KubernetesCluster"/> on the status branch.
+    /// The revision of the manifests that the status describes, or null if no revision is readable. If the value is null, the status commit
+    /// reuses the source revision of its parent commit. In that case, <see cref="KubernetesCluster"/> is not recorded on the status branch.
     /// </summary>
     public required string? SourceCommit { get; init; }
 
-    /// <summary>The commit time. It is the same for every retry, so that retries produce the same commit.</summary>
+    /// <summary>The commit time. Every retry uses the same time, so that retries produce the same commit.</summary>
     public required DateTimeOffset Time { get; init; }
 
     public required string Subject { get; init; }

@@ -44,8 +44,8 @@ internal static class StatusCommitBuilder
         Commit.CreateBuffer(commit.Author, commit.Committer, commit.Message, commit.Tree, commit.Parents, prettifyMessage: false, null);
 
     /// <summary>
-    /// Returns the ID of the Kubernetes cluster that owns the branch, if the new status is from a different Kubernetes cluster. Otherwise,
-    /// returns null.
+    /// Checks whether the status branch belongs to a different Kubernetes cluster than the new status does. Returns the ID of that other
+    /// cluster, or null if there is no conflict.
     /// </summary>
     public static string? OtherCluster(Repository repository, Commit? tip, StatusCommit status) =>
         status.KubernetesCluster is { } own
@@ -57,8 +57,8 @@ internal static class StatusCommitBuilder
             : null;
 
     /// <summary>
-    /// Returns true if two Kubernetes cluster IDs identify the same writer. An ID can end with a space and a shard name. An ID without a
-    /// shard name matches the same ID with any shard name.
+    /// Returns true if two Kubernetes cluster IDs refer to the same operator. An ID has the form <c>CLUSTER</c> or <c>CLUSTER SHARD</c>. An
+    /// ID without a shard name matches every shard of the same cluster.
     /// </summary>
     private static bool IsSameWriter(string one, string other) => one == other || one == other.Split(' ')[0] || one.Split(' ')[0] == other;
 
@@ -89,8 +89,8 @@ internal static class StatusCommitBuilder
     }
 
     /// <param name="there">
-    /// The files in the branch tip. If they are unknown, pass an empty dictionary, and all folders in <c>StatusCommit.Owned</c> are
-    /// rewritten.
+    /// The files in the branch tip, or an empty dictionary if those files are unknown. With an empty dictionary, all folders in
+    /// <c>StatusCommit.Owned</c> are rewritten.
     /// </param>
     private static IEnumerable<string> FindPathsToRemove(StatusCommit status, ImmutableSortedDictionary<string, string> there)
     {

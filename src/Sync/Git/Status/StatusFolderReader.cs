@@ -3,9 +3,9 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Status;
 
 /// <summary>
-/// Reads the text files under one folder of the status branch. The content is untrusted, because any user with push access can change it.
-/// Even a small fetch can expand to many copies of the same file or folder. This class therefore skips content that exceeds its limits. The
-/// limits are far higher than the operator's own status files need.
+/// Reads the text files under one folder of the status branch. The content is untrusted, because any user with push access can change it. A
+/// small Git tree can reference the same file or folder many times and expand to a huge size. This class therefore skips content that
+/// exceeds fixed limits. The operator's own status files are far below those limits.
 /// </summary>
 /// <param name="spend">
 /// A callback that receives each file's in-memory size in bytes before the file is read. The callback can throw to abort the read.

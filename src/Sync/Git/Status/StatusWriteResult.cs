@@ -11,8 +11,8 @@ public abstract record StatusWriteResult
     public sealed record Written(string Commit, int Tries) : StatusWriteResult
     {
         /// <summary>
-        /// If this commit replaced the branch's history, the ID of the previous tip and the reason that the tip was unusable. Otherwise
-        /// null.
+        /// The ID of the previous branch tip and the reason that the tip was unusable. The value is null unless the new commit replaced the
+        /// branch's history.
         /// </summary>
         public string? Replaced { get; init; }
     }

@@ -6,8 +6,8 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 namespace GitOpsOperator.Sync.Rendering.Argo;
 
 /// <summary>
-/// Converts an Argo CD Application (https://argo-cd.readthedocs.io/en/stable/user-guide/application_sources/) to the folders to render and
-/// their settings.
+/// Determines which folders an Argo CD Application applies, and with which settings. See
+/// https://argo-cd.readthedocs.io/en/stable/user-guide/application_sources/
 /// </summary>
 internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 {
@@ -21,8 +21,8 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
             ? several
             : [application.At("spec", "source") ?? application];
 
-        // Skip sources that are not manifest folders. A source with a chart is in a Helm repository, and a source without a path only
-        // provides Helm values files.
+        // Skip sources that are not manifest folders. A source with a chart field refers to a Helm repository. A source without a path
+        // field only provides values files for Helm.
         var folders = listed
             .Where(source => source.Text("chart").Length == 0 && (listed.Count == 1 || source.At("path") is not null))
             .ToList();
@@ -61,7 +61,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
             : destination == InCluster || destination.StartsWith(InClusterServer, StringComparison.Ordinal);
 
     /// <summary>
-    /// Returns true if a block has any non-default value. Argo CD discards a block that has only default values, such as <c>directory:
+    /// Returns true if a YAML block has any non-default value. Argo CD discards a block that has only default values, such as <c>directory:
     /// {recurse: false}</c>.
     /// </summary>
     private static bool HasSettings(YamlNode? block) =>

@@ -4,10 +4,10 @@ namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>
 /// Collects the GitRepositories, ConfigMaps and Secrets that Flux Kustomizations refer to. Flux reads these objects from the Kubernetes
-/// cluster, so a Kustomization can depend on an object from a folder that has not been rendered yet. The operator therefore walks the
-/// repository repeatedly, and each walk uses the objects that the previous walk found.
+/// cluster, but the operator must find them in Git. An object may be defined in a folder that has not been rendered yet. The operator
+/// therefore renders the repository in several passes, and each pass uses the objects that the previous pass found.
 /// </summary>
-/// <param name="previous">The previous walk's catalog, or null in the first walk.</param>
+/// <param name="previous">The catalog from the previous rendering pass, or null in the first pass.</param>
 internal sealed class FluxCatalog(FluxCatalog? previous)
 {
     private readonly Dictionary<(string Kind, string Name), List<DeliveryManifest>> _manifests = [];
@@ -22,7 +22,7 @@ internal sealed class FluxCatalog(FluxCatalog? previous)
         _manifests[key].Add(manifest);
     }
 
-    /// <summary>Returns every definition of an object. A manifest without a namespace matches any namespace.</summary>
+    /// <summary>Returns every manifest that defines the given object. A manifest without a namespace matches any namespace.</summary>
     public List<DeliveryManifest> Find(string kind, string @namespace, string name)
     {
         if (kind is "ConfigMap" or "Secret")

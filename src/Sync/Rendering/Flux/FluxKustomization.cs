@@ -5,12 +5,13 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>
-/// Converts a Flux Kustomization (https://fluxcd.io/flux/components/kustomize/kustomizations/) to the folder to render and its settings.
+/// Determines which folder a Flux Kustomization applies, and with which settings. See
+/// https://fluxcd.io/flux/components/kustomize/kustomizations/
 /// </summary>
 internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, FluxCatalog catalog)
 {
     /// <summary>
-    /// The name that <c>flux bootstrap</c> and the Flux Operator use for the GitRepository from which they sync the cluster.
+    /// The name of the GitRepository that <c>flux bootstrap</c> and the Flux Operator create to sync a Kubernetes cluster.
     /// </summary>
     private const string BootstrapSource = "flux-system";
 
@@ -30,7 +31,10 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         "postBuild",
     ];
 
-    /// <returns>Null if the Kustomization refers to another repository or Kubernetes cluster. A warning then reports the reason.</returns>
+    /// <returns>
+    /// The folder and its settings. If the Kustomization refers to another repository or Kubernetes cluster, the method adds a warning and
+    /// returns null.
+    /// </returns>
     public ManifestSource? ToSource(DeliveryManifest kustomization)
     {
         var manifest = kustomization.Manifest;
@@ -93,7 +97,8 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     }
 
     /// <summary>
-    /// Rejects misspelled and misindented fields, as the API server does. Ignoring such a field could move or shrink a cluster.
+    /// Rejects misspelled and misindented fields, as the Kubernetes API server does. Ignoring such a field could, for example, move an etcd
+    /// cluster to another namespace or reduce its replica count.
     /// </summary>
     private static void RejectMisplacedFields(YamlMapping manifest)
     {

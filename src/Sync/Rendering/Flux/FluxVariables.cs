@@ -23,8 +23,9 @@ internal static class FluxVariables
                 missing.Add(DisplayText.Shorten($"{reference.Text("kind")} {reference.Text("name")}", 100));
             }
 
-            // In substituteFrom, each entry overrides the entries before it. If a required ConfigMap is not in the repository, it could
-            // override any variable. A missing Secret is assumed to add only credentials.
+            // In substituteFrom, each entry overrides the entries before it. If a required ConfigMap is not in the repository, that
+            // ConfigMap could override any variable that is defined so far. A missing Secret is assumed to contain only credentials and to
+            // override no variables.
             if (definitions.Count == 0 && reference.Text("kind") == "ConfigMap" && !reference.IsTrue("optional"))
             {
                 hasUnknownValues = true;
@@ -69,7 +70,10 @@ internal static class FluxVariables
         }
     }
 
-    /// <summary>Returns true if the substituted text differs from the text that Flux would apply.</summary>
+    /// <summary>
+    /// Returns true if a substitution problem is an error, because the operator's result may differ from the manifest that Flux would
+    /// apply.
+    /// </summary>
     public static bool IsError(VariableProblem problem, VariableSet variables) => Explain(problem, variables) is (FindingSeverity.Error, _);
 
     private const int MaxReported = 50;

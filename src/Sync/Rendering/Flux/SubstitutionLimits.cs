@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
-/// <summary>Bounds the memory, stack and CPU time that the variables of one untrusted manifest can use.</summary>
+/// <summary>Limits the memory, stack depth and CPU time for substituting the variables in one untrusted manifest.</summary>
 internal sealed class SubstitutionLimits
 {
     private const int MaxOutputBytes = 2 * 1024 * 1024;

@@ -22,7 +22,9 @@ internal sealed record VariablePart(string Name, string Operator, ImmutableArray
     /// </summary>
     public const string LengthOperator = "length";
 
-    /// <summary>The operators that specify a default value. Unlike Bash, Flux includes <c>:+</c> and <c>:?</c>.</summary>
+    /// <summary>
+    /// The operators that specify a default value. Unlike Bash, Flux also treats <c>:+</c> and <c>:?</c> as default value operators.
+    /// </summary>
     public static readonly string[] DefaultOperators = ["=", ":=", ":-", ":+", ":?"];
 
     public bool HasDefault => DefaultOperators.Contains(Operator);

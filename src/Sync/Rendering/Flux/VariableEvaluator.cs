@@ -81,8 +81,8 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
         string[] arguments = [.. variable.Arguments.Select(Expand)];
         if (_unresolvedCount > unresolvedBefore)
         {
-            // An argument contains an unresolved variable. Using literal text such as "${OFFSET}" as an offset or a pattern would produce a
-            // plausible but wrong value.
+            // Leave the expression unchanged, because an argument contains an unresolved variable. Using literal text such as "${OFFSET}"
+            // as an offset or a pattern would produce a plausible but wrong value.
             return text[variable.Source];
         }
 
@@ -100,7 +100,8 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
 
     private void Report(VariableProblem problem)
     {
-        // Charge a fixed cost for each problem. This limits a manifest to about 30,000 problems, even if its expressions are short.
+        // Count a fixed number of steps against the work limit for each problem. A manifest can therefore produce at most about 30,000
+        // problems, even if its expressions are short.
         limits.Spend(1000 + problem.Expression.Length);
         _problems.Add(problem);
     }

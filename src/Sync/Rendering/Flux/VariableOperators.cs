@@ -4,7 +4,10 @@ using System.Text.Unicode;
 
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
-/// <summary>Implements the string operators of an expression. If Flux and Bash differ, this class follows Flux.</summary>
+/// <summary>
+/// Implements the string operators in Flux variable expressions, such as <c>${NAME#PREFIX}</c>. Where Flux and Bash behave differently,
+/// this class behaves like Flux.
+/// </summary>
 internal static class VariableOperators
 {
     /// <summary>Applies a string operator to a value. Returns null if Flux would report an error for these arguments.</summary>
@@ -29,7 +32,8 @@ internal static class VariableOperators
             ("//", _) => ReplaceAll(value, arguments[0], arguments.ElementAtOrDefault(1) ?? ""),
             ("/#", [var old, var replacement]) when value.StartsWith(old, StringComparison.Ordinal) => replacement + value[old.Length..],
             ("/%", [var old, var replacement]) when value.EndsWith(old, StringComparison.Ordinal) => value[..^old.Length] + replacement,
-            // Flux also leaves the value unchanged for "^," and ",^", and for "/#" and "/%" without a replacement.
+            // Like Flux, leave the value unchanged for the operators "^," and ",^". The same applies to "/#" and "/%" if they have no
+            // replacement text.
             _ => value,
         };
     }

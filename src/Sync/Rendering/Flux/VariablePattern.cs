@@ -3,8 +3,8 @@ using System.Text;
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>
-/// Removes a prefix or suffix that matches a pattern with <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[^a-z]</c> and backslash escapes. Wildcards
-/// also match slashes. As in Flux, a match is never empty, and a malformed pattern never matches.
+/// Removes a prefix or suffix that matches a pattern. Patterns support <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[^a-z]</c> and backslash
+/// escapes. Wildcards also match slashes. As in Flux, a match is never empty, and a malformed pattern never matches.
 /// </summary>
 internal static class VariablePattern
 {
@@ -12,8 +12,8 @@ internal static class VariablePattern
         RemoveMatch([.. value.EnumerateRunes()], [.. pattern.EnumerateRunes()], longest) is { } rest ? string.Concat(rest) : value;
 
     /// <summary>
-    /// Removes a matching suffix. Flux does this by reversing the pattern, including its brackets. A character class such as <c>[0-9]</c>
-    /// therefore does not match in a suffix.
+    /// Removes a suffix that matches the pattern. Like Flux, this method reverses the whole pattern, including its brackets. As a result, a
+    /// character class such as <c>[0-9]</c> does not work in a suffix pattern.
     /// </summary>
     public static string RemoveSuffix(string value, string pattern, bool longest) =>
         RemoveMatch([.. value.EnumerateRunes().Reverse()], [.. pattern.EnumerateRunes().Reverse()], longest) is { } rest
@@ -22,7 +22,8 @@ internal static class VariablePattern
 
     private static Rune[]? RemoveMatch(Rune[] value, Rune[] pattern, bool longest)
     {
-        // matches[n] is true if the part of the pattern that was processed so far matches exactly the first n characters of the value.
+        // The pattern is processed from left to right. matches[n] is true if the processed part of the pattern matches exactly the first n
+        // characters of the value.
         var matches = new bool[value.Length + 1];
         matches[0] = true;
         var remaining = new Queue<Rune>(pattern);

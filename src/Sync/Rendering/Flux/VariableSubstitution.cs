@@ -4,8 +4,9 @@ using System.Text;
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>
-/// Expands the <c>${VARIABLE}</c> expressions in one manifest like Flux's <c>postBuild</c> step. This class leaves two kinds of expression
-/// unchanged: undefined variables, and capture group references in Prometheus relabeling rules. Flux would erase or reject both.
+/// Expands the <c>${VARIABLE}</c> expressions in one manifest, as Flux's <c>postBuild</c> step does. This class leaves two kinds of
+/// expression unchanged: undefined variables, and references to capture groups in Prometheus relabeling rules. Flux would erase or reject
+/// both kinds.
 /// </summary>
 internal static class VariableSubstitution
 {

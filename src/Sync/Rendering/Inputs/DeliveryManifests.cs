@@ -5,7 +5,9 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
-/// <summary>Recognizes the manifests of Flux and Argo CD that determine which folders are applied.</summary>
+/// <summary>
+/// Recognizes the Flux and Argo CD manifests that specify which folders to apply, such as Kustomizations and Applications.
+/// </summary>
 internal static partial class DeliveryManifests
 {
     public const string FluxKustomizeGroup = "kustomize.toolkit.fluxcd.io";
@@ -27,7 +29,10 @@ internal static partial class DeliveryManifests
     /// Parses a YAML document. Flux and Argo CD manifests and their ConfigMaps must be well formed, because a partial parse would lose
     /// settings.
     /// </summary>
-    /// <param name="isTemplate">True if the file has Helm expressions. A document with an unquoted expression is then ignored.</param>
+    /// <param name="isTemplate">
+    /// True if the file contains Helm template expressions. In such a file, a document that cannot be parsed because of a template
+    /// expression is ignored.
+    /// </param>
     /// <exception cref="BuildException">A Flux or Argo CD manifest or one of its ConfigMaps has a syntax error.</exception>
     public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate)
     {
@@ -60,7 +65,10 @@ internal static partial class DeliveryManifests
                 (ArgoGroup, "Application")
         || IsTemplate(manifest);
 
-    /// <summary>Returns true if a controller generates other manifests from this one at run time.</summary>
+    /// <summary>
+    /// Returns true for an Argo CD ApplicationSet or a Flux ResourceSet. A controller generates other manifests from these objects at run
+    /// time.
+    /// </summary>
     public static bool IsTemplate(YamlMapping manifest) =>
         (manifest.Group(), manifest.Text("kind")) is (ArgoGroup, "ApplicationSet") or ("fluxcd.controlplane.io", "ResourceSet");
 

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 /// <summary>Writes a tree as flow-style YAML without aliases, tags or comments. Every YAML parser reads this subset the same way.</summary>
 internal static class FlowYaml
 {
-    /// <summary>Limits the output, because aliases can expand a small file to gigabytes.</summary>
+    /// <summary>The maximum length of the output. A limit is needed, because YAML aliases can expand a small file to gigabytes.</summary>
     private const int MaxLength = 4 * 1024 * 1024;
 
     /// <exception cref="BuildException">The tree is too large, or contains a value that could not be parsed.</exception>

@@ -15,7 +15,10 @@ internal static class HelmCharts
             $"skipped the Helm chart {DisplayText.Quoted(chart)}: the operator does not run Helm, so the chart's manifests are not read"
         );
 
-    /// <summary>Returns the migration advice if a HelmRelease or an Application installs a chart that the operator can replace.</summary>
+    /// <summary>
+    /// Returns a warning with migration advice if a Flux HelmRelease or an Argo CD Application installs a chart that the operator can
+    /// replace.
+    /// </summary>
     public static Finding? AdviseMigration(YamlMapping manifest, ManifestFilter filter)
     {
         var sources = manifest.Items("spec", "sources").Append(manifest.At("spec", "source"));

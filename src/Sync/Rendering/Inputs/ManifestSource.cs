@@ -3,8 +3,8 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
-/// <summary>A folder of the repository and the settings with which Kustomize, Flux or Argo CD applies it.</summary>
-/// <param name="Location">The field that names the folder.</param>
+/// <summary>A folder of the repository, together with the settings that Kustomize, Flux or Argo CD uses to apply the folder.</summary>
+/// <param name="Location">The location of the YAML field that refers to the folder.</param>
 internal sealed record ManifestSource(string Folder, SourceLocation Location)
 {
     /// <summary>
@@ -19,7 +19,7 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     /// <summary>The namespace for manifests that do not specify a namespace, or null if there is no default.</summary>
     public YamlScalar? DefaultNamespace { get; init; }
 
-    /// <summary>Selects the files of an Argo CD directory by their relative path. Null for Flux and Kustomize.</summary>
+    /// <summary>The rules for selecting files from an Argo CD directory source. Null for Flux and Kustomize sources.</summary>
     public DirectorySelection? Directory { get; init; }
 
     /// <summary>
@@ -37,7 +37,9 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
             fields.Where(field => field.Value.Text().Length + field.Value.Items().Count + field.Value.Entries().Count > 0)
         );
 
-    /// <summary>Reads <c>components</c> and <c>ignoreMissingComponents</c>, which mean the same in Flux and Argo CD.</summary>
+    /// <summary>
+    /// Reads the <c>components</c> and <c>ignoreMissingComponents</c> fields. These fields have the same meaning in Flux and Argo CD.
+    /// </summary>
     public static YamlSequence? ReadComponents(SourceTree tree, string folder, YamlNode? options)
     {
         var components = options
@@ -49,7 +51,7 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     }
 }
 
-/// <param name="Key">A text form of the settings from which <paramref name="Includes"/> was built, for comparing two selections.</param>
+/// <param name="Key">The settings behind <paramref name="Includes"/>, as a string. The key is used to compare two selections.</param>
 internal sealed record DirectorySelection(bool IsRecursive, Func<string, bool> Includes, string Key);
 
 /// <summary>The values of a Flux Kustomization's variables.</summary>

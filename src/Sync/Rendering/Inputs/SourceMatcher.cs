@@ -11,8 +11,8 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity, List<Finding> warnings)
 {
     /// <summary>
-    /// The folders of the Flux and Argo CD sources that the operator skips. The operator must not read these folders directly, because the
-    /// result would lack the settings of the source.
+    /// The folders that belong to skipped Flux and Argo CD sources. The operator must not read these folders as plain files, because the
+    /// manifests would lack the source's settings, such as patches and variables.
     /// </summary>
     public HashSet<string> ClaimedFolders { get; } = new(StringComparer.Ordinal);
 
@@ -21,12 +21,14 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     public RepositoryIdentity Identity => identity;
 
     /// <summary>
-    /// Returns the folder that a Flux Kustomization or Argo CD Application applies, or null if the operator skips the manifest.
+    /// Returns the folder that a Flux Kustomization or Argo CD Application applies, or null if the operator skips the Kustomization or
+    /// Application.
     /// </summary>
     /// <param name="url">The source's URL, or null if the source is not defined in the repository.</param>
     /// <param name="obstacle">A reason to skip the manifest even if it refers to this repository, or null if no such reason exists.</param>
     /// <param name="isBootstrapSource">
-    /// True for the Flux bootstrap source. That source is assumed to be this repository, unless it has a different URL.
+    /// True if the source is the GitRepository that <c>flux bootstrap</c> creates. That GitRepository is assumed to point to this
+    /// repository, unless it specifies a different URL.
     /// </param>
     public string? FindFolder(
         YamlMapping manifest,
@@ -73,8 +75,9 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     }
 
     /// <summary>
-    /// Skips a Flux or Argo CD manifest that refers to this repository, and adds the folder that it applies to <c>ClaimedFolders</c>. If
-    /// the manifest itself is inside that folder, the folder is not added, because the operator would then no longer read the manifest.
+    /// Skips a Flux Kustomization or Argo CD Application that refers to this repository, and adds its target folder to
+    /// <c>ClaimedFolders</c>. The folder is not added if it contains the skipped manifest itself. Adding that folder would hide the
+    /// manifest from the operator.
     /// </summary>
     /// <returns>Always null.</returns>
     public string? Claim(YamlMapping manifest, string path, string reason)
@@ -94,8 +97,8 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     private string? FindSubfolder(string path) =>
         ResolveFromRoot(path) is { } folder && TreePath.Join("", path.TrimStart('/')) != "" && tree.IsFolder(folder) ? folder : null;
 
-    /// <summary>Returns the folder that a manifest applies from this repository.</summary>
-    /// <exception cref="BuildException">The path leaves the repository.</exception>
+    /// <summary>Returns the folder in this repository that a Flux Kustomization or Argo CD Application applies.</summary>
+    /// <exception cref="BuildException">The path is outside the repository.</exception>
     private string FindOwnFolder(YamlMapping manifest, string path) =>
         ResolveFromRoot(path)
         ?? throw new BuildException(
@@ -104,8 +107,8 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         );
 
     /// <summary>
-    /// Resolves a path from the repository root. Outside a Git working copy, the root is unknown, so this method uses the nearest parent
-    /// folder under which the path exists.
+    /// Resolves a path that is relative to the repository root. Outside a Git working copy, the root is unknown. In that case, the root is
+    /// assumed to be the nearest parent folder that contains the path.
     /// </summary>
     private string? ResolveFromRoot(string path)
     {

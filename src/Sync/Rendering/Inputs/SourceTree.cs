@@ -7,10 +7,11 @@ using GitOpsOperator.Sync.Git;
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 /// <summary>
-/// Provides access to the files of a revision or working copy during one render. No path resolves to a file outside the root.
+/// Provides access to the files of a revision or working copy while manifests are rendered. Files outside the root folder are never
+/// accessible.
 /// </summary>
 /// <param name="spend">
-/// A callback that receives the number of bytes kept in memory. It throws if the repository's budget is exhausted.
+/// A callback that receives the number of bytes kept in memory. The callback throws if the repository's memory budget is exhausted.
 /// </param>
 internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, ManifestFilter filter, Action<long>? spend)
 {

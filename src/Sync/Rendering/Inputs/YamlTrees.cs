@@ -3,7 +3,10 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
-/// <summary>Parses, queries and edits the YAML of other tools. Edits return copies, because aliases can share a node.</summary>
+/// <summary>
+/// Parses, queries and edits the YAML files of other tools, such as Kustomize and Flux. Editing methods return copies, because several YAML
+/// aliases can refer to the same node.
+/// </summary>
 internal static class YamlTrees
 {
     private static readonly ReadingLimits Limits = new() { Depth = 64 };
@@ -11,7 +14,7 @@ internal static class YamlTrees
     public static YamlDocument Parse(string path, DocumentSplitter.Part part, Func<YamlMapping, bool>? stopsAt = null) =>
         YamlDocument.Read(path, part, Limits, stopsAt ?? (_ => false));
 
-    /// <summary>Parses a manifest only until its <c>kind</c> and <c>metadata</c> are known.</summary>
+    /// <summary>Parses the beginning of a manifest, and stops as soon as <c>kind</c> and <c>metadata</c> have been read.</summary>
     public static YamlNode? ParseHeader(string text) =>
         Parse("", new(text, 1), root => root["kind"] is not null && root["metadata"] is not null).Root;
 
@@ -43,7 +46,6 @@ internal static class YamlTrees
 
     public static List<YamlEntry> Entries(this YamlNode? node, params string[] keys) => (node.At(keys) as YamlMapping)?.Entries ?? [];
 
-    /// <summary>Returns the manifest's API group.</summary>
     public static string Group(this YamlNode manifest) => manifest.Text("apiVersion").Split('/') is [var group, _] ? group : "";
 
     /// <summary>Returns a copy of the mapping with a new value for the key. A null value removes the key.</summary>

@@ -16,7 +16,7 @@ internal sealed class BuildBudget(RepositoryLimits limits, RepositoryShare? shar
 
     public bool IsPullRequest => isPullRequest;
 
-    /// <summary>The CPU time that is left.</summary>
+    /// <summary>The CPU time that remains for the Kustomize builds of this revision.</summary>
     public TimeSpan RemainingTime => _total - _used;
 
     public void Charge(TimeSpan cpuTime) => _used += cpuTime;

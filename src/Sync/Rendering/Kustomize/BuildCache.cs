@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 /// <param name="Error">The error message, or null if the build succeeded. It never contains a value of a generated Secret.</param>
 internal sealed record BuildResult(ImmutableArray<BuiltManifest> Manifests, string? Error)
 {
-    /// <summary>The time after which a failed build runs again, because the cause may be temporary. Null for a success.</summary>
+    /// <summary>The time after which a failed build is retried, in case the failure was temporary. Null if the build succeeded.</summary>
     public DateTimeOffset? RetryAt { get; init; }
 
     /// <summary>True if Kustomize did not finish. The error message then comes from the operator rather than from Kustomize.</summary>
@@ -16,14 +16,15 @@ internal sealed record BuildResult(ImmutableArray<BuiltManifest> Manifests, stri
 }
 
 /// <summary>
-/// Caches the Kustomize build results of one repository, keyed by a digest of each build's inputs. For a new commit, only the builds whose
-/// inputs changed must run. Pull requests use a separate, limited cache, so they cannot evict the builds of the configured branch.
+/// Caches the Kustomize build results of one repository, keyed by a digest of each build's inputs. After a new commit, a build runs again
+/// only if its inputs changed. Pull requests use a separate cache with a size limit, so they cannot evict the build results of the
+/// configured branch.
 /// </summary>
 internal sealed class BuildCache(TimeProvider time)
 {
     /// <summary>
-    /// The number of rendered revisions whose build results are kept. A rollout in waves alternates between the newest revision and older
-    /// revisions.
+    /// The number of revisions whose build results are cached. While a change is rolled out in waves, the operator renders both the newest
+    /// revision and older revisions.
     /// </summary>
     private const int KeptReadings = 4;
 

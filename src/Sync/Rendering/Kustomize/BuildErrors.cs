@@ -13,8 +13,8 @@ internal static partial class BuildErrors
     private const int MaxLength = 450;
 
     /// <summary>
-    /// Removes deprecation notices, the temporary folder and the chain of parent kustomizations from an error. Truncation preserves the end
-    /// of the message, where Kustomize prints the cause.
+    /// Shortens a Kustomize error by removing deprecation notices, the path of the temporary folder and the chain of parent kustomizations.
+    /// If the message is still too long, the middle is removed, because Kustomize prints the cause last.
     /// </summary>
     /// <param name="keepsRoot">True to show absolute paths.</param>
     public static string Shorten(string errors, string buildFolder, bool keepsRoot)

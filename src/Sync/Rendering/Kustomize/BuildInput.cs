@@ -6,7 +6,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>The input files for one run of Kustomize, which are the validated kustomizations and the files that they refer to.</summary>
+/// <summary>
+/// The input files for one Kustomize build. They consist of the validated kustomizations and the files that those kustomizations refer to.
+/// </summary>
 internal sealed class BuildInput
 {
     private readonly SourceTree _tree;
@@ -114,9 +116,9 @@ internal sealed class BuildInput
     }
 
     /// <summary>
-    /// Adjusts a kustomization so that it still builds after the operator has omitted a remote base. Without this step, Kustomize would
-    /// reject a patch that matches no object and has no explicit target. Kustomize would also reject a generator that merges into a missing
-    /// object.
+    /// Adjusts a kustomization so that the build succeeds even though the operator skipped a remote base. Without the base, a patch or
+    /// generator may refer to a missing object. Kustomize would reject such a patch unless the patch has an explicit target. Kustomize
+    /// would also reject a generator that merges into a missing object.
     /// </summary>
     private YamlMapping TolerateMissingTargets(Kustomization kustomization)
     {
@@ -147,8 +149,8 @@ internal sealed class BuildInput
             .Any(manifest => manifest.Text("kind") is "ConfigMap" or "Secret" && manifest.Text("metadata", "name") == name);
 
     /// <summary>
-    /// Returns true if a patch for this kind must match an object. If the repository defines objects of the kind, an unmatched patch
-    /// probably has a typo. Ignoring that patch would revert the settings in the patch.
+    /// Returns true if a patch for the given Kubernetes kind must match an object. If the build includes objects of that kind, a patch that
+    /// matches no object probably has a typo. Ignoring the patch would silently drop its settings.
     /// </summary>
     private bool MustMatch(string kind) =>
         (_tree.Filter.IsClusterKind(kind) || kind is "Kustomization" or "Application")

@@ -16,14 +16,14 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 /// </param>
 internal sealed record BuiltManifest(string Text, string Kind, string Namespace, string Name, string SourceFile, bool IsOwn)
 {
-    /// <summary>True if the manifest's own labels or annotations disable Flux's variable substitution.</summary>
+    /// <summary>True if a label or annotation on the manifest disables Flux's variable substitution.</summary>
     public bool SkipsSubstitution { get; init; }
 
     /// <summary>True if the build copied a Secret's value into the manifest.</summary>
     public bool ContainsSecret { get; init; }
 }
 
-/// <summary>Selects the manifests of Kustomize's output that the operator needs. The values of Secrets are discarded here.</summary>
+/// <summary>Filters Kustomize's output down to the manifests that the operator needs, and discards the values of Secrets.</summary>
 internal static partial class BuildOutput
 {
     private const string SubstitutionSwitch = "kustomize.toolkit.fluxcd.io/substitute";
@@ -101,8 +101,8 @@ internal static partial class BuildOutput
             return DeliveryManifests.IsOne(manifest) ? text : null;
         }
 
-        // Skip a ConfigMap or Secret that holds files, such as dashboards. File names contain a dot, so Flux does not accept them as
-        // variable names.
+        // Skip a ConfigMap or Secret whose keys are file names, as for dashboards. File names contain a dot, so Flux does not accept them
+        // as variable names.
         var keys = manifest.Entries("data").Concat(manifest.Entries("stringData")).Select(entry => entry.Key.Text).ToList();
         if (!keys.TrueForAll(key => VariableName().IsMatch(key)))
         {
@@ -124,7 +124,9 @@ internal static partial class BuildOutput
         YamlScalar Copy(params string[] path) => YamlTrees.Scalar(at, secret.Text(path));
     }
 
-    /// <summary>Reads one manifest at a time, because most of a large output belongs to other tools.</summary>
+    /// <summary>
+    /// Reads Kustomize's output one manifest at a time. The output can be large, and most of its manifests are not for this operator.
+    /// </summary>
     private static IEnumerable<string> Split(string file)
     {
         var text = new StringBuilder();

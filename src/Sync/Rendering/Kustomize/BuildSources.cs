@@ -4,7 +4,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>The repository files from which Kustomize built one manifest.</summary>
-/// <param name="File">The repository file that contains the manifest. If that file is unknown, the top-level kustomization.</param>
+/// <param name="File">
+/// The repository file that contains the manifest. If that file is unknown, the value is the path of the top-level kustomization.
+/// </param>
 /// <param name="Inputs">The other files that can change the manifest. Manifests of the same kustomization share one list instance.</param>
 /// <param name="MapToSources">
 /// Maps the nodes of a parsed manifest to their source locations. The function can be called after the repository is closed.
@@ -14,7 +16,7 @@ internal sealed record ManifestSources(string File, IReadOnlyList<string> Inputs
 /// <summary>Traces the manifests of one build back to the files and patches that produced them.</summary>
 internal sealed class BuildSources(SourceTree tree, BuildInput input)
 {
-    /// <summary>With these fields, any file of the build can change any manifest.</summary>
+    /// <summary>If a kustomization uses one of these fields, any input file of the build can affect any manifest in the output.</summary>
     private static readonly string[] GlobalFields = ["replacements", "vars", "configurations", "crds", "transformers"];
 
     private readonly Dictionary<string, Lazy<ILookup<string, YamlMapping>>> _files = new(StringComparer.Ordinal);
@@ -23,8 +25,8 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     private readonly Dictionary<Kustomization, List<Patch>> _patches = [];
 
     /// <summary>
-    /// All input files of the build if a kustomization uses one of the <c>GlobalFields</c>. Otherwise null, and the inputs are determined
-    /// for each manifest.
+    /// All input files of the build, if any kustomization uses one of the <c>GlobalFields</c>. Otherwise, the value is null, and the input
+    /// files are determined separately for each manifest.
     /// </summary>
     private readonly IReadOnlyList<string>? _allInputs = input.Root.All.Any(one =>
         GlobalFields.Any(field => one.Fields.Items(field).Count > 0)
@@ -62,8 +64,8 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     }
 
     /// <summary>
-    /// Searches for the file that defines a manifest. The search is needed if the manifest has no source annotation, either because it is a
-    /// list item or because a patch replaced its annotations.
+    /// Searches for the file that defines a manifest that has no source annotation. The annotation is missing if the manifest is an item of
+    /// a Kubernetes List, or if a patch replaced the manifest's annotations.
     /// </summary>
     private string? SearchFile(BuiltManifest manifest)
     {
@@ -120,8 +122,8 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         _patches.TryGetValue(kustomization, out var known) ? known : _patches[kustomization] = Patch.ReadAll(tree, kustomization);
 
     /// <summary>
-    /// Reads a file immediately but parses it on first use. If a manifest has not changed, <c>DocumentReader</c> skips it, and the file is
-    /// never parsed.
+    /// Reads a file immediately but defers parsing until the result is used. <c>DocumentReader</c> skips manifests that it has already
+    /// read, so an unchanged file may never need to be parsed.
     /// </summary>
     private Lazy<ILookup<string, YamlMapping>> ParseLater(string file)
     {
@@ -137,8 +139,8 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     }
 
     /// <summary>
-    /// Scores how likely it is that a manifest in the repository is the source of a built manifest. The built name must contain the
-    /// source's name, because Kustomize can add prefixes and suffixes.
+    /// Scores the likelihood that a manifest in the repository is the source of a manifest in Kustomize's output. Names are matched as
+    /// substrings, because Kustomize can add prefixes and suffixes.
     /// </summary>
     private static (int NameLength, bool HasNamespace) Score(YamlMapping source, BuiltManifest manifest)
     {

@@ -17,7 +17,7 @@ internal sealed class Kustomization(string path, YamlMapping fields)
     public string Folder { get; } = TreePath.Parent(path);
 
     /// <summary>
-    /// The fields to pass to Kustomize. They refer only to <see cref="StagedFiles"/> and to other checked kustomizations.
+    /// The fields to pass to Kustomize. The fields refer only to <see cref="StagedFiles"/> and to other validated kustomizations.
     /// </summary>
     public YamlMapping Fields { get; set; } = fields;
 
@@ -37,12 +37,12 @@ internal sealed class Kustomization(string path, YamlMapping fields)
     /// <summary>The folders that are listed as generators or transformers.</summary>
     public List<Kustomization> PluginFolders { get; } = [];
 
-    /// <summary>The remote bases, Helm charts and generator plugins that were left out.</summary>
+    /// <summary>The remote bases, Helm charts and generator plugins that the operator skipped.</summary>
     public List<SkippedSource> Skipped { get; } = [];
 
     /// <summary>
-    /// The error for an invalid patch, generator or plugin, or null if all are valid. The error is reported only if the operator needs to
-    /// build the folder, in which case the build fails.
+    /// The error for an invalid patch, generator or plugin, or null if all are valid. If the operator needs to build the folder, the build
+    /// fails with this error. Otherwise, the error is not reported.
     /// </summary>
     public BuildException? SettingsError { get; set; }
 

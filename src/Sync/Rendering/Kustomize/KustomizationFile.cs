@@ -6,9 +6,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
-/// Parses and validates the top-level fields of a kustomization. The operator does not run Kustomize if a kustomization lists no relevant
-/// files. This class must therefore reject a misspelled <c>resources</c> field, because the typo would otherwise look like the removal of
-/// every manifest.
+/// Parses and validates the top-level fields of a kustomization. If a kustomization lists no files that affect the operator, Kustomize is
+/// not run and cannot report errors. This class must therefore reject a misspelled <c>resources</c> field. Otherwise, the typo would look
+/// like the removal of every manifest.
 /// </summary>
 internal static class KustomizationFile
 {

@@ -56,8 +56,8 @@ internal sealed class KustomizationLoader(SourceTree tree)
         }
     }
 
-    /// <summary>Creates the kustomization that Flux generates for a folder that has no kustomization file.</summary>
-    /// <param name="resources">Paths of files, and of folders that have a kustomization.</param>
+    /// <summary>Creates a kustomization for a folder that has no kustomization file, in the same way as Flux.</summary>
+    /// <param name="resources">The paths of the files and Kustomize folders to list as resources.</param>
     public Kustomization Generate(ManifestSource source, IEnumerable<string> resources)
     {
         var listed = resources.Select(path => YamlTrees.Scalar(source.Location, TreePath.Relative(source.Folder, path)));

@@ -13,13 +13,14 @@ internal sealed class KustomizeProgram(params string[] candidates)
     private const int MaxErrorLength = 64 * 1024;
 
     /// <summary>
-    /// The interval for sampling the CPU time of a build. CPU time can be sampled only while the process runs, so every build is charged at
-    /// least one interval.
+    /// The interval for sampling the CPU time of a build. CPU time can be sampled only while the process runs, so every build counts as
+    /// using at least one interval of CPU time.
     /// </summary>
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// The wall-clock timeout of a build is twice the remaining CPU time budget plus this margin. The margin allows for a busy node.
+    /// The extra time in a build's wall-clock timeout, to allow for a busy node. The timeout is twice the remaining CPU time budget, plus
+    /// this margin.
     /// </summary>
     private static readonly TimeSpan WallClockMargin = TimeSpan.FromMinutes(2);
 
@@ -27,7 +28,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
 
     public static KustomizeProgram FromPath() => new("kustomize", "kubectl");
 
-    /// <summary>The number of processes that were started.</summary>
+    /// <summary>The number of Kustomize processes that this instance has started.</summary>
     public int Runs => _runs;
 
     /// <param name="folder">The folder with the top-level kustomization.</param>
@@ -78,7 +79,8 @@ internal sealed class KustomizeProgram(params string[] candidates)
         start.Environment["HOME"] = Environment.GetEnvironmentVariable("HOME");
         start.Environment["KUBECONFIG"] = "/dev/null";
 
-        // Thread stacks count against the memory limit, and a build is single-threaded apart from garbage collection.
+        // Limit the number of threads, because thread stacks count against the memory limit. Apart from garbage collection, a build uses
+        // only one thread.
         start.Environment["GOMAXPROCS"] = "2";
         start.Environment["GOGC"] = "400";
         start.Environment["GOMEMLIMIT"] = $"{limits.MaxMemoryBytes / 2}";

@@ -7,11 +7,11 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
 /// Starts a process that cannot open sockets. A restricted pod cannot create a network namespace, so this class uses a seccomp filter. Any
-/// thread can install such a filter, and a child process inherits the filter from the thread that starts it.
+/// thread can install such a filter, and a child process inherits the filter from the thread that starts the process.
 /// </summary>
 /// <remarks>
-/// The filter is the second line of defense. The first is the removal of URLs from the build's input. Where seccomp is unavailable, as on
-/// macOS, the process starts without a filter.
+/// The filter is a second line of defense, because the operator has already removed all URLs from the build's input. If seccomp is
+/// unavailable, as on macOS, the process starts without a filter.
 /// </remarks>
 internal static class OfflineProcess
 {
@@ -33,8 +33,8 @@ internal static class OfflineProcess
             return Process.Start(start)!;
         }
 
-        // The .NET signal handling thread must not inherit the seccomp filter. The first call to Process.Start would create that thread.
-        // Register a signal handler so that the thread is created now.
+        // Register a signal handler to make .NET create its signal handling thread now. Otherwise, the first call to Process.Start would
+        // create that thread, and the thread would inherit the seccomp filter.
         PosixSignalRegistration.Create(PosixSignal.SIGCONT, _ => { }).Dispose();
 
         Process? process = null;

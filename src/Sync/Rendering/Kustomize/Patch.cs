@@ -89,8 +89,8 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
         }
         catch (Exception error) when (error is ArgumentException or RegexMatchTimeoutException)
         {
-            // Kustomize accepted the pattern, but .NET cannot evaluate it, because the regex syntax differs from Go's. Assume that the
-            // patch may apply.
+            // Kustomize accepted the regular expression, but .NET cannot evaluate it, because .NET and Go use different syntax. Assume that
+            // the patch may apply.
             return true;
         }
     }

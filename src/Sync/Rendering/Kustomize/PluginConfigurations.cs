@@ -14,8 +14,8 @@ internal static class PluginConfigurations
     /// </summary>
     private static readonly string[] FolderFields = ["apiVersion", "kind", "resources", "bases"];
 
-    /// <param name="folder">The kustomization that the entry names. Null if the entry is a file or inline YAML.</param>
-    /// <param name="locateFile">Returns the repository path of an entry that names a file.</param>
+    /// <param name="folder">The kustomization that the entry refers to, or null if the entry is a file or inline YAML.</param>
+    /// <param name="locateFile">Returns the repository path of the file that an entry refers to.</param>
     public static List<YamlMapping> Read(SourceTree tree, YamlNode entry, Kustomization? folder, Func<YamlNode, string> locateFile)
     {
         if (ReferenceResolver.IsInline(entry))

@@ -7,14 +7,14 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
 /// Rewrites every reference in one kustomization to a validated path inside the repository. This is necessary because Kustomize has no
-/// offline mode. It downloads any URL and accepts any folder on the host as a base.
+/// offline mode. Kustomize would download any URL and accept any folder on the host as a base.
 /// </summary>
 /// <param name="load">Loads the kustomization of a referenced folder.</param>
 internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization target, Func<string, SourceLocation, Kustomization> load)
 {
     /// <summary>
-    /// The subfolder for copies of files that are outside the kustomization's folder. Flux allows references to such files. With the
-    /// copies, Kustomize's load restriction can remain enabled, which protects the other files on the host.
+    /// The subfolder that receives copies of referenced files from outside the kustomization's folder. Flux allows such references. Copying
+    /// the files lets the operator keep Kustomize's load restrictor enabled, so that a build cannot read other files on the host.
     /// </summary>
     private const string OutsideFolder = ".outside";
 

@@ -6,16 +6,19 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
-/// Annotates each relevant manifest with the path of its source file before a build, so that the output can be traced back to that file.
-/// Kustomize's own <c>originAnnotations</c> option is not used, because it copies every resource for every patch. That makes a build with
-/// 20 patches seven times slower.
+/// Annotates manifests with the path of their source file before a Kustomize build, so that the output can be traced back to that file.
+/// Kustomize's own <c>originAnnotations</c> option is not used, because the option copies every resource for every patch. With 20 patches,
+/// the option makes a build seven times slower.
 /// </summary>
 internal static partial class SourceAnnotation
 {
     private const string Key = "gitops-operator.dev/source-file";
 
-    /// <summary>Inserts the annotation as text, so that Kustomize parses everything else exactly as it is written.</summary>
-    /// <param name="isWanted">Selects the YAML documents to mark, by their text.</param>
+    /// <summary>
+    /// Inserts the source annotation by editing the text instead of rewriting the YAML. Kustomize therefore sees the rest of the file
+    /// exactly as written.
+    /// </summary>
+    /// <param name="isWanted">Receives the text of each YAML document and returns true if the document must be annotated.</param>
     public static string Add(string text, string file, Func<string, bool> isWanted)
     {
         var marked = new StringBuilder(text.Length);
@@ -53,8 +56,8 @@ internal static partial class SourceAnnotation
     }
 
     /// <summary>
-    /// Adds the annotation if the text can be edited safely. Editing is unsafe if, for example, the metadata has a YAML anchor. Such
-    /// manifests are traced by name instead.
+    /// Adds the source annotation if the manifest's text can be edited safely. For example, editing is unsafe if the metadata has a YAML
+    /// anchor. The source file of a manifest without the annotation is later found by the manifest's name.
     /// </summary>
     private static string AddToManifest(string text, string file)
     {

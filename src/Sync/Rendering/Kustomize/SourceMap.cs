@@ -6,9 +6,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
-/// Copies a built manifest so that each node points to the file and line that set its value. Kustomize reports only the manifest's file, so
-/// this class looks up each value in a list of layers. The first layer is the base manifest, followed by the patches in the order in which
-/// Kustomize applied them.
+/// Creates a copy of a manifest from Kustomize's output, in which each YAML node points to the file and line that set the node's value. The
+/// output identifies only the manifest's file, so this class looks up each value in a list of layers. The first layer is the base manifest.
+/// The remaining layers are the patches, in the order in which Kustomize applied them.
 /// </summary>
 internal static class SourceMap
 {
@@ -71,8 +71,8 @@ internal static class SourceMap
     }
 
     /// <summary>
-    /// Finds the source of a list item by choosing the most similar item in any layer. The index is unreliable, because patches can replace
-    /// a list or shift its items.
+    /// Finds the source of a list item by choosing the most similar item in the base manifest or its patches. The item's index is
+    /// unreliable, because patches can replace a list or shift its items.
     /// </summary>
     private static List<YamlNode> FindItemLayers(YamlNode item, int index, IReadOnlyList<YamlNode> layers)
     {
