@@ -64,8 +64,8 @@ public sealed partial class EtcdDomain
             : live;
 
     /// <summary>
-    /// Observes the cluster for a plan. If the reconcile loop has already observed the cluster, this method reuses that observation and
-    /// calls the API server only for a cluster that has not been created yet.
+    /// Observes the cluster in order to compute a plan. Reuses the reconcile loop's observation if one exists. When an observation is
+    /// reused, the API server is called only if the cluster has not been created yet.
     /// </summary>
     protected override async Task<EtcdLive> ObserveForPlanAsync(EtcdDesired desired, EtcdLive? seen, CancellationToken cancellationToken) =>
         seen is null

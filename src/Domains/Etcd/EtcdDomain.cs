@@ -119,8 +119,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
     }
 
     /// <summary>
-    /// Renews the cluster's certificates according to the last accepted manifest. This method treats the cluster as suspended, so the
-    /// operator makes no other change.
+    /// Renews the cluster's certificates according to the manifest that the operator last accepted. This method treats the cluster as
+    /// suspended, so the operator changes only the certificates.
     /// </summary>
     public override async Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
@@ -158,8 +158,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         Func<EtcdStep, bool> mayRun
     )
     {
-        // If the tombstone (deletion request) comes from the cluster record, deletion has already started. No step may then recreate the
-        // members.
+        // A tombstone (deletion request) in the cluster record means that the deletion has already started. The operator must not recreate
+        // the members of such a cluster.
         var isDeleted = desired is { IsFromGit: false, Tombstone: not null };
         return EtcdPlanner.DecideWhilePostponed(desired, live, EtcdHashes.Rendered.Remembering(), step => !isDeleted && mayRun(step));
     }
@@ -177,13 +177,14 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             () => _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken)
         );
 
-    /// <summary>Returns whether a voter is unhealthy, in which case another failure could cause a loss of quorum.</summary>
+    /// <summary>Returns true if a voter is unhealthy, because another failure could then cause a loss of quorum.</summary>
     protected override bool IsUrgent(EtcdLive live) =>
         live.Voters.Any(member => !MemberHealth.IsHealthyVoter(member)) || live.ForeignVoters.Any(member => !member.IsHealthy);
 
     /// <summary>
-    /// Returns true if a voter is unhealthy or an etcd alarm is active, because etcd rejects writes during an alarm. An alarm does not make
-    /// a version change urgent, because a new version cannot clear the alarm. A step that stops the whole cluster is never urgent.
+    /// Returns true if the step is urgent. Steps are urgent while a voter is unhealthy. They are also urgent during an etcd alarm, because
+    /// the alarm blocks writes. An alarm does not make a version change urgent, because a new version cannot clear the alarm. A step that
+    /// stops the whole cluster is never urgent.
     /// </summary>
     protected override bool IsUrgent(EtcdLive live, EtcdStep step)
     {

@@ -14,7 +14,7 @@ internal static class CertificateAuthority
     /// </summary>
     public static readonly TimeSpan Life = TimeSpan.FromDays(3650);
 
-    /// <summary>The time by which certificates are backdated to tolerate clock skew between nodes.</summary>
+    /// <summary>How far a certificate's start time is backdated, to tolerate clock skew between nodes.</summary>
     public static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
 
     private const double LifetimeFractionBeforeRenewal = 2.0 / 3;
@@ -62,8 +62,8 @@ internal static class CertificateAuthority
             });
 
     /// <summary>
-    /// Issues a certificate. A server certificate also allows client authentication, because each member is a client of its peers. Each
-    /// member's gRPC gateway also connects to the member as a client (https://github.com/etcd-io/etcd/issues/9785).
+    /// Issues a certificate. A server certificate also allows client authentication, because each member acts as a client of its peers. A
+    /// member's gRPC gateway also uses this certificate to connect to its own member (https://github.com/etcd-io/etcd/issues/9785).
     /// </summary>
     /// <param name="life">The requested lifetime. The certificate never outlives the CA.</param>
     public static KeyPair Issue(KeyPair authority, LeafRequest wanted, TimeSpan life, DateTimeOffset now)

@@ -10,8 +10,10 @@ internal static class ExternalCertificateValidator
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
 
-    /// <param name="serves">Whether the certificate must also be valid for server authentication.</param>
-    /// <returns>The PEM certificate of the issuing CA if validation succeeds. Otherwise, an error message without a final period.</returns>
+    /// <param name="serves">True if the certificate must be valid for server authentication as well as client authentication.</param>
+    /// <returns>
+    /// The PEM certificate of the issuing CA, or an error message if validation fails. The message has no trailing period.
+    /// </returns>
     public static (string? Authority, string? Fault) Check(V1Secret secret, bool serves, DateTimeOffset now)
     {
         var name = $"Secret {secret.Metadata.Name}";

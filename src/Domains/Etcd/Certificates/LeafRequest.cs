@@ -8,12 +8,12 @@ namespace GitOpsOperator.Domains.Etcd.Certificates;
 internal sealed record LeafRequest(string CommonName, ImmutableArray<string> Names)
 {
     /// <summary>
-    /// Additional names that every new certificate includes. If an earlier operator release issued a certificate without these names, that
-    /// certificate is kept until its regular renewal.
+    /// Additional subject alternative names to include in every new certificate. Certificates from earlier operator releases may lack these
+    /// names. The operator keeps such a certificate until its regular renewal.
     /// </summary>
     public ImmutableArray<string> Further { get; init; } = [];
 
-    /// <summary>All names as a sorted, comma-separated string.</summary>
+    /// <summary>All subject alternative names as a sorted, comma-separated string.</summary>
     public string AllNames => Joined(Names.Concat(Further));
 
     /// <summary>

@@ -6,7 +6,9 @@ namespace GitOpsOperator.Domains.Etcd.Certificates;
 /// <summary>A CA that was loaded from a Secret, together with the result of validating its certificate and private key.</summary>
 /// <param name="KeyId">The CA's key ID. Empty if the certificate is unreadable or is not a usable CA.</param>
 /// <param name="Pem">The CA's certificate. Empty if the certificate is unreadable or is not a usable CA.</param>
-/// <param name="Fault">The reason why the CA cannot sign, without a final period. Null if the CA can sign.</param>
+/// <param name="Fault">
+/// The reason why the CA cannot sign certificates, or null if the CA is usable. The text has no trailing period.
+/// </param>
 internal sealed record LoadedAuthority(string KeyId, string Pem, DateTimeOffset Begins, DateTimeOffset Expires, string? Fault)
 {
     /// <summary>

@@ -40,7 +40,9 @@ internal static class TrustBundle
         ?? Convert.ToHexString(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
 
     /// <summary>Returns the key ID of the issuing CA, or an empty string if the issuer is unknown.</summary>
-    /// <param name="trusted">The bundle to search by issuer name if the certificate has no authority key identifier.</param>
+    /// <param name="trusted">
+    /// The trust bundle. If the certificate has no authority key identifier, the issuer is looked up by name in this bundle.
+    /// </param>
     public static string IssuerOf(X509Certificate2 certificate, string? trusted)
     {
         if (certificate.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier is { } id)

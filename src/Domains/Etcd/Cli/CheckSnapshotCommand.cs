@@ -9,8 +9,8 @@ namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
 /// The <c>check-snapshot</c> command, which the restore pod runs to check the snapshot's etcd version. If the snapshot comes from a bucket,
-/// an external etcd or a deleted cluster, the version is recorded only in the snapshot file. An older etcd might start on a newer snapshot,
-/// but the cluster could then never be upgraded.
+/// an external etcd or a deleted cluster, the version is recorded only in the snapshot file. An older etcd version might start from a newer
+/// version's snapshot, but the restored cluster could never be upgraded.
 /// </summary>
 internal static class CheckSnapshotCommand
 {
@@ -45,8 +45,8 @@ internal static class CheckSnapshotCommand
     /// <exception cref="CommandException">The desired etcd version cannot safely start from the snapshot.</exception>
     internal static void Check(string path, EtcdVersion desired)
     {
-        // Reject the snapshot only if it is newer than the desired version. An older snapshot is allowed, because a newly created cluster
-        // initially records an old cluster version.
+        // Reject the snapshot only if it comes from a newer minor release than the desired version. An older version is allowed, because a
+        // newly created etcd cluster initially reports an old cluster version even if its members are newer.
         if (VersionOf(path) is { } of && of.IsOfNewerMinorThan(desired) && EtcdVersionRules.CheckSnapshot(of, desired) is { } refused)
         {
             throw new CommandException(

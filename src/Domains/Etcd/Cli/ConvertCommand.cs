@@ -11,8 +11,8 @@ namespace GitOpsOperator.Domains.Etcd.Cli;
 internal static class ConvertCommand
 {
     /// <summary>
-    /// The maximum input file size in bytes. This limit is higher than the manifest reader's limit, so the error for an oversized file
-    /// normally comes from the reader.
+    /// The maximum input file size in bytes. The manifest reader has a lower limit, so the reader normally reports an oversized file before
+    /// this limit is reached.
     /// </summary>
     private const int MaxFile = 16 * 1024 * 1024;
 

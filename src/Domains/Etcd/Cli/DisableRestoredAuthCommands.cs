@@ -8,8 +8,9 @@ namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
 /// The commands that disable etcd authentication in restored data. The restore pod runs these commands if the cluster does not require
-/// client certificates. A snapshot may have authentication enabled, and a plaintext client cannot log in to disable it. The pod therefore
-/// starts a temporary etcd on loopback and connects as root with a single-use certificate.
+/// client certificates. A snapshot may have authentication enabled, and a client without a certificate cannot log in to disable
+/// authentication. The pod therefore starts a temporary etcd server on the loopback interface and connects as root with a single-use
+/// certificate.
 /// </summary>
 internal static class DisableRestoredAuthCommands
 {

@@ -206,7 +206,8 @@ internal static class SnapshotCommand
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException or OperationCanceledException)
         {
-            // A leftover request is harmless. The operator handles it only once, and the next request replaces it.
+            // A leftover snapshot request is harmless. The operator handles each request only once, and the next request overwrites the old
+            // one.
         }
     }
 }

@@ -9,8 +9,8 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
-/// The <c>prove-snapshot</c> command, which verifies a snapshot by querying a temporary etcd that serves a copy of the snapshot. The
-/// command uploads the snapshot only if the query succeeds, because an upload causes older snapshots to be deleted.
+/// The <c>prove-snapshot</c> command, which verifies a snapshot by querying a temporary etcd server that runs on a copy of the snapshot.
+/// The command uploads the snapshot only if the query succeeds, because older snapshots are deleted after an upload.
 /// </summary>
 internal static class VerifySnapshotCommand
 {
@@ -88,7 +88,7 @@ internal static class VerifySnapshotCommand
         return command;
     }
 
-    /// <summary>Writes the verification result to the termination message, where the operator reads it.</summary>
+    /// <summary>Writes the verification result to the container's termination message, from which the operator reads the result.</summary>
     internal static async Task WriteVerificationAsync(SnapshotVerification proof, CancellationToken cancellationToken)
     {
         var words = JsonSerializer.Serialize(proof);
@@ -112,7 +112,7 @@ internal static class VerifySnapshotCommand
         return await WhenServedAsync(() => ReadAsync(etcd, cancellationToken), within, time, cancellationToken);
     }
 
-    /// <summary>Polls a starting etcd until it responds.</summary>
+    /// <summary>Polls the temporary etcd server until it responds.</summary>
     /// <inheritdoc cref="QueryAsync" path="/exception"/>
     internal static async Task<TestRestoreResult> WhenServedAsync(
         Func<Task<TestRestoreContent?>> ask,

@@ -7,8 +7,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// One observation of a cluster. It contains only data, without clients or clocks. A value that could not be observed is null. Callers must
-/// not interpret such a null as healthy or absent.
+/// The observed state of a cluster at one point in time. This type is plain data and holds no API clients or clocks. A value that could not
+/// be observed is null. Callers must treat such a value as unknown, not as healthy or absent.
 /// </summary>
 public sealed record EtcdLive
 {
@@ -17,11 +17,12 @@ public sealed record EtcdLive
     /// <summary>The content of the cluster's record ConfigMap, or null if the cluster has no record.</summary>
     public EtcdRecord? Record { get; init; }
 
-    /// <summary>The resourceVersion of the record's ConfigMap, used for compare-and-swap.</summary>
+    /// <summary>The resourceVersion of the cluster's record ConfigMap, used for compare-and-swap.</summary>
     public string? RecordVersion { get; init; }
 
     /// <summary>
-    /// The last known details of the cluster record, if the record was deleted after this operator process observed it. Null otherwise.
+    /// The last known details of a cluster record that has been deleted. Null if the record still exists or this operator process never
+    /// observed the record.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DeletedRecord? RecordGone { get; init; }
@@ -38,8 +39,8 @@ public sealed record EtcdLive
     public bool NamespaceMissing { get; init; }
 
     /// <summary>
-    /// The Kubernetes objects that have a name that this cluster needs but lack the operator's owner label. Each entry has the format
-    /// <c>Kind/name</c>.
+    /// The Kubernetes objects whose names conflict with this cluster's objects and that lack the operator's owner label. Each entry has the
+    /// format <c>Kind/name</c>.
     /// </summary>
     public ImmutableArray<string> Foreign { get; init; } = [];
 
@@ -64,21 +65,21 @@ public sealed record EtcdLive
 
     /// <summary>
     /// One member's local copy of the etcd member list. The operator uses this copy only to look up peer URLs, never to determine
-    /// membership. The value is set only after quorum loss in a cluster that uses TLS or is migrating to or from TLS.
+    /// membership. The value is set only if the cluster has lost quorum and uses TLS, which includes a migration to or from TLS.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MembershipLive? ListOfOne { get; init; }
 
     /// <summary>
-    /// The members that serve linearizable reads but did not return the same member list as <see cref="Membership"/>. Each member is
-    /// queried individually.
+    /// The members that serve linearizable reads but did not return the same etcd member list as <see cref="Membership"/>. The operator
+    /// queries each member individually.
     /// </summary>
     public ImmutableArray<OtherListLive> OtherLists { get; init; } = [];
 
     /// <summary>All members that have a Kubernetes object or an entry in the etcd member list, sorted by index.</summary>
     public ImmutableArray<MemberLive> Members { get; init; } = [];
 
-    /// <summary>The running cluster that is being imported, or null if no import is in progress.</summary>
+    /// <summary>The state of the external etcd cluster that is being imported, or null if no import is in progress.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImportLive? Import { get; init; }
 
@@ -99,8 +100,8 @@ public sealed record EtcdLive
     public ImmutableArray<RetainedVolumeLive> FormerVolumes { get; init; } = [];
 
     /// <summary>
-    /// The entries in the etcd member list whose peer URL the operator never assigned. This includes URLs that match the cluster's naming
-    /// scheme but have an unused index.
+    /// The entries in the etcd member list whose peer URL the operator never assigned. This includes a URL that follows the cluster's
+    /// naming scheme but contains a member index that the operator has not assigned yet.
     /// </summary>
     public ImmutableArray<MemberEntry> UnknownEntries { get; init; } = [];
 
@@ -117,11 +118,14 @@ public sealed record EtcdLive
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SnapshotLive? Restore { get; init; }
 
-    /// <summary>Whether the most recently stored snapshot is too old to serve as a rollback point for a change.</summary>
+    /// <summary>True if the most recently stored snapshot is too old to serve as a rollback point for a change.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSnapshotOld { get; init; }
 
-    /// <summary>Whether the data that <see cref="Restore"/> restored is too old, using the same limit as <c>IsSnapshotOld</c>.</summary>
+    /// <summary>
+    /// True if the restore pod (<see cref="Restore"/>) has finished but the restored data is too old. The age limit is the same as for
+    /// <c>IsSnapshotOld</c>.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestoreOld { get; init; }
 
@@ -131,7 +135,8 @@ public sealed record EtcdLive
 
     /// <summary>
     /// etcd's authentication state, or null if the state was not queried or no member responded. The operator queries the state if the
-    /// cluster record is missing, if the manifest sets <c>spec.auth</c>, or if the operator has previously enabled authentication.
+    /// manifest sets <c>spec.auth</c> or the cluster record is missing. The operator also queries the state if it has enabled
+    /// authentication in the past.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AuthLive? Auth { get; init; }
@@ -141,8 +146,8 @@ public sealed record EtcdLive
     public ClaimLive? SnapshotClaim { get; init; }
 
     /// <summary>
-    /// The snapshot to restore, if the manifest references a file on another cluster's snapshot PVC. The details come from the other
-    /// cluster's record ConfigMap. Null if the manifest has no such reference or that record does not list the file.
+    /// The details of the snapshot to restore, if that snapshot is on another cluster's snapshot PVC. The details come from the other
+    /// cluster's record ConfigMap. Null if the manifest references no such snapshot or the other cluster's record does not list the file.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public KeptSnapshot? KeptElsewhere { get; init; }
@@ -154,11 +159,11 @@ public sealed record EtcdLive
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? AskedSnapshotFault { get; init; }
 
-    /// <summary>The client Service that Kubernetes rejected. Null if the Service was accepted or a retry is due.</summary>
+    /// <summary>The rejection of the client Service by Kubernetes. Null if Kubernetes accepted the Service or a retry is due.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RefusedService? RefusedClientService { get; init; }
 
-    /// <summary>Whether the backoff after failed joins has elapsed, so that the operator can try another new member.</summary>
+    /// <summary>True if the backoff after failed joins has elapsed, so the operator may try to add a member again.</summary>
     public bool JoinIsDue { get; init; }
 
     /// <summary>
@@ -187,7 +192,7 @@ public sealed record EtcdLive
     public string? MostKeys { get; init; }
 
     /// <summary>
-    /// The scheduled time of the maintenance that is currently due. Null outside the maintenance period or after maintenance is complete.
+    /// The scheduled start time of the maintenance that is currently due. Null if no maintenance is due or the maintenance is complete.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? MaintenanceDue { get; init; }
@@ -204,13 +209,14 @@ public sealed record EtcdLive
             .ThenBy(alarm => alarm.Name, StringComparer.Ordinal);
 
     /// <summary>
-    /// True if membership, leadership and health have not changed for the settle time, which is the required wait between changes.
+    /// True if membership, leadership and health have been stable for the settle time. The settle time is the minimum wait between two
+    /// changes to the cluster.
     /// </summary>
     public required bool Settled { get; init; }
 
     /// <summary>
-    /// The time until the cluster counts as stable, or null if the cluster is already stable. This value only schedules the next
-    /// observation and does not affect decisions.
+    /// The time until the cluster counts as stable, or null if the cluster is already stable. The operator uses this value only to schedule
+    /// the next observation. The value does not affect the planner's decisions.
     /// </summary>
     [JsonIgnore]
     public TimeSpan? SettlesIn { get; init; }
@@ -222,16 +228,23 @@ public sealed record MemberHashes(IReadOnlyDictionary<int, DataHash> ByIndex, IR
 
 /// <summary>Another operator that has the same operator ID but uses a different leader election lease.</summary>
 /// <param name="Name">The name of the other operator's process, as stored in the cluster's record ConfigMap.</param>
-/// <param name="IsTold">True if the conflict is flagged on the record ConfigMap, so that the other operator also stops.</param>
+/// <param name="IsTold">
+/// True if this operator has flagged the conflict in an annotation on the cluster's record ConfigMap. The annotation makes the other
+/// operator stop writing too.
+/// </param>
 public sealed record OtherOperator(string Name, bool IsTold);
 
 /// <summary>The last known details of a deleted cluster record.</summary>
-/// <param name="NextIndex">The next free member index. All former members had a lower index, even if their objects no longer exist.</param>
+/// <param name="NextIndex">
+/// The next free member index. Every member that the cluster ever had has a lower index, including members whose Kubernetes objects no
+/// longer exist.
+/// </param>
 public sealed record DeletedRecord(string Incarnation, int NextIndex)
 {
     /// <summary>
-    /// The complete cluster record, or null if the record can be rebuilt from running members. A rebuild is impossible if the cluster is
-    /// hibernating or deleted. It is also impossible if the record describes an earlier cluster or a pending replacement.
+    /// The complete cluster record, kept only if the record cannot be rebuilt from running members. Null otherwise. A rebuild is impossible
+    /// if the cluster is hibernating or deleted. A rebuild is also impossible if a restore is about to replace the cluster, or if the
+    /// record lists the volumes of an earlier cluster with the same name.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRecord? Whole { get; init; }

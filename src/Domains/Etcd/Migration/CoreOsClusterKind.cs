@@ -135,8 +135,8 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
     }
 
     /// <summary>
-    /// Converts <c>ETCD_</c> environment variables to options, because etcd reads them as flags. Other variables are passed to the
-    /// container unchanged.
+    /// Converts <c>ETCD_</c> environment variables to <c>spec.options</c>, because etcd treats those variables as flags. Other variables
+    /// are passed to the container unchanged.
     /// </summary>
     private static void TranslateEnvironment(SpecSection pod, TranslatedSpec translated)
     {

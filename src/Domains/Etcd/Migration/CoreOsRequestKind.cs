@@ -9,9 +9,9 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// The base class for the backup and restore kinds of the CoreOS etcd-operator. This operator configures backups and restores in the
-/// cluster's manifest and uses a different credential format. Each CoreOS resource therefore produces an error or warning that describes
-/// the equivalent settings.
+/// The base class for the backup and restore kinds of the CoreOS etcd-operator. GitOps Operator configures backups and restores in the
+/// cluster's manifest instead, and it uses a different credential format. Each CoreOS backup or restore resource therefore produces an
+/// error or warning that describes the equivalent settings.
 /// </summary>
 internal abstract class CoreOsRequestKind : DocumentKind
 {
@@ -37,7 +37,7 @@ internal abstract class CoreOsRequestKind : DocumentKind
     {
         if (spec.Nested("s3", StoreAllowed) is not { } store)
         {
-            // This operator supports other object stores only through their S3-compatible API.
+            // GitOps Operator supports object stores other than Amazon S3 only through their S3-compatible API.
             return ("FILE", "bucket: BUCKET, endpoint: URL, credentialsSecret: NAME");
         }
 
@@ -93,8 +93,8 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
     }
 
     /// <summary>
-    /// Returns the cron schedule that is closest to the interval without firing less often. Cron can express only intervals that divide an
-    /// hour or a day evenly.
+    /// Returns the closest cron schedule that fires at least once per interval. Cron can express only intervals that divide an hour or a
+    /// day evenly.
     /// </summary>
     private static string Schedule(BigInteger seconds)
     {
@@ -110,8 +110,8 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
 }
 
 /// <summary>
-/// Reads <c>EtcdRestore</c>, which restores the cluster of the same name from a snapshot. This operator does not create that cluster until
-/// a user moves the restore settings to the cluster's manifest. Otherwise, the cluster would start empty.
+/// Reads <c>EtcdRestore</c>, which restores the cluster of the same name from a snapshot. GitOps Operator does not create that cluster
+/// until a user moves the restore settings to the cluster's manifest. Otherwise, the cluster would start empty.
 /// </summary>
 internal sealed class CoreOsRestoreKind : CoreOsRequestKind
 {

@@ -22,7 +22,8 @@ internal sealed record ForeignFlag(string Name, string Value, SourceLocation Loc
         var given = flags.ToList();
         foreach (var flag in given.Where(flag => flag.Name is Mode or Retention).Take(1).ToList())
         {
-            // Start with etcd's defaults (server/embed/config.go): periodic mode and a retention of 0, which disables compaction.
+            // Start with etcd's auto-compaction defaults (server/embed/config.go). The mode is periodic, and the retention is 0, which
+            // disables compaction.
             given.InsertRange(0, [flag with { Name = Mode, Value = "periodic" }, flag with { Name = Retention, Value = "0" }]);
         }
 

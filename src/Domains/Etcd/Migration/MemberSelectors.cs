@@ -6,10 +6,12 @@ namespace GitOpsOperator.Domains.Etcd.Migration;
 /// Rewrites affinity selectors that use another operator's pod labels. The original selectors would not match this operator's pods, so
 /// anti-affinity rules would have no effect.
 /// </summary>
-/// <param name="labels">The other operator's labels. Each entry includes the label key that this operator uses for the same value.</param>
+/// <param name="labels">The other operator's pod labels. Each entry also contains this operator's equivalent label key.</param>
 internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, string Value, string Ours)> labels)
 {
-    /// <summary>Returns the affinity with the pod labels replaced. Node labels are not changed.</summary>
+    /// <summary>
+    /// Returns the affinity with the other operator's pod labels replaced by this operator's labels. Node labels are not changed.
+    /// </summary>
     public YamlNode Translate(YamlNode node) =>
         node switch
         {

@@ -8,7 +8,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// The base class for reading unmodified <c>EtcdCluster</c> manifests of another operator. Omitted fields get that operator's defaults.
+/// The base class for reading <c>EtcdCluster</c> manifests that were written for another operator. Omitted fields get that operator's
+/// defaults.
 /// </summary>
 internal abstract class OtherClusterKind : DocumentKind
 {
@@ -48,11 +49,11 @@ internal abstract class OtherClusterKind : DocumentKind
     /// Reports an error if the manifest sets the field. Use this method for an unsupported field that cannot be ignored without changing
     /// the cluster's behavior.
     /// </summary>
-    /// <param name="instead">The suggested fix, as a clause that completes the message.</param>
+    /// <param name="instead">The suggested fix. The text becomes the last clause of the error message.</param>
     protected static void Refuse(Fields fields, string name, string instead) => ReportIfSet(FindingSeverity.Error, fields, name, instead);
 
     /// <summary>Reports a warning if the manifest sets an unsupported field that can safely be ignored.</summary>
-    /// <param name="why">The reason why the field is not needed, as a clause that completes the message.</param>
+    /// <param name="why">The reason why the field is not needed. The text becomes the last clause of the warning.</param>
     protected static void PassOver(Fields fields, string name, string why) => ReportIfSet(FindingSeverity.Warning, fields, name, why);
 
     private static void ReportIfSet(FindingSeverity severity, Fields fields, string name, string message)

@@ -4,7 +4,6 @@ using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>Compares the latest manifest with the accepted manifest.</summary>
 internal static class EtcdDesiredChanges
 {
     /// <summary>Returns the differences between the latest manifest in Git and the manifest that the operator last accepted.</summary>

@@ -19,7 +19,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
 
     public ImmutableArray<DriftFact> DetectDrift(EtcdDesired desired, EtcdLive live)
     {
-        // Drift applies only to an existing cluster that this operator clearly owns.
+        // Detect drift only if the cluster exists and has no name conflicts with objects of another owner.
         if (live.Record is not { ClusterId: not null, Deleted: null, Accepted: { } accepted } record || !live.Foreign.IsEmpty)
         {
             return [];
@@ -95,7 +95,8 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
     }
 
     /// <summary>
-    /// Reports a PVC that was expanded manually. The member keeps working, but a replacement would get the size in the manifest.
+    /// Reports a PVC that was expanded manually. The member keeps working, but a replacement member would get the smaller size from the
+    /// manifest.
     /// </summary>
     private static IEnumerable<DriftFact> Volume(EtcdDesired own, MemberLive member, EtcdNames names)
     {
@@ -124,7 +125,8 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         && live.GetAnnotation(ObjectLabels.SpecHashAnnotation) != sealedBoot.GetAnnotation(ObjectLabels.SpecHashAnnotation);
 
     /// <param name="seen">
-    /// The pod at the start of the observation. A deleted pod is recreated quickly, so the cache may already hold its replacement.
+    /// The member's pod as it was at the start of the observation. A deleted pod is recreated quickly, so the watch cache may already hold
+    /// the replacement pod.
     /// </param>
     private IEnumerable<DriftFact> PodOf(V1StatefulSet set, string name, PodLive? seen)
     {
@@ -138,9 +140,8 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
             return [ObjectDrift.Missing($"Pod/{name}", RecreatedByController)];
         }
 
-        // Ignore the pod's spec, because the StatefulSet controller copies the spec from the pod template, and the template is compared
-        // separately. Do not revert the role label here. A dedicated planner rule restores that label after checking that the member can
-        // serve clients.
+        // Ignore the pod's spec, because the spec is a copy of the pod template and the template is compared separately. Do not revert the
+        // role label here. A dedicated planner rule restores that label after checking that the member can serve clients.
         var facts = ObjectDrift
             .Compare(ObjectDrift.PodOf(set, name), pod)
             .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" })

@@ -6,13 +6,16 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// Computes the hashes that a cluster's objects would have if they were rendered now. The planner compares only hashes, so its rules can be
-/// tested without rendering.
+/// Computes the hashes that a cluster's objects would have if they were rendered now. The planner compares only hashes, so the planner's
+/// rules can be tested without rendering.
 /// </summary>
 /// <param name="StatefulSet">Returns the hash of a member's StatefulSet, excluding the voter label.</param>
-/// <param name="Desired">Returns the hash of a member's settings in Git. This hash is stable across operator versions.</param>
+/// <param name="Desired">
+/// Returns the hash of the manifest settings that affect a member. This hash is stable across operator versions.
+/// </param>
 /// <param name="Shared">
-/// Returns the hashes of the shared objects for a given minAvailable. A null minAvailable omits the PodDisruptionBudget.
+/// Returns the hashes of the Services and the PodDisruptionBudget for a given minAvailable. If minAvailable is null, the
+/// PodDisruptionBudget is omitted.
 /// </param>
 public sealed record EtcdHashes(
     Func<EtcdDesired, int, string> StatefulSet,
@@ -69,7 +72,8 @@ public sealed record EtcdHashes(
             );
 
         /// <summary>
-        /// Hashes only the index. The cache holds few entries, mostly for one spec, so comparing specs is cheaper than hashing them.
+        /// Hashes only the member index. The cache is small and its entries mostly share one spec, so comparing specs is cheaper than
+        /// hashing them.
         /// </summary>
         public override int GetHashCode() => Index ?? -1;
     }

@@ -42,10 +42,10 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Renders the sealed boot ConfigMap, which lists no peers and applies to every start after a member's first. A member with data
-    /// ignores these settings, and a member without data finds no peers and exits. Without sealing, a follower that lost its data would
-    /// rejoin under its old ID with no memory of its Raft votes. If the cluster's first member lost its data, it would create an empty
-    /// cluster and acknowledge writes.
+    /// Renders the sealed boot ConfigMap, which lists no peers. A member uses this ConfigMap for every start except its first. A member
+    /// with data ignores these settings, and a member without data finds no peers and exits. Without the sealed ConfigMap, a follower that
+    /// lost its data would rejoin under its old ID with no memory of its Raft votes. Likewise, a first member that lost its data would
+    /// create a new, empty cluster and acknowledge writes.
     /// </summary>
     public static V1ConfigMap SealedBoot(EtcdDesired desired, int index, string incarnation) =>
         Boot(desired, index, "existing", Alone(desired, index), incarnation);

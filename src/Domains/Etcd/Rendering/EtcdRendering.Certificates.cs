@@ -13,12 +13,12 @@ public static partial class EtcdRendering
 
     private const string CertificatesMount = "/etc/etcd/tls";
 
-    /// <summary>File mode 0440. etcd can read the files because the pod's fsGroup makes them belong to etcd's group.</summary>
+    /// <summary>File mode 0440. etcd can read the certificate files, because the pod's fsGroup assigns the files to etcd's group.</summary>
     private const int CertificatesMode = 0b100_100_000;
 
     /// <summary>
-    /// Returns the certificate request for a member. The member's own host name is listed first, because etcd rejects a peer unless a name
-    /// in its certificate resolves to the peer's address (https://etcd.io/docs/latest/op-guide/security/).
+    /// Returns the certificate request for a member. The member's own host name is listed first. etcd rejects a peer unless a name in the
+    /// peer's certificate resolves to the peer's address (https://etcd.io/docs/latest/op-guide/security/).
     /// </summary>
     internal static LeafRequest MemberCertificate(EtcdDesired desired, int index)
     {
@@ -89,11 +89,11 @@ public static partial class EtcdRendering
         return secret;
     }
 
-    /// <summary>Renders the CA Secret, which no member mounts.</summary>
+    /// <summary>Renders the Secret that holds the CA. No member pod mounts this Secret.</summary>
     /// <param name="former">
     /// The previous CA, which signs certificates for joining members until all members trust the new CA. Null if no previous CA is kept.
     /// </param>
-    /// <param name="rotation">The value of <c>spec.tls.rotate</c> when the CA was created. Null if the field was not set.</param>
+    /// <param name="rotation">The value that <c>spec.tls.rotate</c> had when the CA was created. Null if the field was not set.</param>
     internal static V1Secret AuthoritySecret(EtcdDesired desired, KeyPair pair, string trust, KeyPair? former, string? rotation)
     {
         var secret = SecretOf(desired, new EtcdNames(desired.Cluster).Authority, ClusterLabels(desired));
@@ -130,8 +130,8 @@ public static partial class EtcdRendering
 
     /// <summary>
     /// Renders the certificate volume. etcd reloads its certificate for each handshake but reads the trust bundle only at startup. The
-    /// volume therefore projects the bundle from a pod annotation. This ensures that a pod always starts with the bundle from its own pod
-    /// template.
+    /// volume therefore takes the trust bundle from a pod annotation instead of the Secret. As a result, a pod always starts with the trust
+    /// bundle from its own pod template.
     /// </summary>
     private static V1Volume Certificates(string secret) =>
         new()
@@ -191,7 +191,9 @@ public static partial class EtcdRendering
 
     private static V1Volume OperatorCertificate(EtcdNames names) => SecretAt(names.OperatorCertificate);
 
-    /// <summary>Renders a volume that provides the files in <see cref="ClientFlags"/> directly from a Secret.</summary>
+    /// <summary>
+    /// Renders a volume that mounts a Secret. The volume provides the certificate files that <see cref="ClientFlags"/> refers to.
+    /// </summary>
     private static V1Volume SecretAt(string secret) =>
         new()
         {

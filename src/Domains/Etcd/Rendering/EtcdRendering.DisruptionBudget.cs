@@ -7,8 +7,9 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 public static partial class EtcdRendering
 {
     /// <summary>
-    /// Renders the PodDisruptionBudget for the voters, with an absolute minAvailable. A percentage or maxUnavailable would depend on the
-    /// current number of pods. A node drain could then break quorum during a member replacement.
+    /// Renders the PodDisruptionBudget for the voters. The budget sets minAvailable to a fixed number, because a percentage or
+    /// maxUnavailable would depend on the current number of pods. With either of those settings, a node drain could break quorum during a
+    /// member replacement.
     /// </summary>
     public static V1PodDisruptionBudget DisruptionBudget(EtcdDesired desired, int minAvailable) =>
         WithHash(BareDisruptionBudget(desired, minAvailable));

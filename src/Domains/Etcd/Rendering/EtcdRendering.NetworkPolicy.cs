@@ -10,9 +10,9 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 public static partial class EtcdRendering
 {
     /// <summary>
-    /// Renders the NetworkPolicy. The peer port normally accepts only members. During an import, the peer port is open, because imported
-    /// members lack the cluster's labels. The client port accepts the clients that the manifest lists, or all clients by default. The
-    /// metrics port is always open for kubelets and Prometheus.
+    /// Renders the NetworkPolicy. The peer port normally accepts connections only from members. During an import, the peer port is open to
+    /// all, because the imported members lack the cluster's labels. The client port accepts the clients that the manifest lists, or all
+    /// clients by default. The metrics port is always open for kubelets and Prometheus.
     /// </summary>
     public static V1NetworkPolicy NetworkPolicy(EtcdDesired desired) => WithHash(BareNetworkPolicy(desired));
 

@@ -115,9 +115,9 @@ public static partial class EtcdRendering
         };
 
     /// <summary>
-    /// Returns etcd's arguments. The initial cluster settings are omitted, because the boot ConfigMap provides them. The snapshot count is
-    /// always set, because its default differs between etcd versions. The data directory is a subdirectory of the mount, because etcd
-    /// requires mode 0700 and a volume may contain lost+found.
+    /// Returns etcd's command-line arguments. The initial cluster settings are omitted, because the boot ConfigMap provides them.
+    /// <c>--snapshot-count</c> is always set, because its default differs between etcd versions. The data directory is a subdirectory of
+    /// the volume, because etcd requires mode 0700 and the volume's root may contain lost+found.
     /// </summary>
     private static string[] Arguments(EtcdDesired desired, EtcdNames names, int index)
     {
@@ -159,10 +159,10 @@ public static partial class EtcdRendering
 
     /// <summary>
     /// Renders the readiness probe. /health performs a linearizable read, so a partitioned member receives no client traffic. On etcd 3.4
-    /// and 3.5, /health also behaves the same for voters and learners. /readyz is unsuitable, because it is missing before 3.4.29 and
-    /// 3.5.11, and later releases report learners as unready. The probe ignores the NOSPACE alarm, because a full member still serves the
-    /// reads and deletes that clients need to free space. The probe runs every second, as in kubeadm, so that a restarted member serves
-    /// clients sooner and rollouts finish faster.
+    /// and 3.5, /health also behaves the same for voters and learners. /readyz is unsuitable for two reasons. It is missing before 3.4.29
+    /// and 3.5.11, and in later releases it reports learners as unready. The probe ignores the NOSPACE alarm, because clients must still be
+    /// able to read and delete keys to free space. The probe runs every second, as in kubeadm, so that a restarted member serves clients
+    /// sooner and rollouts finish faster.
     /// </summary>
     private static V1Probe Readiness() =>
         new()

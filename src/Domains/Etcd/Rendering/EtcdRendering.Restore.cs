@@ -12,8 +12,8 @@ public static partial class EtcdRendering
     private static readonly string LoopbackUrl = $"https://127.0.0.1:{EtcdNames.ClientPort}";
 
     /// <summary>
-    /// The flags that raise the revision of a restored cluster. The increase must exceed the number of revisions written after the
-    /// snapshot. The value covers 10,000 revisions per second for one day.
+    /// The flags that raise the etcd revision of a restored cluster. The increase must exceed the number of revisions that were written
+    /// after the snapshot was taken. One billion is enough for a day of writes at 10,000 revisions per second.
     /// </summary>
     private static readonly string[] RaisedRevisions = ["--bump-revision=1000000000", "--mark-compacted"];
 
@@ -21,7 +21,10 @@ public static partial class EtcdRendering
     private static bool RaisesRevisions(EtcdVersion version) =>
         version >= new EtcdVersion(3, 5, 10) || (version.Minor == 4 && version >= new EtcdVersion(3, 4, 27));
 
-    /// <summary>Renders the PVC for a restored member exactly as its StatefulSet would create it.</summary>
+    /// <summary>
+    /// Renders the PVC for the first member of a restored cluster. The PVC is identical to the one that the member's StatefulSet would
+    /// create.
+    /// </summary>
     public static V1PersistentVolumeClaim RestoredClaim(EtcdDesired desired, int index)
     {
         var storage =
@@ -33,14 +36,14 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Renders the pod that restores a snapshot to the volume of a new cluster's only member. The restore raises the revision above any
-    /// value that clients may have seen and marks older revisions as compacted. This forces clients with watches or caches to resynchronize
-    /// (see "Disaster recovery" in the etcd documentation).
+    /// Renders the pod that restores a snapshot to the volume of a new cluster's first member. The restore raises the revision above any
+    /// value that clients may have seen and marks older revisions as compacted. Clients with watches or caches are therefore forced to
+    /// resynchronize (see "Disaster recovery" in the etcd documentation).
     /// </summary>
     /// <param name="incarnation">The initial cluster token of the new cluster.</param>
     /// <param name="own">
-    /// The operator's image, or null if the image is unknown. The pod uses this image to download the snapshot from an object store. The
-    /// pod also uses it to disable authentication if the cluster does not require client certificates.
+    /// The operator's image, or null if the image is unknown. The pod uses this image to download the snapshot from an object store. If the
+    /// cluster does not require client certificates, the pod also uses this image to disable etcd authentication.
     /// </param>
     public static V1Pod RestorePod(EtcdDesired desired, int index, string incarnation, EtcdRestore from, string? own = null)
     {
@@ -117,7 +120,8 @@ public static partial class EtcdRendering
     private static V1VolumeMount KeysMount() => new() { Name = LoopbackKeysVolume, MountPath = LoopbackKeysMount };
 
     /// <summary>
-    /// Renders a temporary etcd on the restored data. It listens only on loopback and authenticates clients by certificate.
+    /// Renders a container that runs a temporary etcd server on the restored data. The server listens only on the loopback interface and
+    /// authenticates clients by certificate.
     /// </summary>
     private static V1Container ServeRestored(EtcdDesired desired, int index) =>
         Tool(

@@ -40,18 +40,18 @@ public static partial class EtcdRendering
 
     /// <summary>
     /// Renders the pod that takes and verifies a snapshot. etcd's tools save the snapshot, read its status and restore it to a scratch
-    /// directory. The restore verifies the checksum. A temporary etcd then serves the restored data, and a query confirms that the backup
-    /// is usable.
+    /// directory. The restore verifies the checksum. A temporary etcd server then serves the restored data, and a query confirms that the
+    /// backup is usable.
     /// </summary>
-    /// <param name="file">The logical name of the snapshot, which identifies its purpose.</param>
-    /// <param name="place">The name of the file on the PVC.</param>
+    /// <param name="file">The logical name of the snapshot, which describes why the snapshot is taken.</param>
+    /// <param name="place">The name of the snapshot file on the PVC.</param>
     /// <param name="index">The index of the member to take the snapshot from.</param>
-    /// <param name="of">The etcd version of that member.</param>
+    /// <param name="of">The etcd version of the member to take the snapshot from.</param>
     /// <param name="image">The image that contains the etcd binaries.</param>
     /// <param name="encrypted">True if the pod connects to the member over TLS with the operator's certificate.</param>
     /// <param name="prover">
     /// The verification settings, or null if the operator's image is unknown. If null, the pod restores the snapshot but does not start a
-    /// temporary etcd.
+    /// temporary etcd server.
     /// </param>
     public static V1Pod SnapshotPod(
         EtcdDesired desired,
@@ -67,7 +67,7 @@ public static partial class EtcdRendering
         var names = new EtcdNames(desired.Cluster);
         var path = $"{SnapshotsMount}/{place}";
 
-        // If the member's image has no snapshot tool, try the image of the target version.
+        // If the member's image has no snapshot tool, try the image of the etcd version that the cluster is changing to.
         var opener = EtcdImage.SnapshotTool(image, of) is null && prover is not null ? prover.Etcd : image;
         var tool = SnapshotTool(desired, opener, of);
         var scratch = new V1VolumeMount { Name = "scratch", MountPath = ScratchMount };
@@ -110,8 +110,8 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Renders a temporary etcd that serves the restored snapshot. This etcd exposes all of the cluster's data, so it has no peers and
-    /// listens only on loopback.
+    /// Renders a container that runs a temporary etcd server on the restored snapshot. The server exposes all of the cluster's data, so it
+    /// has no peers and listens only on the loopback interface.
     /// </summary>
     private static V1Container Serve(EtcdDesired desired, SnapshotVerifierSettings prover, V1VolumeMount scratch) =>
         Tool(

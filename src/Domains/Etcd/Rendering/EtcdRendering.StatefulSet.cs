@@ -11,8 +11,9 @@ public static partial class EtcdRendering
     private const string DataVolume = "data";
 
     /// <summary>
-    /// Renders a single-replica StatefulSet for one member. With separate StatefulSets, any member can be removed, each member can have its
-    /// own spec, and pods are recreated without the operator. The OnDelete update strategy ensures that only the planner triggers restarts.
+    /// Renders a single-replica StatefulSet for one member. Separate StatefulSets let the operator remove any member and give each member
+    /// its own spec. Kubernetes still recreates pods while the operator is down. The OnDelete update strategy ensures that a template
+    /// change does not restart the pod until the operator decides to.
     /// </summary>
     public static V1StatefulSet StatefulSet(EtcdDesired desired, int index, bool voter)
     {

@@ -35,8 +35,8 @@ public static partial class EtcdRendering
         $"{Programs(desired)}/{EtcdImage.SnapshotTool(image, version) ?? "etcdutl"}";
 
     /// <summary>
-    /// Returns the timeout flag for saving a snapshot. Without this flag, etcdctl waits forever for an unreachable member. The timeout is
-    /// long enough to transfer a database that has reached its quota at 10 MiB per second.
+    /// Returns the timeout flag for saving a snapshot. Without this flag, etcdctl waits forever for an unreachable member. The timeout
+    /// assumes a transfer rate of 10 MiB per second and a database that has reached its quota.
     /// </summary>
     private static string SaveLimit(EtcdSpec spec)
     {
@@ -45,8 +45,8 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Returns the manifest's extra flags, so that a temporary etcd can test whether the flags are valid. Flags with file paths are
-    /// omitted, because snapshot and restore pods lack the volumes from the pod template.
+    /// Returns the manifest's extra etcd flags, so that a temporary etcd server can test whether the flags are valid. Flags with file paths
+    /// are omitted, because snapshot and restore pods do not mount the volumes from <c>spec.podTemplate</c>.
     /// </summary>
     private static IEnumerable<string> FlagsOfTrial(EtcdSpec spec) =>
         spec
@@ -65,8 +65,8 @@ public static partial class EtcdRendering
         };
 
     /// <summary>
-    /// Renders a container that runs an operator command. The container has fixed resource requirements instead of those of the etcd
-    /// container.
+    /// Renders a container that runs an operator command. The container has fixed resource requirements and does not inherit the etcd
+    /// container's requirements.
     /// </summary>
     /// <param name="store">The object store that the command accesses, or null if the command needs no store.</param>
     private static V1Container OwnTool(string name, string image, EtcdObjectStore? store, string[] arguments, V1VolumeMount mount) =>
@@ -86,13 +86,15 @@ public static partial class EtcdRendering
         };
 
     /// <summary>
-    /// Renders a pod that runs the given containers in sequence. etcd images have no shell, so each command is a separate container and the
-    /// pod's final status is the result.
+    /// Renders a pod that runs the given containers in sequence. etcd images have no shell, so each command needs a separate container. The
+    /// pod's final status shows whether all commands succeeded.
     /// </summary>
-    /// <param name="index">The member whose scheduling settings the pod inherits, except for pod affinity and anti-affinity.</param>
+    /// <param name="index">
+    /// The index of the member whose scheduling settings the pod inherits. Pod affinity and anti-affinity are not inherited.
+    /// </param>
     /// <param name="atLast">
-    /// The containers that run concurrently after all other containers finish. If empty, the last of <paramref name="programs"/> is the
-    /// main container.
+    /// The containers that run concurrently after all other containers finish. If this list is empty, the last container in
+    /// <paramref name="programs"/> becomes the pod's main container.
     /// </param>
     private static V1Pod ToolPod(
         EtcdDesired desired,

@@ -10,8 +10,8 @@ using static GitOpsOperator.Reconcile.Rendering.RenderedHash;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// Renders the Kubernetes objects of an etcd cluster as pure functions of the desired state. The objects have no owner references, so
-/// uninstalling the operator never garbage-collects an object that stores or serves data.
+/// Renders the Kubernetes objects of an etcd cluster. Each method is a pure function of the desired state. The objects have no owner
+/// references, so uninstalling the operator never garbage-collects an object that stores or serves data.
 /// </summary>
 public static partial class EtcdRendering
 {
@@ -51,8 +51,8 @@ public static partial class EtcdRendering
     /// introduced field is included only when the manifest sets that field.
     /// </summary>
     /// <remarks>
-    /// During a migration to or from TLS, members can have different hashes for the same manifest. The hash includes the trust bundle. It
-    /// excludes certificate lifetimes and names, because those can change without a restart.
+    /// During a migration to or from TLS, members can have different hashes for the same manifest. The hash includes the trust bundle. The
+    /// hash excludes certificate lifetimes and subject alternative names, because changing them does not require a restart.
     /// </remarks>
     public static string DesiredHash(EtcdDesired desired, int index)
     {

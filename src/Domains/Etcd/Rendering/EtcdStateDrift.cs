@@ -101,7 +101,10 @@ internal static class EtcdStateDrift
         }
     }
 
-    /// <summary>Returns the differences in users and roles. They are compared only after the operator has enabled authentication.</summary>
+    /// <summary>
+    /// Returns the differences between the users and roles in the manifest and those in etcd. The comparison runs only after the operator
+    /// has enabled authentication.
+    /// </summary>
     public static IEnumerable<DriftFact> Authentication(EtcdDesired inForce, EtcdLive live)
     {
         if (inForce.Spec.Auth is not { } wanted || live is not { Auth: { } auth, Record.HasAuth: true })

@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// Manages the TLS files for a temporary etcd that listens only on loopback. One certificate acts as both the server certificate and the
-/// client certificate of the root user. A single-use CA signs that certificate.
+/// Manages the TLS files for a temporary etcd server that listens only on the loopback interface. One certificate acts as both the server
+/// certificate and the client certificate of the root user. A single-use CA signs that certificate.
 /// </summary>
 internal static class LoopbackKeys
 {

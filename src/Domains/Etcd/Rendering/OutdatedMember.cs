@@ -8,9 +8,10 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 internal static class OutdatedMember
 {
     /// <summary>
-    /// Returns true if a restart was requested, or if the member's StatefulSet or pod was created from a different desired state. If a new
-    /// operator version renders the same manifest differently, the member is outdated only if <see cref="EtcdSpec.RolloutPolicy"/> is
-    /// <c>Always</c>. A manifest edit that does not change the rendered objects never requires a restart.
+    /// Returns true if the member needs a restart. This applies if a user requested a restart, or if the member's StatefulSet or pod was
+    /// created from a different desired state. A new operator version may render the same manifest differently. That difference requires a
+    /// restart only if <see cref="EtcdSpec.RolloutPolicy"/> is <c>Always</c>. A manifest edit that does not change the rendered objects
+    /// never requires a restart.
     /// </summary>
     public static bool Is(EtcdDesired inForce, MemberLive member, EtcdHashes hashes)
     {
@@ -33,8 +34,8 @@ internal static class OutdatedMember
         return Differs(set.SpecHash, set.DesiredHash)
             || (member.Pod is { Terminating: false, SpecHash: not null } pod && Differs(pod.SpecHash, pod.DesiredHash));
 
-        // If the object has no hash of its manifest settings, only the hash of its rendered spec can be compared. Otherwise, compare the
-        // manifest hash first, because a match makes rendering unnecessary.
+        // Compare the hash of the manifest settings first, because a match makes rendering unnecessary. If the object lacks that hash,
+        // compare only the hash of the rendered spec.
         bool Differs(string? spec, string? desired) =>
             desired is null || inForce.Spec.RolloutPolicy == RolloutPolicy.Always
                 ? spec != hashes.StatefulSet(inForce, member.Index)

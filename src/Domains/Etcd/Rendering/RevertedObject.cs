@@ -33,7 +33,8 @@ internal static class RevertedObject
     }
 
     /// <summary>
-    /// Returns whether the member's pod template or pod has the voter label. Both are checked, because either may have lost the label.
+    /// Returns true if the member's pod template or pod has the voter label. Both objects are checked, because the label may have been
+    /// removed from one of them.
     /// </summary>
     public static bool IsVoter(MemberLive member) => member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true };
 }

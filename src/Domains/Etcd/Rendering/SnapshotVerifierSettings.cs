@@ -9,8 +9,8 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 public sealed record SnapshotVerifierSettings(string Image, string Etcd, string Incarnation)
 {
     /// <summary>
-    /// True if the etcd image has a new version that no member runs yet. The verification then also tests that this version starts with the
-    /// manifest's flags.
+    /// True if the image contains a new etcd version that no member runs yet. In that case, the verification also tests that the new
+    /// version starts with the manifest's flags.
     /// </summary>
     public bool IsTrial { get; init; }
 }

@@ -4,8 +4,8 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
 /// Finds the manifest from which a member's StatefulSet was rendered. During a rollout, a member that has not been updated yet still uses
-/// the previous manifest. The operator detects and reverts drift against the member's own manifest, so that a revert never applies a Git
-/// change ahead of the rollout.
+/// the previous manifest. The operator compares each member with the manifest that the member currently uses. Reverting drift therefore
+/// never applies a Git change before the rollout reaches the member.
 /// </summary>
 internal static class StatefulSetOrigin
 {
@@ -23,8 +23,8 @@ internal static class StatefulSetOrigin
             return accepted;
         }
 
-        // The second candidate is the accepted manifest with the previous etcd release. A member uses that combination if it joined before
-        // the new release was tested.
+        // The second candidate combines the accepted manifest with the previous etcd release. A member uses that combination if the member
+        // joined before the new release was tested.
         EtcdDesired[] former = [inForce.BeforeItsTurn(live, waiting, member.Index).WithVolumesOf(set), accepted.WithReleaseOf(waiting)];
         return Array.Find(former, document => hashes.Desired(document, member.Index) == set.DesiredHash) ?? accepted;
     }

@@ -6,10 +6,10 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 internal static class VoterBudget
 {
     /// <summary>
-    /// Returns the quorum size for the current or the desired number of voters, whichever is larger. Current voters are counted both in the
-    /// etcd member list and by voter label. Either count can lag, so the larger count is used. The desired number is ignored while members
-    /// need a restart or a scale-up is stalled. In those states, a higher minAvailable could block every restart and node drain. Returns
-    /// null if the API server does not support PodDisruptionBudgets.
+    /// Returns the quorum size for the current or the desired number of voters, whichever is larger. The current voters are counted twice:
+    /// in the etcd member list and by the voter label. Either count can be outdated, so the larger count is used. The desired number of
+    /// voters is ignored while members need a restart or a scale-up is stalled. In those states, a higher minAvailable could block every
+    /// restart and node drain. Returns null if the API server does not support PodDisruptionBudgets.
     /// </summary>
     public static int? MinAvailable(EtcdDesired inForce, EtcdLive live, EtcdHashes hashes)
     {
@@ -33,7 +33,8 @@ internal static class VoterBudget
     }
 
     /// <summary>
-    /// Returns whether a scale-up may take a long time, because Kubernetes cannot run the new member or several joins have failed in a row.
+    /// Returns true if a scale-up is stalled, because Kubernetes cannot run the new member or several new members in a row have failed to
+    /// join.
     /// </summary>
     private static bool IsGrowthStalled(EtcdLive live) =>
         live.Record?.Intent is EtcdIntent.Add { Index: var index }

@@ -29,8 +29,8 @@ public sealed record EtcdClusterDocument(
     public override bool DeletesVolumes => Spec.DeleteVolumes;
 
     /// <summary>
-    /// Checks whether the cluster uses the object name <c>NAME-SUFFIX</c> for a member's StatefulSet or a certificate Secret. Returns null
-    /// if the cluster does not use that name.
+    /// Returns a match if one of the cluster's StatefulSets or certificate Secrets is named <c>NAME-SUFFIX</c>, where <c>NAME</c> is the
+    /// cluster name. Returns null otherwise.
     /// </summary>
     public override OwnObject? FindObject(string suffix) =>
         EtcdSecretSuffixes.IsIndex(suffix)

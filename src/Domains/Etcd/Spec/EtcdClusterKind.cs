@@ -35,8 +35,8 @@ public sealed class EtcdClusterKind : DocumentKind
     }
 
     /// <summary>
-    /// Builds the manifest from fields that were validated individually against <c>EtcdFieldTable</c>. Also applies the validation rules
-    /// that span several fields.
+    /// Builds the manifest from its fields and applies the validation rules that span several fields. Each individual field has already
+    /// been validated against <c>EtcdFieldTable</c>.
     /// </summary>
     private static EtcdClusterDocument? Read(Metadata? metadata, SpecReader reader, SpecSection spec)
     {

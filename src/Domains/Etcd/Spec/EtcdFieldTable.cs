@@ -3,10 +3,12 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>The table of all EtcdCluster fields. It is loaded from <c>fields.txt</c> and extends the table of Kubernetes types.</summary>
+/// <summary>
+/// The schema of all EtcdCluster fields. The schema is loaded from <c>fields.txt</c> and builds on the schema of the Kubernetes types.
+/// </summary>
 internal static class EtcdFieldTable
 {
-    /// <summary>The type of <c>spec</c> in the table.</summary>
+    /// <summary>The name of the <c>spec</c> type in <c>fields.txt</c>.</summary>
     public const string Spec = "EtcdClusterSpec";
 
     private static readonly Lazy<FieldTable> Embedded = new(() =>

@@ -9,8 +9,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// The string formats that <c>fields.txt</c> refers to. The fix hint for an invalid value is defined here only if the hint must be
-/// computed.
+/// Validators for the string formats that <c>fields.txt</c> refers to. This class defines the suggested fix for an invalid value only if
+/// the suggestion must be computed.
 /// </summary>
 internal static partial class EtcdFormats
 {

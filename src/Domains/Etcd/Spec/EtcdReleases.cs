@@ -2,18 +2,19 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>The requirements for upgrading to a minor release of etcd, according to its upgrade guide.</summary>
-/// <param name="Floor">The lowest patch of the previous minor release from which a rolling upgrade is supported.</param>
+/// <summary>The requirements for upgrading to a minor release of etcd, according to that release's upgrade guide.</summary>
+/// <param name="Floor">The lowest patch version of the previous minor release that supports a rolling upgrade to this release.</param>
 /// <param name="Caveat">
-/// A prerequisite that the operator cannot verify and therefore prints with the plan. Null if the release has no such prerequisite.
+/// An upgrade prerequisite that the operator cannot verify. The operator prints the prerequisite with the plan. Null if the release has no
+/// such prerequisite.
 /// </param>
-/// <param name="Latest">The latest patch that was available when this operator version was released.</param>
+/// <param name="Latest">The latest patch version that was available when this operator version was released.</param>
 /// <param name="Source">The URL of the upgrade guide.</param>
 public sealed record EtcdRelease(int Major, int Minor, EtcdVersion Latest, EtcdVersion Floor, string? Caveat, string Source)
 {
     /// <summary>
-    /// The lowest patch that enforces permissions for reads and writes (CVE-2026-33413, CVE-2026-44283). Null if the minor release cannot
-    /// report whether authentication is enabled.
+    /// The lowest patch version that enforces permissions for reads and writes (CVE-2026-33413, CVE-2026-44283). Null if this minor release
+    /// of etcd cannot report whether authentication is enabled.
     /// </summary>
     public EtcdVersion? FirstWithAuth { get; init; }
 
@@ -23,7 +24,7 @@ public sealed record EtcdRelease(int Major, int Minor, EtcdVersion Latest, EtcdV
     /// </summary>
     public string? Downgrade { get; init; }
 
-    /// <summary>The lowest patch that enforces permissions for watches as well as for reads and writes (CVE-2026-73499).</summary>
+    /// <summary>The lowest patch version that enforces permissions for watches as well as for reads and writes (CVE-2026-73499).</summary>
     public EtcdVersion? FirstWithAuthOfWatches { get; init; }
 
     /// <summary>The date on which upstream support ended, with a link to the announcement. Null while the release is supported.</summary>
@@ -34,21 +35,21 @@ public sealed record EtcdRelease(int Major, int Minor, EtcdVersion Latest, EtcdV
 /// <param name="Harm">The bug's effect on a cluster.</param>
 /// <param name="Source">The URL of the upstream advisory or fix.</param>
 /// <param name="MendedIn">
-/// The first fixed patch of each minor release. Unlisted minor releases are unaffected or no longer supported.
+/// For each minor release, the first patch version that contains the fix. Unlisted minor releases are unaffected or no longer supported.
 /// </param>
 public sealed record EtcdAdvisory(string Harm, string Source, ImmutableArray<EtcdVersion> MendedIn)
 {
     /// <summary>Whether the bug affects only clusters that use TLS.</summary>
     public bool IsOfTls { get; init; }
 
-    /// <summary>Returns whether the version is affected.</summary>
+    /// <summary>Returns true if the bug affects the given etcd version.</summary>
     public bool Concerns(EtcdVersion version) => MendedIn.Any(mended => mended.FirstOfMinor == version.FirstOfMinor && version < mended);
 }
 
 /// <summary>
 /// The minor releases of etcd that the operator supports. A rolling upgrade advances by one minor release, because etcd supports no wider
-/// version skew. After the last member is upgraded, the cluster version increases, and a rollback requires etcd's downgrade procedure. The
-/// patch versions are from https://pkg.go.dev/go.etcd.io/etcd/server/v3?tab=versions, as of December 2026.
+/// version skew. etcd raises the cluster version once the last member is upgraded. From that point, a rollback requires etcd's downgrade
+/// procedure. The patch versions are from https://pkg.go.dev/go.etcd.io/etcd/server/v3?tab=versions, as of December 2026.
 /// </summary>
 public static class EtcdReleases
 {
@@ -71,8 +72,8 @@ public static class EtcdReleases
             FirstWithAuth = new(3, 5, 30),
             FirstWithAuthOfWatches = new(3, 5, 33),
         },
-        // 3.5.26 fixed the "zombie members" that appear after an upgrade to 3.6 (etcd.io/blog/2025/zombie_members_upgrade). The upgrade
-        // guide requires an even later patch.
+        // etcd 3.5.26 fixed the "zombie members" that appear after an upgrade to 3.6 (etcd.io/blog/2025/zombie_members_upgrade). The 3.6
+        // upgrade guide requires an even newer 3.5 patch version.
         new(
             3,
             6,

@@ -64,7 +64,7 @@ public sealed record EtcdSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRestore? Restore { get; init; }
 
-    /// <summary>The running cluster that this cluster takes over. Null if no cluster is imported.</summary>
+    /// <summary>The running external etcd cluster to import. Null if no import is requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ExternalEtcd? ImportFrom { get; init; }
 

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Limits the size of a spec, because the accepted spec must fit into the record ConfigMap.</summary>
+/// <summary>Limits the size of a spec, because the accepted spec must fit into the cluster's record ConfigMap.</summary>
 internal static class EtcdSpecSize
 {
     /// <summary>The maximum size in bytes of the spec as serialized in the cluster record.</summary>

@@ -89,8 +89,8 @@ internal sealed class BoltFile(Stream file)
     }
 
     /// <summary>
-    /// Returns the page number of the child that would contain the key. This is the last child whose first key sorts at or before the
-    /// requested key.
+    /// Returns the number of the child page that would contain the key. This is the last child page whose first key is less than or equal
+    /// to the requested key.
     /// </summary>
     private static ulong Below(byte[] page, int count, ReadOnlySpan<byte> key)
     {

@@ -76,7 +76,7 @@ internal static class ObjectUpload
         }
         catch
         {
-            // The parts of an incomplete upload incur storage costs but do not appear in object listings.
+            // Abort the upload, because the parts of an incomplete upload incur storage costs but do not appear in object listings.
             await client.AbortMultipartUploadAsync(to.Bucket, to.Name, upload, CancellationToken.None);
             throw;
         }

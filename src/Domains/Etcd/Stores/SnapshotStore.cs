@@ -95,7 +95,8 @@ internal sealed partial class SnapshotStore : IDisposable
             }
             catch
             {
-                // Delete the unverified object, because it would otherwise displace a verified snapshot under the retention policy.
+                // Delete the unverified object. Otherwise, the retention policy would count this object and delete a verified snapshot
+                // instead.
                 await _client.DeleteObjectAsync(_store.Bucket, name, CancellationToken.None);
                 throw;
             }
@@ -139,7 +140,9 @@ internal sealed partial class SnapshotStore : IDisposable
     private Task<string?> StoredHashAsync(string name, CancellationToken cancellationToken) =>
         ReadAsync(name, async stored => (string?)await HashAsync(stored.ResponseStream, cancellationToken), cancellationToken);
 
-    /// <summary>Reads an object and retries if the response is truncated. The AWS SDK retries only failed requests.</summary>
+    /// <summary>
+    /// Reads an object and retries if the response body is truncated. The AWS SDK retries failed requests but not truncated responses.
+    /// </summary>
     private async Task<string?> ReadAsync(string name, Func<GetObjectResponse, Task<string?>> read, CancellationToken cancellationToken)
     {
         for (var left = Readings - 1; ; left--)

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
 /// Reads the list of peers to which a member is connected. etcd uses this list to decide whether to accept a new member, but exposes the
-/// list only in metrics. The operator rarely needs these metrics, so it closes the connection after each read.
+/// list only in metrics. The operator rarely needs these metrics, so it closes the HTTP connection after each read.
 /// </summary>
 internal static partial class ActivePeers
 {
@@ -43,8 +43,8 @@ internal static partial class ActivePeers
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            // The member responds on its client port, so a failed metrics request only means that the member's peer connections are
-            // unknown.
+            // The member still responds on its client port, so it is not down. The failed metrics request means only that the member's peer
+            // connections are unknown.
             var failure = limit.IsCancellationRequested ? EtcdFailure.TimedOut : EtcdFailure.Unreachable;
             EtcdMetrics.Count("Metrics", failure.ToString(), time.GetElapsedTime(begun));
             return null;

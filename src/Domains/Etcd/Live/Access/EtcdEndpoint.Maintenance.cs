@@ -78,7 +78,9 @@ public sealed partial class EtcdEndpoint
         );
 
     /// <inheritdoc/>
-    /// <remarks>The downgrade is validated first, so a validation error guarantees that the cluster is unchanged.</remarks>
+    /// <remarks>
+    /// etcd validates the downgrade before enabling it, so a validation error guarantees that the cluster was not modified.
+    /// </remarks>
     public async Task EnableDowngradeAsync(EtcdVersion to, CancellationToken cancellationToken)
     {
         var minor = to.FirstOfMinor.ToString();

@@ -17,8 +17,8 @@ public sealed partial class EtcdEndpoint
         }
         catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
         {
-            // etcd checks permissions after the quorum read, so the member has caught up despite this error. Releases before 3.4.42, 3.5.28
-            // and 3.6.9 return the member list without authentication.
+            // etcd checks permissions after the quorum read, so this authentication error proves that the member is up to date. Releases
+            // before 3.4.42, 3.5.28 and 3.6.9 return the etcd member list without authentication.
         }
 
         return await ListAsync(isLinearizable: true, cancellationToken);

@@ -20,7 +20,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     private volatile string? _certificate;
 
     /// <param name="connect">A callback that opens connections, or null to connect by DNS name inside the Kubernetes network.</param>
-    /// <param name="identity">The TLS credentials, or null to use plain text. The host and port are the same in both cases.</param>
+    /// <param name="identity">The TLS credentials, or null to use plain text. TLS and plain text use the same host and port.</param>
     public EtcdEndpoint(
         string url,
         TimeSpan deadline,
@@ -170,8 +170,8 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     }
 
     /// <summary>
-    /// Parses alarms from the errors in a status response. The format is <c>memberID:… alarm:…</c>, or <c>alarm:…</c> for member ID 0. The
-    /// operator avoids the Alarm call, because that call would add a Raft log entry at every observation.
+    /// Parses alarms from the errors in a status response. The format is <c>memberID:… alarm:…</c>. For member ID 0, the format is
+    /// <c>alarm:…</c>. The operator avoids etcd's Alarm RPC, because that RPC would add a Raft log entry at every observation.
     /// </summary>
     internal static IEnumerable<MemberAlarm> AlarmsOf(IEnumerable<string> errors) =>
         errors

@@ -4,9 +4,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
-/// Keeps one connection per member open between observations, until the member is removed. Each cluster has a separate set of connections,
-/// because an imported cluster can list the address of another cluster's member. With shared connections, the import could disrupt that
-/// other cluster's connection.
+/// Keeps one open connection to each member and reuses the connection across observations. Each cluster has its own set of connections,
+/// because a cluster that is being imported could list the address of another cluster's member. If connections were shared, the import
+/// could disrupt the operator's connection to that member.
 /// </summary>
 /// <param name="open">Connects to the member at a client URL. Uses TLS if an identity is provided.</param>
 /// <param name="readActivePeers">Reads a member's connected peers from its metrics URL. Returns null if the peers are unknown.</param>
@@ -15,7 +15,7 @@ public sealed class EtcdEndpoints(
     Func<string, CancellationToken, Task<IReadOnlySet<ulong>?>> readActivePeers
 ) : IDisposable
 {
-    /// <summary>The default time after which a call fails and the member is considered unresponsive.</summary>
+    /// <summary>The default timeout for a call to a member. A member that exceeds the timeout is considered unresponsive.</summary>
     public static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<ClusterKey, EtcdEndpoints> _byCluster = [];

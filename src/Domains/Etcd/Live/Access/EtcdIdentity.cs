@@ -12,7 +12,7 @@ public sealed class EtcdIdentity(KeyPair pair, string trust) : IEquatable<EtcdId
 {
     /// <summary>
     /// Creates TLS options that trust only the cluster's CAs and verify host names. Downloads of intermediate certificates and revocation
-    /// lists are disabled, because these CAs do not publish them.
+    /// lists are disabled, because the cluster's CAs publish neither.
     /// </summary>
     /// <param name="shown">A callback that receives the serial number of the member's certificate for each new connection.</param>
     public SslClientAuthenticationOptions Options(Action<string> shown)

@@ -52,7 +52,8 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
             );
         }
 
-        // Compare key ranges only. If the permission type of a range has changed, the grant above has already replaced the old permission.
+        // Compare only the key ranges. If the permission type for a key range has changed, the grant call above has already replaced the
+        // old permission.
         foreach (var keys in has.Select(permission => permission.Keys).Except(role.Permissions.Select(permission => permission.Keys)))
         {
             var revoked = new AuthRoleRevokePermissionRequest

@@ -14,10 +14,14 @@ public interface IEtcdEndpoint : IDisposable
     /// <summary>Performs a linearizable read, which fails if the member cannot reach a quorum.</summary>
     Task ReadLinearizablyAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the current member list, which includes every change that was acknowledged before the call.</summary>
+    /// <summary>
+    /// Returns the current etcd member list, which includes every membership change that etcd acknowledged before this call.
+    /// </summary>
     Task<MembershipLive> MembershipAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the member's local copy of the member list. The call does not require a quorum, so the list may be stale.</summary>
+    /// <summary>
+    /// Returns this member's local copy of the etcd member list. The call does not require a quorum, so the copy may be stale.
+    /// </summary>
     Task<MembershipLive> OwnListAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns the hash of the member's key-value store.</summary>
@@ -53,7 +57,7 @@ public interface IEtcdEndpoint : IDisposable
     /// <summary>Cancels a downgrade. Has no effect if no downgrade is in progress.</summary>
     Task CancelDowngradeAsync(CancellationToken cancellationToken);
 
-    /// <returns>The entry of the new learner.</returns>
+    /// <returns>The new learner's entry in the etcd member list.</returns>
     Task<MemberEntry> AddLearnerAsync(string peerUrl, CancellationToken cancellationToken);
 
     /// <summary>Changes the peer URL at which the other members reach a member.</summary>

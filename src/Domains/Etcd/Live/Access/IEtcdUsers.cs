@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 /// </summary>
 public interface IEtcdUsers
 {
-    /// <param name="known">The result of the previous call. It is returned again if the authentication state has not changed.</param>
+    /// <param name="known">The result of the previous call. This result is reused if the authentication state has not changed.</param>
     Task<AuthLive> ReadAsync(AuthLive? known, CancellationToken cancellationToken);
 
     /// <summary>Sets a role's permissions to exactly the specified list. Creates the role if it does not exist.</summary>

@@ -7,8 +7,8 @@ using Grpc.Core;
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
-/// Finds the prefixes that contain the most keys. The scan skips from one prefix to the next, and etcd counts the keys of each prefix from
-/// its index. The scan therefore transfers no values, regardless of the database size.
+/// Finds the key prefixes that contain the most keys. The scan jumps from one prefix to the next, and etcd counts the keys under each
+/// prefix in its in-memory index. The scan therefore transfers no values, regardless of the database size.
 /// </summary>
 internal sealed class KeyPrefixCounter(EtcdEndpoint endpoint, KV.KVClient keys)
 {

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>The desired state of one cluster and the location of its manifest in Git.</summary>
 /// <param name="NewIncarnation">
 /// The random ID to assign to the cluster if the operator must create a cluster record. The caller generates the ID, because the planner is
-/// a pure function.
+/// a pure function and cannot generate random values.
 /// </param>
 public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repository, AcceptedSpec Source, string NewIncarnation)
     : IDesired
@@ -27,12 +27,13 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public bool IsFromGit { get; init; } = true;
 
     /// <summary>
-    /// Creates the desired state from the cluster record. The operator needs this fallback if it has not read a usable manifest for the
-    /// cluster since startup. The result uses the last accepted spec and preserves any suspension, hibernation, deletion or approval.
-    /// Returns null if the cluster record has no accepted spec.
+    /// Creates the desired state from the cluster's record ConfigMap. The operator uses this fallback after a restart, until it reads a
+    /// usable manifest for the cluster from Git. The result uses the last accepted spec and preserves any suspension, hibernation, deletion
+    /// or approval. Returns null if the cluster record has no accepted spec.
     /// </summary>
     /// <param name="wasSuspended">
-    /// True if the cluster was suspended. Used only if an older operator wrote the cluster record without this information.
+    /// True if the cluster was suspended. This value is used only if the cluster record comes from an older operator release that did not
+    /// store the suspension.
     /// </param>
     /// <param name="newIncarnation">The random ID to assign to the cluster if the operator must create a cluster record.</param>
     public static EtcdDesired? FromRecord(
@@ -73,7 +74,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// </summary>
     public string? WrittenFor { get; init; }
 
-    /// <summary>Returns a copy whose <c>Earlier</c> list includes the previous desired state.</summary>
+    /// <summary>Returns a copy whose <c>Earlier</c> list includes the manifest versions from the previous desired state.</summary>
     public EtcdDesired After(EtcdDesired? before) =>
         before is not { IsFromGit: true }
             ? this
@@ -96,8 +97,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public EtcdSpec Spec => Source.Spec;
 
     /// <summary>
-    /// The TLS configuration that members should use now. During a TLS migration, this is an intermediate stage on the way to the
-    /// manifest's settings.
+    /// The TLS configuration that members should use now. During a migration to or from TLS, this configuration can differ from the
+    /// manifest, because the migration has several stages.
     /// </summary>
     public EtcdTransport Transport { get; init; } = EtcdTransport.Plain;
 
@@ -106,19 +107,21 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public RequestedImport? Import { get; init; }
 
     /// <summary>
-    /// Returns true if the manifest in Git requests the given import from the cluster record. The cluster record is not trusted by itself,
-    /// because any user who can edit ConfigMaps can change it.
+    /// Returns true if the manifest in Git requests the same import that the cluster record describes. The cluster record is not sufficient
+    /// evidence, because any user who can edit ConfigMaps can change the record.
     /// </summary>
     public bool RequestsImport(ImportedCluster import) => IsFromGit && Spec.ImportFrom?.Endpoint == import.From.Endpoint;
 
     /// <summary>
-    /// The namespace of the operator's pods. An empty string matches any namespace. Null means that the namespace is unknown. An existing
-    /// NetworkPolicy then continues to allow operator traffic from the namespace that it already specifies.
+    /// The namespace of the operator's pods. An empty string matches any namespace. Null means that the namespace is unknown. If the
+    /// namespace is unknown, the operator keeps the namespace that the existing NetworkPolicy specifies.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? OperatorNamespace { get; init; }
 
-    /// <summary>Whether members of an imported cluster must be able to reach the members of this cluster.</summary>
+    /// <summary>
+    /// True while an import is in progress, so the imported cluster's original members must be able to reach the operator's members.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasForeignPeers { get; init; }
 
@@ -130,8 +133,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public DateTimeOffset? RestartBefore { get; init; }
 
     /// <summary>
-    /// Returns the desired state based on the last accepted manifest. A newer commit takes effect only after the operator accepts that
-    /// commit in a separate step.
+    /// Returns the desired state according to the manifest that the operator last accepted. A newer commit takes effect only after the
+    /// operator accepts that commit in a separate step.
     /// </summary>
     public EtcdDesired InForce(EtcdLive live) =>
         Under(live.Record?.Accepted ?? Source, live) with
@@ -142,8 +145,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
 
     /// <summary>
     /// Returns the desired state from which the operator creates a member's missing StatefulSet. A member that is waiting for its rolling
-    /// restart keeps the previous manifest. A new member uses the accepted manifest. Until the new etcd release has been tested, however,
-    /// the new member runs the same release as the other members.
+    /// restart keeps the previous manifest. A new member uses the accepted manifest. However, if the accepted manifest specifies an etcd
+    /// release that has not been tested yet, the new member runs the same release as the existing members.
     /// </summary>
     public EtcdDesired Starting(EtcdLive live, int index)
     {
@@ -162,16 +165,16 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             return WithoutDowngrade(live);
         }
 
-        // If Kubernetes rejected the StatefulSet from the previous manifest, use the accepted manifest, because only a newer commit can fix
-        // the error.
+        // If Kubernetes rejected the StatefulSet that was rendered from the previous manifest, use the accepted manifest instead. The
+        // previous manifest cannot be edited, so only a newer commit can fix the error.
         var former = BeforeItsTurn(live, waiting, index);
         var isRefused = live.Members.Any(member => member.Index == index && member.IsSetRefused);
         return (isRefused ? WithReleaseOf(waiting).WithStorage(former.Spec.Storage) : former).WithoutDowngrade(live);
     }
 
     /// <summary>
-    /// Returns the desired state of a member that is waiting for its rolling restart. If the member keeps its volume, the volume can be
-    /// expanded before the restart.
+    /// Returns the desired state of a member that is waiting for its rolling restart. The member keeps the previous manifest. If the new
+    /// storage settings do not require a new volume, they apply immediately, so that the volume can be expanded before the restart.
     /// </summary>
     public EtcdDesired BeforeItsTurn(EtcdLive live, WaitingMembers waiting, int index)
     {
@@ -182,17 +185,17 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     }
 
     /// <summary>
-    /// Returns the spec of the members that are waiting for their rolling restart. Prefers the spec in Git over the copy in the cluster
-    /// record.
+    /// Returns the previous spec, which members run while they wait for their rolling restart. Prefers the spec from Git over the copy in
+    /// the cluster record.
     /// </summary>
     public EtcdSpec Ran(WaitingMembers waiting) =>
         // A user who can edit ConfigMaps could change the cluster record to inject an image or flags that no policy has checked.
         SpecOf(waiting.Run.BlobId) ?? waiting.Run.Spec;
 
     /// <summary>
-    /// Returns true if the rollout of the new etcd release has not started, because the release is untested or restarts are postponed. New
-    /// members then use the previous release, so that a growing cluster does not run two releases. Members with ephemeral storage are
-    /// upgraded by replacing them, so their replacements use the new release.
+    /// Returns true if the rollout of the new etcd release has not started, because the release is untested or restarts are postponed.
+    /// Until the rollout starts, new members use the previous release, so that a scale-up does not mix two releases. Ephemeral storage is
+    /// an exception. The operator upgrades such members by replacing them, so the replacements use the new release.
     /// </summary>
     private bool IsReleaseToCome(EtcdLive live, EtcdRecord record) =>
         record.SnapshotDue
@@ -202,11 +205,11 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             && live.Voters.All(voter => MemberHealth.VersionOf(voter) != Spec.Version)
         );
 
-    /// <summary>Returns whether the member is joining or has never run the previous manifest.</summary>
+    /// <summary>Returns true if the member is joining the cluster or never ran the previous manifest.</summary>
     private static bool IsNew(EtcdRecord record, WaitingMembers waiting, int index) =>
         (record.Intent is EtcdIntent.Add { Index: var joining } && joining == index) || !waiting.Indexes.Contains(index);
 
-    /// <summary>Returns a copy with the etcd release of the members that are waiting for their rolling restart.</summary>
+    /// <summary>Returns a copy that uses the previous etcd release, which members run while they wait for their rolling restart.</summary>
     public EtcdDesired WithReleaseOf(WaitingMembers waiting)
     {
         var ran = Ran(waiting);
@@ -214,8 +217,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     }
 
     /// <summary>
-    /// Returns true if a voter already runs a newer minor release than the members that are waiting for their rolling restart. A member
-    /// with the older release may then be unable to join.
+    /// Returns true if a voter has already been upgraded to a newer minor release than the previous manifest specifies. After such an
+    /// upgrade, a new member with the previous release may be unable to join.
     /// </summary>
     private bool IsLeft(EtcdLive live, WaitingMembers waiting)
     {
@@ -224,8 +227,9 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     }
 
     /// <summary>
-    /// During a downgrade, returns a copy with the newer etcd release until at least one voter runs the older release. Before that point,
-    /// the older release could neither open the member's data nor join the cluster. The member is downgraded later in the rollout.
+    /// Returns a copy that keeps the newer etcd release if a downgrade is pending and no voter has been downgraded yet. At that stage, the
+    /// older release could neither open a member's data nor join the cluster. A member that starts with the newer release is downgraded
+    /// later in the rollout.
     /// </summary>
     private EtcdDesired WithoutDowngrade(EtcdLive live) =>
         live.Record?.DowngradedFrom is { } former
@@ -245,9 +249,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     private EtcdDesired WithStorage(EtcdStorage storage) =>
         Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
 
-    /// <summary>
-    /// Returns the desired state as it will be after the member has restarted with its target peer URL (TLS or plain text).
-    /// </summary>
+    /// <summary>Returns the desired state that applies after the member's peer URL has switched between plain text and TLS.</summary>
     public EtcdDesired Moved(int index) =>
         ReferenceEquals(Transport.Moved(index), Transport) ? this : this with { Transport = Transport.Moved(index) };
 
@@ -266,7 +268,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     }
 
     /// <summary>
-    /// Returns the desired state for the specified manifest, including the TLS configuration that members would need now.
+    /// Returns the desired state for the specified manifest. The result includes the TLS configuration for the next stage of any migration
+    /// to that manifest's TLS settings.
     /// </summary>
     public EtcdDesired Under(AcceptedSpec source, EtcdLive live) =>
         this with
@@ -282,18 +285,19 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public ReviewedPlan? Reviewed { get; init; }
 
     /// <summary>
-    /// The incarnation (unique ID) of the cluster that the manifest's tombstone annotation marks for deletion. Null if deletion is not
+    /// The value of the manifest's tombstone annotation, which is the unique ID of the cluster to delete. Null if deletion is not
     /// requested.
     /// </summary>
     public string? Tombstone { get; init; }
 
     /// <summary>
-    /// The cluster's incarnation (unique ID) as last reported on the Git status branch. Null if the branch has no status for this cluster.
+    /// The cluster's unique ID, as last reported on the Git status branch. Null if the branch has no status for this cluster.
     /// </summary>
     public string? KnownUid { get; init; }
 
     /// <summary>
-    /// The next free member index that the Git status branch last reported for <c>KnownUid</c>. Null if the branch reported no index.
+    /// The cluster's next free member index, as last reported on the Git status branch. The index applies to the cluster with the ID
+    /// <c>KnownUid</c>. Null if the branch contains no index.
     /// </summary>
     public int? KnownNextIndex { get; init; }
 
@@ -312,8 +316,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public DriftMode Mode => Spec.Mode ?? RepositoryMode;
 
     /// <summary>
-    /// Returns true if the cluster is in <c>report</c> mode and its manifest is fully applied. The operator then reports drift but does not
-    /// correct it.
+    /// Returns true if the operator must report drift without correcting it. This applies if the cluster is in <c>report</c> mode and its
+    /// manifest has been fully applied.
     /// </summary>
     public bool KeepsChanges(EtcdLive live) => Mode == DriftMode.Report && live.Record is { ClusterId: not null, Unreached: false };
 }

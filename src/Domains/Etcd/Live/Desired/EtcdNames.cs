@@ -10,8 +10,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 public readonly record struct EtcdNames(ClusterKey Cluster)
 {
     /// <summary>
-    /// The role label value for pods and pod templates that may receive client traffic. Learners and members that are about to be removed
-    /// do not have the label.
+    /// The value of the role label on voter pods and their pod templates. Only pods with this label receive client traffic. The label is
+    /// not set on learners or on members that are about to be removed.
     /// </summary>
     public const string VoterRole = "voter";
 
@@ -24,7 +24,7 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// <summary>The pod annotation that contains the key IDs of the trusted CAs.</summary>
     public const string TrustedKeysAnnotation = "gitops-operator.dev/trusted-keys";
 
-    /// <summary>The annotation on the CA's Secret that records the value of <c>spec.tls.rotate</c> when the CA was created.</summary>
+    /// <summary>The annotation on the CA's Secret that records the value that <c>spec.tls.rotate</c> had when the CA was created.</summary>
     public const string RotationAnnotation = "gitops-operator.dev/rotation";
 
     /// <summary>
@@ -89,12 +89,14 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
             ? index
             : null;
 
-    /// <summary>Returns the name that the StatefulSet controller assigns to the PVC for the <c>data</c> template.</summary>
+    /// <summary>
+    /// Returns the name of the member's PVC. The StatefulSet controller derives this name from the <c>data</c> volume claim template.
+    /// </summary>
     public string Claim(int index) => $"data-{Member(index)}-0";
 
     /// <summary>
-    /// Returns whether a PVC may belong to a member. Many unrelated PVCs have the <c>data-</c> prefix, so the PVC must also have the
-    /// cluster label.
+    /// Returns true if a PVC could be the data volume of an etcd member. Many unrelated PVCs have the <c>data-</c> prefix, so the PVC must
+    /// also have the cluster label.
     /// </summary>
     public static bool MayBeClaim(V1ObjectMeta claim) =>
         claim.Name.StartsWith("data-", StringComparison.Ordinal) && claim.Labels?.ContainsKey(ObjectLabels.Cluster) == true;
@@ -137,7 +139,7 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
 
     public static bool IsEncrypted(string url) => url.StartsWith(Encrypted, StringComparison.Ordinal);
 
-    /// <param name="encrypted">Whether the URL uses TLS. The port is the same in both cases.</param>
+    /// <param name="encrypted">True if the URL uses TLS. TLS and plain text use the same port.</param>
     public string PeerUrl(int index, bool encrypted = false) => Url(index, PeerPort, encrypted);
 
     /// <inheritdoc cref="PeerUrl"/>

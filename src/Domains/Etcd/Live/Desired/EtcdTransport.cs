@@ -6,8 +6,9 @@ using GitOpsOperator.Reconcile.Approvals;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The TLS configuration for a cluster's peer and client connections. The manifest defines the target configuration. The operator stores no
-/// migration progress. Instead, it derives each member's progress from the member's pod and the etcd member list.
+/// The TLS configuration for a cluster's peer and client connections. The manifest defines the target configuration. The operator does not
+/// store the progress of a migration to or from TLS. Instead, the operator derives each member's progress from the member's pod and the
+/// etcd member list.
 /// </summary>
 public sealed record EtcdTransport
 {
@@ -24,7 +25,7 @@ public sealed record EtcdTransport
     /// <summary>The key IDs of the trusted CAs, in the format of <see cref="AuthorityLive.Trusted"/>.</summary>
     public string? TrustedKeys { get; init; }
 
-    /// <summary>Whether members have peer certificates, even if their peer URLs do not use TLS yet.</summary>
+    /// <summary>True if members have peer certificates. Members can have these certificates before their peer URLs use TLS.</summary>
     public bool HasPeerCertificates { get; init; }
 
     public TlsMode Clients { get; init; }
@@ -44,7 +45,9 @@ public sealed record EtcdTransport
 
     public bool IsEncrypted(int index) => Addresses.GetValueOrDefault(index, NewAreEncrypted);
 
-    /// <summary>Returns a copy in which the specified member has its target peer URL.</summary>
+    /// <summary>
+    /// Returns a copy in which the specified member's peer URL has completed its pending switch between plain text and TLS.
+    /// </summary>
     public EtcdTransport Moved(int index) =>
         Moving.Contains(index)
             ? this with
@@ -55,7 +58,8 @@ public sealed record EtcdTransport
             : this;
 
     /// <summary>
-    /// Returns the configuration that members should use now, as the next stage of the migration to the spec's TLS settings.
+    /// Returns the TLS configuration that members should use now. During a migration, the result is the next stage on the way to the spec's
+    /// TLS settings.
     /// </summary>
     public static EtcdTransport Choose(EtcdSpec spec, EtcdLive live)
     {
@@ -69,7 +73,7 @@ public sealed record EtcdTransport
             return Plain;
         }
 
-        // A new peer URL must first be announced to the other members, which requires a quorum.
+        // Changing a peer URL updates the etcd member list, which requires a quorum.
         var canMove = live.Membership is not null;
         // A member without certificates cannot connect to a peer that uses TLS.
         var all = peers == TlsMode.Required && members.All(RunsWithCertificates);
@@ -94,7 +98,8 @@ public sealed record EtcdTransport
         member is { StatefulSet: null or { HasPeerCertificates: true }, Pod: null or { HasPeerCertificates: true } };
 
     /// <summary>
-    /// Returns the members whose peer URLs use TLS, for storage in the cluster record. Returns null if the cluster does not use TLS at all.
+    /// Returns the members whose peer URLs use TLS. The operator stores the result in the cluster record. Returns null if the cluster does
+    /// not use TLS at all.
     /// </summary>
     public static MemberIndexes? Note(EtcdLive live)
     {
@@ -111,8 +116,9 @@ public sealed record EtcdTransport
             .ToImmutableDictionary(address => address.Index, address => address.IsEncrypted!.Value);
 
     /// <summary>
-    /// Returns whether a member's peer URL uses TLS, or null if the URL is unknown. The sources, in order of preference, are the etcd
-    /// member list, one member's local copy of that list, the boot ConfigMap and the cluster record.
+    /// Returns whether a member's peer URL uses TLS, or null if the URL is unknown. The method prefers the authoritative etcd member list,
+    /// followed by one member's local copy of that list. If neither has the URL, the method checks the boot ConfigMap and finally the
+    /// cluster record.
     /// </summary>
     private static bool? IsAddressEncrypted(EtcdLive live, MemberLive member)
     {

@@ -32,7 +32,8 @@ public static partial class SnapshotRequest
         };
 
     /// <summary>
-    /// Returns the requested file name, or null if it is missing or invalid. The name is validated because it becomes part of a path.
+    /// Returns the requested snapshot file name, or null if the name is missing or invalid. The name is validated because it becomes part
+    /// of a path.
     /// </summary>
     internal static string? Read(V1ConfigMap? request) =>
         request?.Data is { } data && data.TryGetValue(FileKey, out var file) && FileName().IsMatch(file) ? file : null;

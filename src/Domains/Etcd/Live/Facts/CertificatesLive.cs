@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>The certificates in a cluster's Secrets. This record never contains private keys.</summary>
+/// <summary>The certificates in a cluster's Secrets. This type never contains private keys.</summary>
 public sealed record CertificatesLive
 {
     /// <summary>The cluster's CA. Null if the cluster has no CA and no member trusts any CA.</summary>
@@ -21,7 +21,8 @@ public sealed record CertificatesLive
     public StoredAuthority? Stored { get; init; }
 
     /// <summary>
-    /// The members' server and peer certificates, by member index. May include removed members and members that have not been created yet.
+    /// The members' server and peer certificates, by member index. The dictionary may include certificates for removed members and for
+    /// members that have not been created yet.
     /// </summary>
     public ImmutableSortedDictionary<int, CertificateLive> Members { get; init; } = ImmutableSortedDictionary<int, CertificateLive>.Empty;
 
@@ -47,7 +48,8 @@ public sealed record CertificatesLive
     public CertificateLive? GivenToMembers { get; init; }
 
     /// <summary>
-    /// The externally provided client certificate for the operator. Null in the same cases as <see cref="GivenToMembers"/>.
+    /// The externally provided client certificate for the operator. Null if the operator issues the certificates, or if the provided
+    /// certificate is unusable. See also <see cref="GivenToMembers"/>.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CertificateLive? GivenToOperator { get; init; }
@@ -67,7 +69,7 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
 
     /// <summary>
     /// The comma-separated key IDs of previous CAs whose overlap period (<c>spec.tls.overlap</c>) has ended. Null if there are no such CAs.
-    /// Each of these CAs remains trusted only while one of its certificates is in use.
+    /// Such a CA remains trusted only while a certificate that it signed is still in use.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Leaving { get; init; }
@@ -102,7 +104,7 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
     /// <summary>The time at which the CA is due for renewal.</summary>
     public DateTimeOffset Renews { get; init; }
 
-    /// <summary>The value of <c>spec.tls.rotate</c> when the CA was created, or null if the field was not set.</summary>
+    /// <summary>The value that <c>spec.tls.rotate</c> had when the CA was created, or null if the field was not set.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rotation { get; init; }
 
@@ -112,13 +114,13 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDue { get; init; }
 
-    /// <summary>True if the operator has not created its own CA yet, and members still trust other CAs.</summary>
+    /// <summary>True if the operator has yet to create its own CA for a cluster whose members currently trust other CAs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAbsent { get; init; }
 
     /// <summary>
-    /// The key ID of a previous CA that can still sign, or null if there is no such CA. Until all existing members trust the current CA,
-    /// the previous CA signs the certificates of new members.
+    /// The key ID of a previous CA that can still sign certificates, or null if there is no such CA. Until all existing members trust the
+    /// current CA, the previous CA signs the certificates of new members.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Former { get; init; }

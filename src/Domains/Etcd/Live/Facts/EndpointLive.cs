@@ -29,9 +29,9 @@ public sealed record DataHash(long Revision, long CompactRevision, uint Hash);
 public abstract record EndpointLive
 {
     /// <param name="BeyondGrace">
-    /// True if the member has been unresponsive for longer than the grace period. The timer runs only while the node is ready and the
-    /// container is running or has crashed. The timer uses the monotonic clock and starts when the operator first observes these
-    /// conditions.
+    /// True if the member has been unresponsive for longer than the grace period. The timer runs only while the member's node is ready and
+    /// its etcd container is running or has crashed. The timer starts when the operator first observes that state, and it uses the
+    /// monotonic clock.
     /// </param>
     public sealed record Unreachable(bool BeyondGrace) : EndpointLive
     {
@@ -48,7 +48,8 @@ public abstract record EndpointLive
     /// The member responds but refuses to report its status, because authentication is enabled and the operator has no etcd user.
     /// </summary>
     /// <param name="HasQuorum">
-    /// True if a linearizable read reached etcd's permission check. etcd checks permissions after the quorum read, so this proves quorum.
+    /// True if a linearizable read reached etcd's permission check. etcd checks permissions after the quorum read, so reaching that check
+    /// proves that the member has quorum.
     /// </param>
     public sealed record Closed(bool HasQuorum) : EndpointLive;
 }
@@ -70,7 +71,7 @@ public sealed record EndpointStatus(
     ImmutableArray<string> Alarms
 )
 {
-    /// <summary>The alarms of other members that this member knows about.</summary>
+    /// <summary>The alarms that this member reports on behalf of other members.</summary>
     public ImmutableArray<MemberAlarm> OtherAlarms { get; init; } = [];
 
     /// <summary>The portion of <see cref="DbSizeBytes"/> that contains data. Defragmentation releases the remainder.</summary>
@@ -86,7 +87,8 @@ public sealed record EndpointStatus(
     public string? Certificate { get; init; }
 
     /// <summary>
-    /// True if authentication is enabled and the operator has no etcd user. The operator can then observe the cluster but cannot change it.
+    /// True if authentication is enabled and the operator has no etcd user. Without a user, the operator can observe the cluster but cannot
+    /// change it.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsUser { get; init; }

@@ -42,8 +42,8 @@ public static class MemberHealth
     public static bool IsUnresponsiveBeyondGrace(MemberLive member) => member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true };
 
     /// <summary>
-    /// Returns true if the member has been unresponsive for longer than the grace period, regardless of the cause. This is a reason to
-    /// report the member, but not a sufficient reason to replace it.
+    /// Returns true if the member has been unresponsive for longer than the grace period, regardless of the cause. The operator reports
+    /// such a member, but needs more evidence before replacing it.
     /// </summary>
     public static bool IsUnresponsiveForLong(MemberLive member) =>
         member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true } or EndpointLive.Unreachable { CannotStart: true };
@@ -52,8 +52,8 @@ public static class MemberHealth
     public static bool IsOutOfReach(MemberLive member) => IsUnresponsive(member) && member.Pod is { Ready: true, Terminating: false };
 
     /// <summary>
-    /// Returns the node problem that prevents a member from running. Either the member's pod is not scheduled or its node is unavailable.
-    /// Returns null if the node is not the cause, or if the member has not been unresponsive for longer than the grace period.
+    /// Describes the node problem that prevents a member from running, such as an unscheduled pod or an unavailable node. Returns null if
+    /// there is no node problem. Also returns null until the member has been unresponsive for longer than the grace period.
     /// </summary>
     public static string? NodeNotReadyReason(MemberLive member)
     {
@@ -71,8 +71,8 @@ public static class MemberHealth
     }
 
     /// <summary>
-    /// Returns the reason why Kubernetes is not running the member, including node problems. Returns null if the member is running, or if
-    /// it has not been unresponsive for longer than the grace period.
+    /// Returns the reason why Kubernetes is not running the member, including node problems. Returns null if the member is running. Also
+    /// returns null until the member has been unresponsive for longer than the grace period.
     /// </summary>
     public static string? GetNotRunningReason(MemberLive member) =>
         NodeNotReadyReason(member)
@@ -118,9 +118,9 @@ public static class MemberHealth
     public static bool IsUnlisted(MemberLive member) => member.Entry is null && HasObjects(member);
 
     /// <summary>
-    /// Returns true if the member's data is certainly lost, which is proven in two cases. In the first case, etcd has exited because its
-    /// volume is empty, while the node is ready and the boot ConfigMap is sealed (lists no peers). In the second case, the member's
-    /// StatefulSet, pod and PVC are all gone. Unresponsiveness is never sufficient evidence of data loss.
+    /// Returns true if there is proof that the member's data is lost. One proof is that etcd has exited on a ready node because its volume
+    /// is empty. This proof requires a sealed boot ConfigMap, which lists no peers. The other proof is that the member's StatefulSet, pod
+    /// and PVC have all been deleted. Unresponsiveness is never sufficient evidence of data loss.
     /// </summary>
     public static bool IsWiped(MemberLive member) =>
         IsUnresponsive(member)

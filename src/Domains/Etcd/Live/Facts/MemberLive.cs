@@ -57,8 +57,8 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
     public string? Trusted { get; init; }
 
     /// <summary>
-    /// The digest of the CA certificates for <see cref="Trusted"/>. Unlike the key IDs, the digest changes when a CA certificate is renewed
-    /// with the same key.
+    /// The digest of the CA certificates that <see cref="Trusted"/> identifies. Unlike the key IDs, the digest changes when a CA
+    /// certificate is renewed with the same key.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TrustDigest { get; init; }
@@ -98,14 +98,14 @@ public sealed record BootLive(bool Sealed, string InitialCluster)
 }
 
 /// <param name="DataLost">
-/// True if etcd crashed with the error that it cannot fetch the cluster information, and the container started after the boot ConfigMap was
-/// sealed. A sealed ConfigMap lists no peers, so this error proves that the member has no data. The error is ignored if it came from an
-/// earlier container, or if the container is running again.
+/// True if etcd crashed because it could not fetch the cluster information from peers, although the container started with a sealed boot
+/// ConfigMap. A sealed ConfigMap lists no peers, and only a member without data needs to contact them. The error therefore proves that the
+/// member has no data. The error is ignored if the container started before the ConfigMap was sealed, or if the container is running again.
 /// </param>
 /// <param name="VoterRole">True if the pod has the voter label, which allows the pod to receive client traffic.</param>
 /// <param name="TerminationMessage">
-/// The container's last termination message, if any. The message is shown to users and affects decisions only through
-/// <paramref name="DataLost"/>.
+/// The container's last termination message, if any. The operator shows the message to users and derives <paramref name="DataLost"/> from
+/// it. No other decision depends on the message.
 /// </param>
 public sealed record PodLive(
     string Uid,
@@ -148,19 +148,19 @@ public sealed record PodLive(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Trusted { get; init; }
 
-    /// <summary>Whether the pod serves clients over TLS, possibly in addition to plain text.</summary>
+    /// <summary>True if the pod accepts TLS connections from clients. The pod may also accept plain-text connections.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ServesTls { get; init; }
 
     /// <summary>
-    /// The reason why the etcd container could not be created or has exited, as reported by the kubelet. Null if the pod is ready. Also
-    /// null if no error is known, as during an image pull.
+    /// The kubelet's explanation of why the etcd container exited or could not be created. Null if the pod is ready. Also null if no error
+    /// is known, for example while the image is being pulled.
     /// </summary>
     public string? Fault { get; init; }
 
     /// <summary>
-    /// The node on which the pod is stuck terminating, or null if the pod is not stuck. A lost node never confirms the termination.
-    /// Kubernetes then keeps the pod object, because the process may still be running
+    /// The node on which the pod is stuck terminating, or null if the pod is not stuck. A lost node never confirms that the pod has
+    /// stopped. Without that confirmation, Kubernetes keeps the pod object, because the process may still be running
     /// (https://kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod/).
     /// </summary>
     public string? StuckOn { get; init; }
@@ -176,7 +176,7 @@ public sealed record PodLive(
     public string? Node { get; init; }
 
     /// <summary>
-    /// The reason why the pod cannot be scheduled or its node is not ready, as a sentence without a final period. Null if the pod is on a
+    /// The reason why the pod cannot be scheduled or why its node is not ready. The text has no trailing period. Null if the pod is on a
     /// ready node or the member responds.
     /// </summary>
     public string? NodeNotReadyReason { get; init; }
@@ -186,8 +186,8 @@ public sealed record PodLive(
     public string? Outage { get; init; }
 
     /// <summary>
-    /// The kubelet's reason for not running the etcd container, as a sentence without a final period. Examples are container creation, a
-    /// failed image pull and pod termination. Null if the container is running or etcd itself has exited.
+    /// The reason why the kubelet is not running the etcd container. For example, the container is being created, the image pull has failed
+    /// or the pod is terminating. The text has no trailing period. Null if the container is running or etcd itself has exited.
     /// </summary>
     public string? WaitingReason { get; init; }
 }
@@ -202,7 +202,7 @@ public enum PodPhase
 
 public sealed record ClaimLive(string Uid, bool Terminating)
 {
-    /// <summary>The requested size, or null if it was not observed.</summary>
+    /// <summary>The size that the PVC requests, or null if the size was not observed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Quantity? Size { get; init; }
 
@@ -219,7 +219,8 @@ public sealed record ClaimLive(string Uid, bool Terminating)
     public GrowthFault? GrowthFault { get; init; }
 
     /// <summary>
-    /// Returns true if a recent attempt to expand the volume failed, and that attempt requested no more than the wanted size.
+    /// Returns true if an expansion to the wanted size is expected to fail, because a recent expansion to the same or a smaller size
+    /// failed.
     /// </summary>
     public bool IsRefused(Quantity wanted) => GrowthFault is { } fault && !(wanted < fault.Size);
 }

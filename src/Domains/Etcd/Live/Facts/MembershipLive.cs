@@ -9,8 +9,8 @@ public sealed record MembershipLive(ulong ClusterId, ImmutableArray<MemberEntry>
     public MembershipLive Without(ulong memberId) => this with { Entries = Entries.RemoveAll(entry => entry.Id == memberId) };
 }
 
-/// <summary>The etcd member list from a member that does not agree with its peers.</summary>
-/// <param name="List">The member list, or null if the member serves reads but did not return a list.</param>
+/// <summary>The etcd member list as reported by a member that disagrees with its peers about the membership.</summary>
+/// <param name="List">The etcd member list, or null if the member serves reads but did not return a list.</param>
 public sealed record OtherListLive(int Index, MembershipLive? List);
 
 /// <summary>An entry of etcd's member list. <paramref name="Name"/> is empty until the member has started once.</summary>

@@ -10,10 +10,12 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <param name="Fault">The error message from the container that failed, or null if there is no known error.</param>
 public sealed record SnapshotLive(string Uid, string? File, SnapshotState State, bool Terminating, string? Fault = null)
 {
-    /// <summary>The pod annotation that contains the snapshot's name, which identifies its purpose.</summary>
+    /// <summary>
+    /// The pod annotation that contains the snapshot's logical name. The logical name describes why the snapshot was taken.
+    /// </summary>
     public const string FileAnnotation = "gitops-operator.dev/snapshot";
 
-    /// <summary>The pod annotation that contains the name of the file on the PVC.</summary>
+    /// <summary>The pod annotation that contains the name of the snapshot file on the PVC.</summary>
     public const string PlaceAnnotation = "gitops-operator.dev/snapshot-file";
 
     /// <summary>The pod annotation that contains <see cref="RestoredBy"/>.</summary>
@@ -26,7 +28,8 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     internal const string RestoringContainer = "restore";
 
     /// <summary>
-    /// The name of the container that runs a test etcd server on a copy of the snapshot. This container exits only if the server fails.
+    /// The name of the container that runs a test etcd server on a copy of the snapshot. This container exits only if the test server
+    /// fails.
     /// </summary>
     internal const string ServingContainer = "serve";
 
@@ -35,7 +38,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     /// </summary>
     internal const string ProvingContainer = "prove";
 
-    /// <summary>The name of the file on the PVC, or null if it equals <see cref="File"/>.</summary>
+    /// <summary>The name of the snapshot file on the PVC, or null if that name equals <see cref="File"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Place { get; init; }
 
@@ -47,7 +50,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 
-    /// <summary>The result from the test etcd server, or null if no server was started on the snapshot.</summary>
+    /// <summary>The result of querying the test etcd server, or null if no test server was started from the snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TestRestoreResult? Served { get; init; }
 
@@ -62,19 +65,19 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RestoredBy { get; init; }
 
-    /// <summary>The commit of the manifest from which a restore pod was created, or null if the annotation is missing.</summary>
+    /// <summary>
+    /// The Git commit of the manifest from which the restore pod was created, or null if the pod has no commit annotation.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Commit { get; init; }
 
     /// <summary>
-    /// The time at which the pod's first init container finished, according to the node's clock. Null if it has not finished.
+    /// The time at which the pod's first init container finished, according to the node's clock. Null if that container has not finished.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Taken { get; init; }
 
-    /// <summary>
-    /// The reason why Kubernetes is not running the pod, as a sentence without a final period. Null if the pod is running.
-    /// </summary>
+    /// <summary>The reason why Kubernetes is not running the pod, or null if the pod is running. The text has no trailing period.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? WaitingReason { get; init; }
 
@@ -155,7 +158,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
         }
         catch (JsonException)
         {
-            // Any user with access to the namespace could create a pod with this name, so the message may be invalid.
+            // The termination message may be invalid, because any user with access to the namespace could create a pod with this name.
             return null;
         }
     }
@@ -172,7 +175,7 @@ public enum SnapshotState
     UnderWay,
 
     /// <summary>
-    /// etcd's own tool has opened the saved snapshot, verified its checksum and restored it to a temporary directory. If
+    /// etcd's snapshot tool has opened the saved snapshot, verified the checksum and restored the data to a temporary directory. If
     /// <see cref="SnapshotLive.Served"/> is set, a test etcd server has also served the data.
     /// </summary>
     Verified,

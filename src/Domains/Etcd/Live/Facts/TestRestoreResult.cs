@@ -3,11 +3,13 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>The result of verifying a snapshot by starting an isolated, single-member etcd server on a copy of it.</summary>
+/// <summary>The result of a test restore, in which an isolated, single-member etcd server starts from a copy of a snapshot.</summary>
 /// <param name="Seconds">The time from the start of the restore to the server's first response.</param>
 public sealed record TestRestoreResult(int Seconds)
 {
-    /// <summary>The data that the server reported, or null if authentication is enabled and prevented the query.</summary>
+    /// <summary>
+    /// A summary of the data on the test server. Null if the query was rejected because the snapshot has authentication enabled.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TestRestoreContent? Content { get; init; }
 }

@@ -2,14 +2,14 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
 /// The members that still run the previous manifest during a rollout. Each member switches to the accepted manifest when the rollout
-/// restarts that member. If a member's StatefulSet is recreated before that restart, the StatefulSet uses <paramref name="Run"/>. The
-/// change therefore cannot bypass the snapshot and the test that precede a restart.
+/// restarts that member. If a member's StatefulSet must be recreated before that restart, the operator renders the StatefulSet from
+/// <paramref name="Run"/>. Recreating a StatefulSet therefore cannot bypass the snapshot and the test run that precede a restart.
 /// </summary>
-/// <param name="Run">The manifest that the waiting members run.</param>
+/// <param name="Run">The previous manifest, which the waiting members still run.</param>
 /// <remarks>
-/// Drift of a waiting member is measured against the manifest that the member still runs. If Kubernetes rejects a StatefulSet recreated
-/// from that manifest, the operator uses the accepted manifest with the member's previous version. A new version therefore never starts
-/// before its snapshot and trial.
+/// The operator detects drift in a waiting member by comparing the member with the previous manifest. Kubernetes may reject a StatefulSet
+/// that is recreated from the previous manifest. In that case, the operator uses the accepted manifest but keeps the member's previous etcd
+/// version. A member therefore never runs a new version before the operator has taken a snapshot and tested that version.
 /// </remarks>
 public sealed record WaitingMembers(AcceptedSpec Run, IReadOnlyList<int> Indexes)
 {

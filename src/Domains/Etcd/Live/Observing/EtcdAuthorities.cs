@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
 /// Determines which CA signs a cluster's certificates and which other CAs must be trusted. A previous CA remains trusted until its overlap
-/// period has ended and its certificates are no longer in use.
+/// period (<c>spec.tls.overlap</c>) has ended and the certificates that it signed are no longer in use.
 /// </summary>
 internal sealed class EtcdAuthorities
 {
@@ -77,8 +77,8 @@ internal sealed class EtcdAuthorities
         outside.Issuer?.Secret is { } issuer ? LoadedAuthority.Open(issuer, now) : null;
 
     /// <summary>
-    /// Returns the CA state while TLS is being disabled. Members need certificates until all peer URLs use plain text. Until then, the
-    /// operator does not change the trust bundle, because a change would require additional restarts.
+    /// Returns the CA state while TLS is being disabled. Members need certificates until all peer URLs use plain text. The operator does
+    /// not change the trust bundle during this migration, because a change would require additional restarts.
     /// </summary>
     private AuthorityLive? OnTheWayToPlainText(TrustInUse use)
     {
@@ -94,8 +94,8 @@ internal sealed class EtcdAuthorities
     }
 
     /// <summary>
-    /// Returns the CA state when the Secret with the operator's CA is missing. The CA is considered lost if any of its certificates are in
-    /// use.
+    /// Returns the CA state if the Secret for the operator's CA is missing. The CA is considered lost if a certificate that it signed is
+    /// still in use.
     /// </summary>
     private AuthorityLive? Missing(TrustInUse use)
     {
@@ -158,7 +158,9 @@ internal sealed class EtcdAuthorities
     /// <summary>Returns the CA state when new certificates cannot be signed. Members keep their current trust bundle.</summary>
     private AuthorityLive WithSigningError(TrustInUse use, string? fault) => Beside(use, []) with { Fault = fault };
 
-    /// <param name="current">The current signing CA, or the CAs of externally provided certificates. Empty if no CA is usable.</param>
+    /// <param name="current">
+    /// The current signing CA. For externally provided certificates, the CAs that issued those certificates. Empty if no CA is usable.
+    /// </param>
     private AuthorityLive Beside(TrustInUse use, IReadOnlyList<(string KeyId, string Pem)> current)
     {
         var others = use.Known.ExceptBy(current.Select(one => one.KeyId), one => one.KeyId).ToArray();
@@ -181,8 +183,9 @@ internal sealed class EtcdAuthorities
     private static bool IsRetired(TrustInUse use, string key) => use.History?.Retired?.Contains(key) == true && !use.Issuers.Contains(key);
 
     /// <summary>
-    /// Returns whether a previous CA is still trusted. Secrets from the operator's first release have no trust history annotation. Without
-    /// that annotation, a previous CA is trusted in two cases: the signing CA's Secret lists it, or its certificates may still be in use.
+    /// Returns true if a previous CA is still trusted. The trust history annotation normally decides this, but Secrets from the operator's
+    /// first release lack the annotation. Without the annotation, a previous CA is trusted if the signing CA's Secret lists the previous
+    /// CA. A previous CA is also trusted while certificates that it signed may still be in use.
     /// </summary>
     private bool IsTrusted(TrustInUse use, string key) =>
         use.History is not null
@@ -195,8 +198,9 @@ internal sealed class EtcdAuthorities
         secret is not null && TrustBundle.Read(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey)).Any(one => one.KeyId == key);
 
     /// <summary>
-    /// Returns the time at which a CA was replaced. If the trust history has no entry for the CA, the creation time of the operator's
-    /// current CA is used. If that time does not apply either, the current time is used.
+    /// Returns the time at which a previous CA was replaced, according to the trust history annotation. If the annotation has no entry but
+    /// the Secret of the operator's current CA lists the previous CA, returns the creation time of the current CA. Otherwise, returns the
+    /// current time.
     /// </summary>
     private DateTimeOffset ReplacedAt(TrustInUse use, string key)
     {
@@ -220,7 +224,7 @@ internal sealed class EtcdAuthorities
 
 /// <summary>The CAs that the members and clients of a cluster currently use.</summary>
 /// <param name="Known">
-/// The CAs that members trusted at startup. If no member is running, this is the list of CAs that clients trust.
+/// The CAs that members loaded at startup. If no member is running, the CAs that clients trust are used instead.
 /// </param>
 /// <param name="Issuers">The key IDs of the CAs that signed the current certificates.</param>
 /// <param name="AreTakenUp">True if all members and clients have switched to their current certificates.</param>

@@ -140,7 +140,8 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     }
 
     /// <summary>
-    /// Returns true if the certificate is due for renewal and a new certificate would become valid sooner or expire later.
+    /// Returns true if the certificate should be renewed. An expired certificate is always renewed. Otherwise, a renewal is skipped if the
+    /// CA's own validity period would prevent a new certificate from starting earlier or expiring later.
     /// </summary>
     private bool IsDue(StoredCertificate certificate, LoadedAuthority? signer)
     {
@@ -160,8 +161,8 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     }
 
     /// <summary>
-    /// Returns when the operator last wrote a Secret, according to the operator's clock. Secrets from the operator's first release do not
-    /// record this time, so the API server's timestamp is used for them.
+    /// Returns the time at which the operator last wrote a Secret, according to the operator's clock. Secrets from the operator's first
+    /// release do not record this time. For those Secrets, the API server's timestamp is used.
     /// </summary>
     private DateTimeOffset WrittenAt(V1Secret secret) =>
         TrustHistory.Read(secret) is { Written: var written } && written <= now
@@ -171,8 +172,8 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
                 ?? DateTimeOffset.MinValue;
 
     /// <summary>
-    /// Returns the named Secret, or null if it does not belong to this etcd cluster. A Prometheus cluster may own a Secret with the same
-    /// name.
+    /// Returns the named Secret, or null if the Secret does not belong to this etcd cluster. For example, a Prometheus cluster could own a
+    /// Secret with that name.
     /// </summary>
     private V1Secret? Find(string name) =>
         secrets.TryGetValue(new(names.Cluster.Namespace, name), out var secret)

@@ -64,8 +64,8 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         ];
 
     /// <summary>
-    /// Returns the objects that have a name that the cluster needs but that the operator does not own. The names of removed members are
-    /// ignored, because the operator never reuses them.
+    /// Returns the objects whose names conflict with this cluster's objects and that the operator does not own. The names of removed
+    /// members are ignored, because the operator never reuses those names.
     /// </summary>
     /// <param name="ownIndexes">
     /// The indexes of the members that are in the etcd member list or have an object that the operator owns.
@@ -185,8 +185,8 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
 
     /// <summary>
     /// Returns the time at which the operator last wrote the member's sealed boot ConfigMap (see <c>BootLive.Sealed</c>). The time comes
-    /// from the ConfigMap's managed fields. Returns null if the ConfigMap is not sealed or the managed fields were removed. The operator
-    /// then cannot determine whether a container started before the ConfigMap was sealed.
+    /// from the ConfigMap's managed fields. Returns null if the ConfigMap is not sealed or the managed fields were removed. Without this
+    /// time, the operator cannot determine whether a container started before the ConfigMap was sealed.
     /// </summary>
     private DateTime? SealedAt(int index) =>
         Owned(_configMaps, _names.Boot(index)) is { } boot && EtcdBoot.Read(_names, index, boot.Data).Sealed

@@ -3,8 +3,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 public sealed partial class EtcdObserver
 {
     /// <summary>
-    /// Runs the queries that are needed only in certain states. They cover users and roles, the causes of alarms, and connections between
-    /// voters.
+    /// Runs the etcd queries that are needed only in certain cluster states. These queries read users and roles, the causes of alarms, and
+    /// the connections between voters.
     /// </summary>
     private async Task<EtcdLive> RunAdditionalQueriesAsync(
         EtcdLive seen,

@@ -26,8 +26,8 @@ public sealed partial class EtcdObserver(
     private readonly ConcurrentDictionary<ClusterKey, EtcdHistory> _histories = [];
 
     /// <param name="grace">The time after which an unresponsive member may be considered lost, or null to use the default.</param>
-    /// <param name="import">The cluster that the manifest specifies for import, or null if no import is requested.</param>
-    /// <param name="mayBegin">Whether a new import is allowed to start.</param>
+    /// <param name="import">The external etcd cluster that the manifest specifies for import, or null if no import is requested.</param>
+    /// <param name="mayBegin">True if a new import is allowed to start.</param>
     public async Task<EtcdLive> ObserveAsync(
         ClusterKey cluster,
         OwnerId owner,
@@ -190,7 +190,7 @@ public sealed partial class EtcdObserver(
         return await RunAdditionalQueriesAsync(seen, record, questions, history, cancellationToken);
     }
 
-    /// <param name="last">The Secrets from the previous observation.</param>
+    /// <param name="last">The externally managed Secrets from the previous observation.</param>
     private async Task<ExternalSecrets?> OutsideAsync(
         string @namespace,
         EtcdTls? tls,
@@ -222,7 +222,9 @@ public sealed partial class EtcdObserver(
     private static bool IsClaimGone(EtcdObjects objects, EtcdHistory history) =>
         objects.SnapshotClaim is null && !history.Refusals.IsSnapshotRefused;
 
-    /// <summary>Returns the recently rejected operations for a cluster, or null if the cluster has not been observed.</summary>
+    /// <summary>
+    /// Returns the operations that Kubernetes or etcd recently rejected for a cluster. Returns null if the cluster has not been observed.
+    /// </summary>
     internal RememberedRefusals? RefusalsOf(ClusterKey cluster) => _histories.GetValueOrDefault(cluster)?.Refusals;
 
     /// <summary>Returns the cluster's record from the watch cache, or null if the record is missing or unreadable.</summary>

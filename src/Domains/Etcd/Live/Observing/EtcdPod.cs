@@ -11,8 +11,9 @@ internal static class EtcdPod
     private const string ContainerName = "etcd";
 
     /// <summary>
-    /// The messages that etcd logs when it has no data and cannot reach a peer. A member whose boot ConfigMap is sealed (lists no peers)
-    /// logs these messages if and only if its volume is empty. etcd 3.4 and later log the first message, which includes the second.
+    /// The messages that etcd logs when it has no data and cannot reach a peer. If a member's boot ConfigMap is sealed (lists no peers),
+    /// etcd logs these messages if and only if the member's volume is empty. etcd 3.4 and later log the first message, and its text
+    /// contains the second message.
     /// </summary>
     private static readonly string[] DataLossMessages =
     [
@@ -21,8 +22,8 @@ internal static class EtcdPod
     ];
 
     /// <summary>
-    /// The container waiting reasons that indicate an error. Other reasons, such as ContainerCreating and PodInitializing, are part of a
-    /// normal startup.
+    /// The waiting reasons in a container status that indicate an error. Other reasons, such as ContainerCreating and PodInitializing, are
+    /// part of a normal startup.
     /// </summary>
     private static readonly string[] StartErrorReasons =
     [
@@ -114,8 +115,8 @@ internal static class EtcdPod
         Container(spec)?.Args?.FirstOrDefault(argument => argument.StartsWith($"{flag}=", StringComparison.Ordinal));
 
     /// <summary>
-    /// Returns whether a crashing container reported data loss. Only the latest run counts, because an error from an earlier run may be
-    /// outdated.
+    /// Returns true if a crashing container reported data loss. Only the container's latest run is checked, because an error from a
+    /// previous run may no longer apply.
     /// </summary>
     private static bool ReportsDataLoss(V1Pod pod, V1ContainerStatus? container, DateTime sealedAt) =>
         pod.Metadata.DeletionTimestamp is null

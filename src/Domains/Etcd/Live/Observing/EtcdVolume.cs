@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 public static class EtcdVolume
 {
     /// <summary>
-    /// Returns true if the member can keep its volume. Otherwise, the member must be replaced, because a volume cannot shrink or change its
-    /// storage class.
+    /// Returns true if the member can keep its volume under the wanted storage settings. A volume cannot shrink or change its storage
+    /// class, so those changes require replacing the member.
     /// </summary>
     /// <param name="claim">The member's PVC, or null if the member has no PVC.</param>
     /// <param name="asked">The storage settings with which the PVC was created.</param>
@@ -20,8 +20,8 @@ public static class EtcdVolume
         };
 
     /// <summary>
-    /// Returns whether a PVC has the desired storage class. If a PVC was created without a class name, Kubernetes assigned the default
-    /// class at creation time.
+    /// Returns true if a PVC has the desired storage class. A PVC can have a class that the manifest never specified, because Kubernetes
+    /// assigns the default class at creation time.
     /// </summary>
     private static bool HasStorageClass(ClaimLive? claim, EtcdStorage.Persistent before, EtcdStorage.Persistent now) =>
         now.StorageClassName is { } wanted && claim?.StorageClass is { } has

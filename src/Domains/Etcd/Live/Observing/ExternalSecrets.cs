@@ -3,7 +3,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The externally managed Secrets that a manifest references. Each value contains either the Secret or the reason why it could not be read.
+/// The externally managed Secrets that a manifest references. Each property contains either the Secret or the reason why the Secret could
+/// not be read.
 /// </summary>
 /// <param name="Issuer">
 /// A CA with its private key. Null if the manifest references <paramref name="Member"/> and <paramref name="Client"/> instead.

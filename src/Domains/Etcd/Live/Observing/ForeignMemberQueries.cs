@@ -123,7 +123,7 @@ internal sealed class ForeignMemberQueries(
         }
         finally
         {
-            // Later queries use each member's own URL instead of this endpoint.
+            // Close the connection to the import endpoint, because subsequent queries use each member's own URL.
             endpoints.Close(url);
         }
     }
@@ -139,14 +139,16 @@ internal sealed class ForeignMemberQueries(
         var lists = all.Where(member => member.IsHealthy)
             .OrderByDescending(member => member.Status!.LeaderId == member.Id)
             .Select(member => questions.GetMembershipAtAsync(member.Url, cancellationToken));
-        // A member may list addresses that are reachable only from certain networks. One allowed address per member is sufficient.
+        // A member may advertise addresses that are reachable only from certain networks. It is sufficient that the operator may connect to
+        // one address of each member.
         var refused = members.Where(member => !Urls(member).Any(url => asked.MayCall(url))).SelectMany(Urls).FirstOrDefault();
         return (new(all) { Fault = refused is null ? null : NotAllowed(refused) }, [.. await Task.WhenAll(lists)]);
     }
 
     /// <summary>
-    /// Queries all member addresses and matches the responses by member ID. Matching is necessary because a member may also advertise a
-    /// Service address, at which any member can respond. Each address is queried once, in parallel, so that timeouts do not add up.
+    /// Queries all member addresses and assigns the responses to members by member ID. The address does not identify the member, because a
+    /// member may advertise a Service address that routes to any member. Each address is queried once. The queries run in parallel, so that
+    /// timeouts do not add up.
     /// </summary>
     private async Task<ImmutableArray<ForeignMemberLive>> GetEndpointsAsync(
         RequestedImport asked,
@@ -223,8 +225,8 @@ internal sealed class ForeignMemberQueries(
     }
 
     /// <summary>
-    /// Returns the etcd member list on which all members with a quorum agree, or null if their lists differ. Lists differ briefly during a
-    /// membership change. They also differ if a member was forced into a single-member cluster.
+    /// Returns the etcd member list if all members with a quorum report the same list, or null if their lists differ. The lists differ
+    /// briefly during a membership change. The lists also differ if a member was forced to form a new single-member cluster.
     /// </summary>
     /// <param name="own">The etcd member list from the operator's own members, or null if those members have no quorum.</param>
     public static MembershipLive? Agreed(MembershipLive? own, ImmutableArray<MembershipLive?> foreign)

@@ -5,15 +5,15 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
 /// Compares the etcd member lists that individual members return. A linearizable read normally guarantees a correct list. However, a member
-/// that was forced into a single-member cluster has its own quorum and returns a different list.
+/// that was forced to form a new single-member cluster has its own quorum and returns a different list.
 /// </summary>
 internal static class MemberListComparison
 {
     /// <param name="given">
-    /// The member lists from the members that serve linearizable reads, most trusted first. A list is null if the member did not return
-    /// one.
+    /// The etcd member lists from the members that serve linearizable reads. The most trusted list comes first. A list is null if the
+    /// member did not return one.
     /// </param>
-    /// <returns>The first available member list, and the members that did not return an identical list.</returns>
+    /// <returns>The first list that is not null, and the members that returned a different list or no list.</returns>
     public static (MembershipLive? List, ImmutableArray<OtherListLive> Others) Compare(
         IReadOnlyList<(int Index, MembershipLive? List)> given
     )
@@ -62,7 +62,9 @@ internal static class MemberListComparison
         };
     }
 
-    /// <summary>Returns a comparison key that consists of the cluster ID, the member IDs and their learner flags.</summary>
+    /// <summary>
+    /// Returns a key for comparing etcd member lists. The key consists of the cluster ID and each member's ID and learner flag.
+    /// </summary>
     public static string Key(MembershipLive list)
     {
         var ids = list.Entries.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Id:x}{(entry.IsLearner ? "L" : "")}"));

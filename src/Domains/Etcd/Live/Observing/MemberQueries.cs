@@ -53,8 +53,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     }
 
     /// <summary>
-    /// Returns the hash of each voter's data. etcd rejects writes during a <c>CORRUPT</c> alarm. Intact members therefore have the same
-    /// hash and compaction revision once they have caught up to the same applied index.
+    /// Returns the hash of each voter's data. etcd rejects writes during a <c>CORRUPT</c> alarm, so the data does not change. Members with
+    /// intact data therefore report the same hash and compaction revision once they reach the same applied index.
     /// </summary>
     public async Task<MemberHashes> HashesAsync(EtcdLive live, CancellationToken cancellationToken)
     {
@@ -98,7 +98,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
 
     /// <summary>
     /// Returns the etcd member list from a member with a quorum, preferably the leader. Also returns the members that report a different
-    /// list. This query runs after the status queries, so that the list can include every member that has responded.
+    /// list. This query runs after the status queries, so that the list is recent enough to include every member that responded to a status
+    /// query.
     /// </summary>
     public async Task<(MembershipLive? List, ImmutableArray<OtherListLive> Others)> ListMembersAsync(
         ImmutableDictionary<int, EndpointLive> answers,
@@ -118,8 +119,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     }
 
     /// <summary>
-    /// Returns the local copy of the etcd member list from the most up-to-date member, which is the responding member with the highest
-    /// applied index. Returns null if that copy is unavailable. The operator uses the copy when quorum is lost.
+    /// Returns the most up-to-date local copy of the etcd member list, or null if that copy is unavailable. The copy comes from the
+    /// responding member with the highest applied index. The operator uses the copy when quorum is lost.
     /// </summary>
     public async Task<MembershipLive?> GetNewestMembershipAsync(
         ImmutableDictionary<int, EndpointLive> answers,

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal static class RetainedClaims
 {
     /// <summary>
-    /// Finds the members of which only a retained PVC remains. Moves them from <c>Members</c> to <c>RetainedVolumes</c> or
-    /// <c>FormerVolumes</c>.
+    /// Finds the removed members that have no Kubernetes objects left except a retained PVC. Moves those members from <c>Members</c> to
+    /// <c>RetainedVolumes</c> or <c>FormerVolumes</c>.
     /// </summary>
     public static EtcdLive SetApart(EtcdLive live)
     {
@@ -27,7 +27,7 @@ internal static class RetainedClaims
     }
 
     /// <summary>
-    /// Returns the volumes from the cluster record that still exist, and the members that are not represented by those volumes.
+    /// Splits the members into two groups: the retained volumes that the cluster record lists, and all remaining members.
     /// </summary>
     private static (ImmutableArray<RetainedVolumeLive> Volumes, ImmutableArray<MemberLive> Members) Find(
         EtcdLive live,

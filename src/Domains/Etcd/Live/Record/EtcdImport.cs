@@ -16,8 +16,8 @@ public sealed record ImportedCluster(ExternalEtcd From, IReadOnlyList<ForeignMem
     public ulong? Leaving { get; init; }
 
     /// <summary>
-    /// True if a tombstone annotation has canceled the import. The operator's members then leave the cluster, and the original members
-    /// remain.
+    /// True if a tombstone annotation (deletion request) has canceled the import. The operator removes its own members from the etcd
+    /// cluster, and the original members remain.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsGivenBack { get; init; }
@@ -38,12 +38,12 @@ public sealed record ForeignMember(ulong Id, string Name, string PeerUrl, string
 
 /// <summary>The observed state of an imported cluster.</summary>
 /// <param name="Members">
-/// The original members that etcd lists, excluding learners. If the member list is unavailable, the last known members are used.
+/// The original members in the etcd member list, excluding learners. If that list is unavailable, the last known members are used.
 /// </param>
 public sealed record ImportLive(ImmutableArray<ForeignMemberLive> Members)
 {
     /// <summary>
-    /// The reason why the imported cluster cannot be queried, as a sentence without a final period. Null if there is no error.
+    /// The reason why the imported cluster cannot be queried, or null if there is no error. The text has no trailing period.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fault { get; init; }

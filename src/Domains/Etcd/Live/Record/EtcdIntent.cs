@@ -3,7 +3,9 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>A planned change to etcd. The operator writes the change to the cluster's record ConfigMap before performing it.</summary>
+/// <summary>
+/// A planned change to the etcd cluster. The operator saves the planned change in the cluster's record ConfigMap before making the change.
+/// </summary>
 [JsonDerivedType(typeof(Bootstrap), "bootstrap")]
 [JsonDerivedType(typeof(Add), "add")]
 [JsonDerivedType(typeof(Remove), "remove")]
@@ -17,8 +19,8 @@ public abstract record EtcdIntent(int Index)
     public sealed record Bootstrap(int Index) : EtcdIntent(Index)
     {
         /// <summary>
-        /// The UID of the first member's PVC, if that member never started and is being recreated. Null otherwise. This UID must never
-        /// identify a PVC that has held other etcd data.
+        /// The UID of the first member's PVC, if that member never started and is being recreated. Null otherwise. The operator may delete
+        /// this PVC, so the UID must never identify a PVC that has held other etcd data.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? EmptyClaim { get; init; }
@@ -34,21 +36,21 @@ public abstract record EtcdIntent(int Index)
         public bool IsRestored { get; init; }
 
         /// <summary>
-        /// True if the first member ran at a time when the operator could not query it. The member's volume may contain data and is
-        /// therefore kept.
+        /// True if the first member has run while the operator could not query it. The operator keeps the member's volume, because the
+        /// volume may contain data.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool HasRun { get; init; }
 
         /// <summary>
-        /// True if this is the first member of a cluster that replaces a cluster with data. A user has approved the source of the initial
-        /// data, so later manifests cannot change that source.
+        /// True if the member is the first member of a restored cluster that replaces an existing cluster. A user has approved the source
+        /// of the restored data, so a subsequent commit cannot change that source.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsSuccessor { get; init; }
     }
 
-    /// <summary>The member joins as a learner and is promoted.</summary>
+    /// <summary>The operator adds the member as a learner and then promotes the learner to a voter.</summary>
     public sealed record Add(int Index) : EtcdIntent(Index);
 
     /// <summary>
@@ -59,20 +61,20 @@ public abstract record EtcdIntent(int Index)
     public sealed record Remove(int Index, ulong MemberId, RemovalReason Reason) : EtcdIntent(Index)
     {
         /// <summary>
-        /// Whether a user has approved replacing the member even though its node may return. The operator then stops waiting for a kubelet
-        /// to terminate the pod.
+        /// True if a user has approved replacing the member even though the member's node may recover. With this approval, the operator
+        /// stops waiting for the kubelet to terminate the pod.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool GivenUp { get; init; }
     }
 
     /// <summary>
-    /// The member's pod is recreated with the desired spec and keeps its data. This intent records that the operator caused the downtime.
-    /// If the member does not return, the operator stops the rollout and does not replace the member.
+    /// The member's pod is recreated with the desired spec, and the member keeps its data. This intent records that the operator caused the
+    /// downtime. If the member does not recover, the operator stops the rollout and does not replace the member.
     /// </summary>
     /// <param name="From">
-    /// The etcd version that the member ran before the restart, or null if the member reported no version. The member's data is assumed to
-    /// have this version until the member responds again.
+    /// The etcd version that the member ran before the restart, or null if the member reported no version. Until the member responds again,
+    /// the operator assumes that this version wrote the member's data.
     /// </param>
     public sealed record Update(int Index, EtcdVersion? From = null) : EtcdIntent(Index)
     {
@@ -101,7 +103,9 @@ public enum RemovalReason
     /// </summary>
     Departed,
 
-    /// <summary>The cluster's data has diverged, and a user has chosen to discard this member's side.</summary>
+    /// <summary>
+    /// The cluster's data has diverged (split brain), and a user has chosen to discard the side that includes this member.
+    /// </summary>
     Discarded,
 
     /// <summary>etcd has detected that the member's data differs from the data on which the other members agree.</summary>

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
 /// The cluster record, which holds the persistent state that the operator cannot read from a cluster's live objects. The record is stored
-/// in one ConfigMap. The operator writes it with compare-and-swap before each change to etcd. The record only caches the operator's intent
-/// and is not a source of truth.
+/// in one ConfigMap. The operator updates the ConfigMap with compare-and-swap before each change to etcd. The record is a cache of the
+/// operator's planned changes, not a source of truth.
 /// </summary>
 public sealed record EtcdRecord
 {
@@ -18,8 +18,8 @@ public sealed record EtcdRecord
     internal const int MaxFailedJoins = 1_000;
 
     /// <summary>
-    /// The maximum number of consecutive times that the operator restarts a voter to restore peer connections. After that, a user must
-    /// intervene.
+    /// The maximum number of consecutive times that the operator restarts a voter to restore peer connections. Once this limit is reached,
+    /// a user must intervene.
     /// </summary>
     internal const int MaxReconnects = 3;
 
@@ -41,8 +41,8 @@ public sealed record EtcdRecord
     public required int NextIndex { get; init; }
 
     /// <summary>
-    /// The number of voters after the last join or intentional scale-down. A lower actual count means that lost members have not been
-    /// replaced yet.
+    /// The number of voters after the last join or intentional scale-down. If the cluster has fewer voters than this, some lost members
+    /// have not been replaced yet.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Voters { get; init; }
@@ -55,14 +55,14 @@ public sealed record EtcdRecord
     public WaitingMembers? Waiting { get; init; }
 
     /// <summary>
-    /// True if a manifest was accepted in <c>report</c> mode and is not fully applied yet. The operator uses this flag to distinguish Git
-    /// changes from drift. In this mode, it applies Git changes but only reports drift.
+    /// True if a manifest was accepted in <c>report</c> mode and is not fully applied yet. In <c>report</c> mode, the operator applies
+    /// changes from Git but does not correct drift. This flag lets the operator distinguish the two.
     /// </summary>
     public bool Unreached { get; init; }
 
     /// <summary>
-    /// True if a rollout is in progress, in which the operator restarts or removes members to apply the accepted manifest. A rollout that
-    /// has started continues even after the maintenance window closes.
+    /// True if the operator has started to restart or remove members in order to apply the accepted manifest. Once this rollout has
+    /// started, it continues even after the maintenance window closes.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasBegun { get; init; }
@@ -72,20 +72,21 @@ public sealed record EtcdRecord
     public bool HasAuth { get; init; }
 
     /// <summary>
-    /// A reviewed change that is on hold because its plan is now riskier than the plan that reviewers saw. Null if no change is on hold.
+    /// A reviewed change from Git that is on hold, because the current plan is riskier than the plan that reviewers saw. Null if no change
+    /// is on hold.
     /// </summary>
     public HeldChange? Held { get; init; }
 
-    /// <summary>The change that the operator was about to perform when it last wrote the record.</summary>
+    /// <summary>The change that the operator was about to make when it last wrote the cluster record.</summary>
     public EtcdIntent? Intent { get; init; }
 
-    /// <summary>Whether an accepted version change or hibernation still needs a recent snapshot before it can begin.</summary>
+    /// <summary>True if the operator must take a fresh snapshot before it starts an accepted version change or hibernation.</summary>
     public bool SnapshotDue { get; init; }
 
     /// <summary>The most recently stored snapshot.</summary>
     public KeptSnapshot? Snapshot { get; init; }
 
-    /// <summary>The remaining snapshots that precede <c>Snapshot</c>, newest first. Null if there are no such snapshots.</summary>
+    /// <summary>The stored snapshots that are older than <c>Snapshot</c>, newest first. Null if there are no such snapshots.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EarlierSnapshots? Earlier { get; init; }
 
@@ -97,13 +98,16 @@ public sealed record EtcdRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScheduledSnapshot? Scheduled { get; init; }
 
-    /// <summary>Whether the manifest suspends all changes. Null if an older operator wrote the record without this field.</summary>
+    /// <summary>
+    /// True if the manifest suspends all changes to the cluster. Null if an older operator release wrote the cluster record without this
+    /// field.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Suspended { get; init; }
 
     /// <summary>
-    /// The members whose peer URLs use TLS according to the etcd member list, or null if this was not recorded. The operator needs this
-    /// information when members are stopped or hibernating, or were deleted with their volumes retained.
+    /// The members whose peer URLs use TLS, or null if this information was not recorded. The operator uses this copy when the etcd member
+    /// list is unavailable. That happens if the members are stopped or hibernating, or if they were deleted and only their volumes remain.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberIndexes? Encrypted { get; init; }
@@ -124,8 +128,8 @@ public sealed record EtcdRecord
     public int? Defragmenting { get; init; }
 
     /// <summary>
-    /// The members that the operator has tried to defragment since the last completed maintenance. Each member gets one attempt. Null if
-    /// there has been no attempt.
+    /// The members that the operator has tried to defragment after the last completed maintenance. The operator tries each member only
+    /// once. Null if there has been no attempt.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberIndexes? Defragmented { get; init; }
@@ -159,13 +163,14 @@ public sealed record EtcdRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RetainedVolumes? Former { get; init; }
 
-    /// <summary>
-    /// The release from which the cluster is being downgraded to an older minor release. Null if no downgrade is in progress.
-    /// </summary>
+    /// <summary>The etcd release that the cluster ran before the current downgrade. Null if no downgrade is in progress.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FormerRelease? DowngradedFrom { get; init; }
 
-    /// <summary>The cluster that is being imported. Null if there is no import or all original members have left.</summary>
+    /// <summary>
+    /// The external etcd cluster that is being imported. Null if there is no import or all of that cluster's original members have been
+    /// removed.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImportedCluster? Import { get; init; }
 
@@ -189,8 +194,9 @@ public sealed record EtcdRecord
     public int Reconnects { get; init; }
 
     /// <summary>
-    /// Returns true if accepting the manifest would not change the cluster. That is the case if the manifest's spec equals the accepted
-    /// spec or suspends the cluster. It is also the case if the manifest requests a hibernation or deletion that is already recorded.
+    /// Returns true if accepting the manifest would not change the cluster. This applies if the manifest suspends the cluster, or if its
+    /// spec equals the accepted spec. It also applies if the manifest requests a hibernation or deletion that the cluster record already
+    /// contains.
     /// </summary>
     internal bool IsCarriedOut(EtcdClusterDocument document) =>
         document.Spec.Suspend
@@ -211,7 +217,10 @@ public sealed record EtcdRecord
 /// <param name="Accepted">The manifest from which the new cluster is created.</param>
 public sealed record SuccessorCluster(string Incarnation, int Seed, string Approval, AcceptedSpec Accepted)
 {
-    /// <summary>The snapshot from which the new cluster starts. Null until the snapshot of <see cref="Survivor"/> has been taken.</summary>
+    /// <summary>
+    /// The snapshot from which the new cluster starts. If the data comes from a surviving member (<see cref="Survivor"/>), the value is
+    /// null until the operator has taken a snapshot of that member.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRestore? From { get; init; }
 
@@ -231,17 +240,17 @@ public sealed record SuccessorCluster(string Incarnation, int Seed, string Appro
 }
 
 /// <summary>
-/// The position up to which a leader's Raft log is known to be replicated. The term and the index never decrease during normal operation. A
-/// leader with a lower position than the recorded one is therefore running on an older copy of the data (https://raft.github.io/raft.pdf,
-/// section 5.4 and figure 2).
+/// The position up to which a leader's Raft log is known to be replicated. The term and the index never decrease during normal operation.
+/// If a leader reports a lower position than the cluster record, the leader must be running on an older copy of the data
+/// (https://raft.github.io/raft.pdf, section 5.4 and figure 2).
 /// </summary>
 /// <param name="Term">The Raft term.</param>
 /// <param name="Index">The Raft commit index.</param>
 public sealed record LogPosition(ulong Term, ulong Index)
 {
     /// <summary>
-    /// Returns the log position of the leader, or null if no leader is observed. A leader is ignored if its etcd member list differs from
-    /// the authoritative list.
+    /// Returns the Raft log position of the leader, or null if no leader is observed. A leader is ignored if it reports a different etcd
+    /// member list than <c>EtcdLive.Membership</c>.
     /// </summary>
     public static LogPosition? FromCluster(EtcdLive live) =>
         live
@@ -272,7 +281,8 @@ public sealed record MemberIndexes(IReadOnlyList<int> Indexes)
 public sealed record HeldChange(EtcdSpec Spec, ReviewedPlan Reviewed)
 {
     /// <summary>
-    /// The manifest's most recent commit at the time when the hold began. Null if an older operator wrote the cluster record.
+    /// The latest commit that had changed the manifest when the change was put on hold. Null if an older operator release wrote the cluster
+    /// record.
     /// </summary>
     public string? Commit { get; init; }
 }

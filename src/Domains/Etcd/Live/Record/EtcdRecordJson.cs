@@ -15,8 +15,8 @@ public static class EtcdRecordJson
     private const int CurrentVersion = 1;
 
     /// <summary>
-    /// The maximum record size in bytes. Kubernetes limits a ConfigMap to 1 MiB. A record consists mostly of up to four specs, each limited
-    /// to <see cref="EtcdSpecSize.Most"/>.
+    /// The maximum size of a cluster record in bytes. Kubernetes limits a ConfigMap to 1 MiB. Most of a record's size comes from specs. A
+    /// record holds up to four specs, each limited to <see cref="EtcdSpecSize.Most"/>.
     /// </summary>
     private const int SizeLimit = 1_000_000;
 

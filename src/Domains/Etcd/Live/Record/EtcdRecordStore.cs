@@ -16,7 +16,8 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
     public const string WriterAnnotation = "gitops-operator.dev/written-by";
 
     /// <summary>
-    /// The annotation that identifies a second operator that also writes the record ConfigMap. The next write removes the annotation.
+    /// The annotation that identifies a second operator that also writes the cluster's record ConfigMap. The next update of the ConfigMap
+    /// removes this annotation.
     /// </summary>
     public const string ContenderAnnotation = "gitops-operator.dev/also-written-by";
 
@@ -96,13 +97,12 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
         }
         catch (HttpOperationException e)
         {
-            // Ignore other errors, because they may apply only to the caller, such as a user with read-only access. If an error also
-            // affects the operator, the first real write reports it.
+            // Ignore errors other than NotFound, because they may affect only the current caller, such as a user with read-only access. If
+            // the same error affects the operator, the operator reports the error when it creates the cluster record.
             return e.Response.StatusCode == HttpStatusCode.NotFound;
         }
     }
 
-    /// <summary>Renders the ConfigMap that stores a record.</summary>
     internal static V1ConfigMap Render(ClusterKey cluster, OwnerId owner, EtcdRecord record, string writer) =>
         new()
         {

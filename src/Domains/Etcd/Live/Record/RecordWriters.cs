@@ -4,23 +4,23 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
 /// Detects a second operator that writes a cluster's record ConfigMap. Operators that share a leader election lease never write
-/// concurrently. Alternating writes therefore reveal an operator with the same operator ID but a different lease. Without this detection,
-/// the two operators would silently undo each other's changes.
+/// concurrently. If two operators take turns writing, they must have the same operator ID but different leases. Without this detection, the
+/// two operators would silently undo each other's changes.
 /// </summary>
 internal sealed class RecordWriters(string own)
 {
     /// <summary>
-    /// The number of alternating writes that indicates a conflict. One write is not enough, because an operator that has just lost its
-    /// lease may still have one write in flight.
+    /// How many times another operator must overwrite this operator's cluster record before a conflict is reported. Once is not enough,
+    /// because an operator that has just lost its lease may still have one write in flight.
     /// </summary>
     private const int Limit = 2;
 
-    /// <summary>If the other operator has not written the cluster record for this long, it is assumed to have stopped.</summary>
+    /// <summary>The time without writes to the cluster record after which the other operator is assumed to have stopped.</summary>
     public static readonly TimeSpan Quiet = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// The interval at which an operator that is blocked by a conflict flags the conflict again. The interval must be much shorter than
-    /// <c>Quiet</c>. Otherwise, the other operator would resume writing and the conflict would repeat.
+    /// How often this operator refreshes the conflict annotation on the cluster record while a conflict lasts. The interval must be much
+    /// shorter than <c>Quiet</c>. Otherwise, the other operator would resume writing and the conflict would repeat.
     /// </summary>
     private static readonly TimeSpan Reminder = Quiet / 3;
 

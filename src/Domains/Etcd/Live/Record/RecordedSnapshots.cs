@@ -6,12 +6,12 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>A verified snapshot on the cluster's snapshot PVC.</summary>
 /// <param name="File">The name of the file on the PVC.</param>
-/// <param name="Of">The etcd version of the source member, which is also the version to use for a restore.</param>
+/// <param name="Of">The etcd version of the member from which the snapshot was taken. Use the same version to restore the snapshot.</param>
 public sealed record KeptSnapshot(string File, EtcdVersion Of)
 {
     private const string Prefix = "snapshot-";
 
-    /// <summary>The purpose of the snapshot, or null if the file name already describes it.</summary>
+    /// <summary>The reason why the snapshot was taken, or null if the file name already describes the reason.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? For { get; init; }
 
@@ -24,14 +24,15 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
     public string? Object { get; init; }
 
     /// <summary>
-    /// The object store that contains the uploaded copy of the snapshot. The store's CA bundle is omitted. Null means the object store that
-    /// the manifest specifies.
+    /// The object store that contains the uploaded copy of the snapshot. The store's CA bundle is omitted. If null, the object store in the
+    /// manifest is assumed.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 
     /// <summary>
-    /// The result of starting a test etcd server on a copy of the snapshot. Null if the snapshot was verified only by restoring it.
+    /// The result of starting a test etcd server on a copy of the snapshot. Null if the snapshot was verified by a restore without a test
+    /// server.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TestRestoreResult? Served { get; init; }
@@ -40,7 +41,9 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Taken { get; init; }
 
-    /// <summary>Whether etcd authentication is enabled in the snapshot, or null if no test server was started on it.</summary>
+    /// <summary>
+    /// True if etcd authentication is enabled in the snapshot's data. Null if the setting is unknown because no test server was started.
+    /// </summary>
     [JsonIgnore]
     public bool? HasAuth => Served is null ? null : Served.Content is null;
 
@@ -49,14 +52,14 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
         (record.Snapshot is { } newest ? (KeptSnapshot[])[newest] : []).Concat(record.Earlier?.Files ?? []);
 
     /// <summary>
-    /// Returns whether the snapshot file is on the specified PVC. The UID is compared, because the original PVC may have been replaced by a
-    /// PVC with the same name.
+    /// Returns true if the snapshot file is on the specified PVC. This method compares UIDs, because the original PVC may have been
+    /// replaced by a PVC with the same name.
     /// </summary>
     public bool IsOn(ClaimLive? claim) => claim is { Terminating: false, Uid: var uid } && (Claim is null || Claim == uid);
 
     /// <summary>
-    /// Returns the file name for the next snapshot. The oldest file is overwritten, because etcd images contain no tool that can delete
-    /// files.
+    /// Returns the file name for the next snapshot. The names are reused in rotation, so a new snapshot overwrites the oldest file. Old
+    /// files cannot be deleted instead, because etcd images contain no tool for deleting files.
     /// </summary>
     /// <param name="last">The most recently stored snapshot, or null before the first snapshot.</param>
     /// <param name="count">The number of snapshots to keep.</param>
@@ -95,7 +98,7 @@ public sealed record ScheduledSnapshot(DateTimeOffset Tried, DateTimeOffset? Kep
 /// <param name="Fault">The reason why the snapshot failed, or null if it was stored.</param>
 public sealed record SnapshotRequestResult(string File, string? Fault)
 {
-    /// <summary>The name of the file on the PVC. Null if there is no file or its name equals <see cref="File"/>.</summary>
+    /// <summary>The name of the snapshot file on the PVC. Null if no file was stored or the name equals <see cref="File"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Place { get; init; }
 }

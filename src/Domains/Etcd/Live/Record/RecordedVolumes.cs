@@ -3,13 +3,13 @@ using System.Text.Json.Serialization;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The members and volumes that the operator deletes because of a tombstone annotation. The operator records them before deletion starts,
-/// because they cannot be listed afterward.
+/// The members and volumes that the operator deletes because of a tombstone annotation (deletion request). The operator records the names
+/// before the deletion starts, because deleted objects cannot be listed.
 /// </summary>
 /// <param name="Volumes">The members' PVCs. Empty if the PVCs are kept.</param>
 public sealed record DeletedCluster(IReadOnlyList<string> Members, IReadOnlyList<string> Volumes)
 {
-    /// <summary>Whether the deleted cluster had already lost its data and is being replaced by a new cluster.</summary>
+    /// <summary>True if the cluster is deleted because it has lost its data, and a new cluster will replace it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool BeginsAnew { get; init; }
 

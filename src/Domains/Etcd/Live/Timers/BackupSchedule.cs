@@ -38,7 +38,8 @@ internal static class BackupSchedule
         {
             null => now,
 
-            // The last attempt has a future timestamp, because the clock was ahead. Waiting for that time would suspend backups.
+            // The last attempt has a timestamp in the future, because the clock was ahead at that time. Take a snapshot now, because no
+            // backups would run while the operator waited for that timestamp.
             { Tried: var tried } when tried > now => now,
             { Fault: not null } failed => isClaimGone ? now : failed.Tried + Retry,
             var kept => backup.Next(kept.Tried, record.Incarnation),

@@ -55,8 +55,8 @@ internal sealed class EtcdHistory
     public HashSet<string> Urls { get; set; } = [];
 
     /// <summary>
-    /// Runs observations of a cluster one at a time. Otherwise, an observation for a plan could interfere with a concurrent observation by
-    /// the reconcile loop.
+    /// Runs observations of a cluster one at a time. Otherwise, an observation that computes a plan could interfere with a concurrent
+    /// observation by the reconcile loop.
     /// </summary>
     public async Task<T> InTurnAsync<T>(Func<Task<T>> look, CancellationToken cancellationToken)
     {
@@ -124,7 +124,7 @@ internal sealed class EtcdHistory
     }
 
     /// <summary>
-    /// Resets the timer for an unresponsive member if the member's StatefulSet has changed since the last observation. A recreated member
+    /// Resets the member's unresponsiveness timer if the member's StatefulSet differs from the previous observation. A recreated member
     /// therefore gets the full grace period.
     /// </summary>
     public void NoteTemplate(int index, StatefulSetLive? set)
@@ -195,8 +195,8 @@ internal sealed class EtcdHistory
     }
 
     /// <returns>
-    /// How long a planned new member has been missing from the etcd member list. The time counts only while the cluster is stable and all
-    /// voters are healthy. Null if no new member is pending or these conditions are not met.
+    /// How long the operator has been waiting for a new member to appear in the etcd member list. The timer runs only while the cluster is
+    /// stable and all voters are healthy. Null if no member is being added or the timer is not running.
     /// </returns>
     public TimeSpan? AdditionPendingFor(EtcdLive live, TimeProvider time)
     {

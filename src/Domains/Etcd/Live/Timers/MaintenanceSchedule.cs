@@ -11,8 +11,8 @@ internal static class MaintenanceSchedule
 
     /// <summary>
     /// Returns the scheduled time of the maintenance that is due, or null if no maintenance is due. If several scheduled times fall within
-    /// <c>Window</c>, the latest is returned. If the recorded time of the last maintenance is in the future, the clock was ahead and that
-    /// time is ignored.
+    /// <c>Window</c>, returns the latest one. A last maintenance time in the future is ignored, because the clock must have been ahead when
+    /// that time was recorded.
     /// </summary>
     public static DateTimeOffset? Due(EtcdRecord? record, DateTimeOffset now)
     {

@@ -9,9 +9,10 @@ internal sealed class PodHistory
     private readonly Dictionary<string, (string PodUid, long Since)> _waiting = [];
 
     /// <summary>
-    /// Returns true if the member's container started after the operator observed the sealed boot ConfigMap (see <c>BootLive.Sealed</c>).
-    /// This method compares observations, because node clocks are not reliable enough to determine the order. A container that already
-    /// existed at that observation does not count, because it may have started before the ConfigMap was sealed.
+    /// Returns true if the member's container started after the operator first observed the sealed boot ConfigMap (see
+    /// <c>BootLive.Sealed</c>). This method compares successive observations instead of timestamps, because node clocks are unreliable.
+    /// Returns false for a container that existed at the first such observation, because that container may have started before the
+    /// ConfigMap was sealed.
     /// </summary>
     public bool IsStartedSealed(int index, BootLive? boot, PodLive? pod)
     {

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Remembers the operations that Kubernetes or etcd rejected for a cluster, so that other steps can run until a retry is due. The delay
-/// grows with each attempt. This state is held in memory, so a restarted operator retries without waiting.
+/// Remembers the operations that Kubernetes or etcd rejected for a cluster, so that the operator can run other steps until a retry is due.
+/// The retry delay grows with each attempt. This state is held in memory, so a restarted operator retries without waiting.
 /// </summary>
 internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
 {
@@ -51,8 +51,8 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
     }
 
     /// <summary>
-    /// Returns the reason why a member could not be defragmented. Returns null if there is no known error, a retry is due, or the volume's
-    /// capacity has changed.
+    /// Returns the reason why a member could not be defragmented. Returns null if no error is known or a retry is due. Also returns null if
+    /// the volume's capacity changed after the failure.
     /// </summary>
     public string? FindDefragmentation(int index, ClaimLive? claim)
     {
@@ -76,7 +76,9 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Whether a requested snapshot could not be started, in which case no PVC was created for it.</summary>
+    /// <summary>
+    /// True if a requested snapshot could not be started. The operator does not create the snapshot PVC for such a request.
+    /// </summary>
     public bool IsSnapshotRefused
     {
         get
@@ -116,7 +118,9 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the rejected client Service. Returns null if the Service was not rejected or a retry is due.</summary>
+    /// <summary>
+    /// Returns the rejection of the client Service by Kubernetes. Returns null if the Service was not rejected or a retry is due.
+    /// </summary>
     public RefusedService? FindClientService()
     {
         lock (_lock)
@@ -134,7 +138,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Returns whether a member's StatefulSet was rejected and has not been created since.</summary>
+    /// <summary>Returns true if Kubernetes rejected a member's StatefulSet and the StatefulSet is still missing.</summary>
     public bool IsSetRefused(int index, StatefulSetLive? set)
     {
         lock (_lock)

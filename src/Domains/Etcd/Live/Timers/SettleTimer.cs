@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Measures the time since a cluster's membership, leader or health last changed.</summary>
+/// <summary>Measures how long a cluster's membership, leader and health have been stable.</summary>
 internal sealed class SettleTimer
 {
     private string? _fingerprint;

@@ -1,8 +1,9 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Determines whether a verified snapshot is too old. A snapshot that appears between two observations counts as new, regardless of its
-/// timestamp. Otherwise, clock skew or slow verification could make the operator retake the snapshot indefinitely.
+/// Determines whether a verified snapshot is too old to serve as a rollback point. If a snapshot appears while the operator is running, its
+/// age is measured from the moment it is first observed, not from its timestamp. Otherwise, clock skew or slow verification could make the
+/// operator retake the snapshot indefinitely.
 /// </summary>
 internal sealed class SnapshotAge
 {

@@ -1,14 +1,15 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Measures two durations for an unresponsive member: the total time, and the time during which Kubernetes was running the member. The
-/// timer counts only observed time and uses the monotonic clock. An operator restart or a clock jump therefore never shortens a wait.
+/// Measures how long a member has been unresponsive. The timer tracks the total duration and, separately, the portion during which
+/// Kubernetes was running the member. The timer counts only time that this operator process observed, and it uses the monotonic clock. An
+/// operator restart or a clock jump therefore never shortens the grace period.
 /// </summary>
 internal sealed class UnresponsiveMemberTimer
 {
     /// <summary>
-    /// The maximum number of consecutive container restarts that reset the grace period. Without this limit, a crash-looping member would
-    /// reset the timer forever if the kubelet's restart backoff is shorter than the grace period.
+    /// The maximum number of consecutive container restarts that reset the grace period. The kubelet can restart a crash-looping member
+    /// more often than once per grace period. Without this limit, such a member would reset the timer forever.
     /// </summary>
     private const int MaxFreshStarts = 3;
 
@@ -58,7 +59,8 @@ internal readonly record struct EtcdRun(string PodUid, int Restarts, DateTime? N
 {
     /// <summary>
     /// Returns the current run of the member's container, or null if Kubernetes is not running the member or the node is not ready. Also
-    /// returns null for a ready pod. A member with a ready pod still responds to the kubelet, so its grace period timer must not run.
+    /// returns null for a ready pod. A ready pod proves that the member still responds to the kubelet, so the member must not be considered
+    /// lost.
     /// </summary>
     public static EtcdRun? FromPod(PodLive? pod, DateTime? nodeReadySince) =>
         pod is { WaitingReason: null, NodeNotReadyReason: null, Ready: false } ? new(pod.Uid, pod.Restarts, nodeReadySince) : null;

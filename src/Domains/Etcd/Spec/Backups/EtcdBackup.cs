@@ -27,7 +27,7 @@ public sealed record EtcdBackup(EtcdSchedule Schedule, int Keep)
     /// Returns the start time of the next snapshot, or null if the schedule never fires again. Each cluster adds its own fixed delay, so
     /// that clusters with the same schedule do not all start pods and upload snapshots simultaneously.
     /// </summary>
-    /// <param name="incarnation">The cluster's incarnation ID, from which the delay is derived.</param>
+    /// <param name="incarnation">The cluster's unique ID, from which the delay is derived.</param>
     public DateTimeOffset? Next(DateTimeOffset after, string incarnation)
     {
         var named = Schedule.Next(after);

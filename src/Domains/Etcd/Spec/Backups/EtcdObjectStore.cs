@@ -28,7 +28,7 @@ public sealed record EtcdObjectStore(string Bucket)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Authorities { get; init; }
 
-    /// <summary>Reads the <c>s3</c> field of a section. Returns null if no bucket is specified.</summary>
+    /// <summary>Reads the <c>s3</c> field of a manifest section. Returns null if no bucket is specified.</summary>
     internal static EtcdObjectStore? Read(SpecSection parent)
     {
         if (parent.GetSection("s3") is not { } store || store["bucket"].Text is not { } bucket)

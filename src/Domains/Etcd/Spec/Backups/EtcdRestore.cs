@@ -19,7 +19,7 @@ public sealed record EtcdRestore(string? Claim, string File)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ExternalEtcd? Etcd { get; init; }
 
-    /// <summary>Returns whether both values refer to the same data, ignoring credentials.</summary>
+    /// <summary>Returns true if both restore sources refer to the same data. Credentials are ignored.</summary>
     public bool IsSameDataAs(EtcdRestore? other) => other is not null && WithoutAccess == other.WithoutAccess;
 
     private EtcdRestore WithoutAccess =>
@@ -39,7 +39,10 @@ public sealed record EtcdRestore(string? Claim, string File)
             _ => $"{File} on PVC {Claim ?? own}",
         };
 
-    /// <summary>Identifies the source in approval digests and in an annotation of the restore pod. The text must never change.</summary>
+    /// <summary>
+    /// Returns a key that identifies the restore source. The key's format must never change, because approval digests and an annotation on
+    /// the restore pod contain the key.
+    /// </summary>
     /// <param name="own">The name of the cluster's own snapshot PVC.</param>
     public string GetStableKey(string own)
     {

@@ -23,8 +23,8 @@ public sealed record EtcdSchedule
         TimeZone = timeZone;
         _times = new(Cron);
 
-        // Validation rejects unknown time zones in manifests. However, another operator release may have stored a zone in the cluster
-        // record that this release does not know. UTC is used in that case.
+        // Fall back to UTC for an unknown time zone. Validation rejects unknown zones in manifests, but the cluster record may contain a
+        // zone that only another operator release knows.
         _zone = timeZone is not null && TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out var zone) ? zone : TimeZoneInfo.Utc;
     }
 

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// The retention policy for older snapshots in the object store. It keeps the newest snapshot of each day, week and month, up to the
-/// specified counts.
+/// The retention policy for older snapshots in the object store. The policy keeps the newest snapshot of each day, week and month. The
+/// three counts limit how many daily, weekly and monthly snapshots are kept.
 /// </summary>
 public sealed record SnapshotRetention(int Daily, int Weekly, int Monthly)
 {

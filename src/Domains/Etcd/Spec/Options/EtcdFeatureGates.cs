@@ -64,8 +64,8 @@ internal static class EtcdFeatureGates
             : null;
 
     /// <summary>
-    /// Suggests equivalent Boolean flags for an etcd release that predates <c>feature-gates</c>. Returns null if any of the specified gates
-    /// has no equivalent flag in that release.
+    /// Suggests the Boolean flags to use instead of <c>feature-gates</c> in an etcd release that does not support feature gates. Returns
+    /// null if any of the specified gates has no equivalent flag in that release.
     /// </summary>
     public static string? AsFlags(string flag, string? value, EtcdVersion version)
     {
@@ -80,7 +80,10 @@ internal static class EtcdFeatureGates
             : null;
     }
 
-    /// <summary>Returns whether the value enables the gate, or null if the value does not mention the gate.</summary>
+    /// <summary>
+    /// Returns true if the <c>feature-gates</c> value enables the gate, false if the value disables the gate, and null if the value omits
+    /// the gate.
+    /// </summary>
     public static bool? IsOn(string value, string gate) =>
         Split(value)
             .Where(given => given.Name == gate)
@@ -93,7 +96,9 @@ internal static class EtcdFeatureGates
     private static IEnumerable<string> NamesIn(EtcdVersion version) =>
         Known.Where(gate => gate.First <= version.Minor).Select(gate => gate.Name);
 
-    /// <summary>Splits the value into names and states in the same way as etcd (pkg/featuregate/feature_gate.go).</summary>
+    /// <summary>
+    /// Splits a <c>feature-gates</c> value into gate names and states in the same way as etcd (pkg/featuregate/feature_gate.go).
+    /// </summary>
     private static IEnumerable<(string Name, string? State)> Split(string value) =>
         value
             .Split(',')
@@ -102,6 +107,6 @@ internal static class EtcdFeatureGates
             .Select(pair => (pair[0], pair.Length > 1 ? pair[1] : null));
 
     /// <param name="First">The minor version of etcd 3 that introduced the gate.</param>
-    /// <param name="Switch">The equivalent Boolean flag in earlier releases. Null if no such flag existed.</param>
+    /// <param name="Switch">The equivalent Boolean flag in releases that predate the gate. Null if no such flag existed.</param>
     private sealed record FeatureGate(string Name, int First, string? Switch = null);
 }

@@ -26,8 +26,8 @@ internal static partial class EtcdFlagValueValidator
     }.ToImmutableDictionary();
 
     /// <summary>
-    /// Returns a description of the valid values if the release rejects the value. Returns null if the value is valid or the flag is
-    /// unknown.
+    /// Checks a flag's value for an etcd release. If the release rejects the value, returns a description of the valid values. Returns null
+    /// if the value is valid or the flag is unknown.
     /// </summary>
     public static string? Refusal(string name, string value, EtcdVersion version) =>
         name switch

@@ -124,15 +124,16 @@ internal static partial class EtcdFlags
     private sealed record EtcdFlag(string Name, string Type, int First, int Last)
     {
         /// <summary>
-        /// The patch releases that introduced the flag. The list has an entry only for minor versions that gained the flag after their .0
-        /// release.
+        /// The patch versions to which the flag was backported. The list has an entry only for minor releases that gained the flag after
+        /// their .0 version.
         /// </summary>
         public ImmutableArray<EtcdVersion> Since { get; init; } = [];
 
         public bool IsIn(EtcdVersion version) => IsInMinor(version) && BroughtBy(version) is null;
 
         /// <summary>
-        /// Returns the later patch release that adds the flag to the given minor version, or null if there is no such release.
+        /// Returns the patch version that adds the flag to the given version's minor release. Returns null unless that patch version is
+        /// newer than the given version.
         /// </summary>
         public EtcdVersion? BroughtBy(EtcdVersion version) =>
             Since

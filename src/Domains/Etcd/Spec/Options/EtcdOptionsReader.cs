@@ -12,7 +12,7 @@ internal static partial class EtcdOptionsReader
 {
     private const int MaxValueLength = 1024;
 
-    /// <summary>etcd's own defaults, in milliseconds.</summary>
+    /// <summary>etcd's own defaults for the heartbeat interval and the election timeout, in milliseconds.</summary>
     private const int DefaultHeartbeat = 100;
     private const int DefaultElection = 1000;
 
@@ -166,8 +166,8 @@ internal static partial class EtcdOptionsReader
 
         if (EtcdFlags.Refusal(name, release, value.Text) is { } refusal)
         {
-            // Only warn if the etcd patch release is newer than any release that the operator knows, because that patch may have added the
-            // flag.
+            // Report a warning instead of an error if the etcd patch version is newer than any that the operator knows, because that
+            // version may have added the flag.
             var severity = release > known.Latest ? FindingSeverity.Warning : FindingSeverity.Error;
             flags.Findings.Add(severity, flags.LocationOf(name), flags.PathOf(name), refusal, EtcdRules.EtcdFlag);
         }

@@ -44,7 +44,7 @@ internal static class EtcdOwnedFlags
         ("help", "the flag makes etcd exit immediately"),
     ];
 
-    /// <summary>Returns the error message hint for a reserved flag, or null if a manifest may set the flag.</summary>
+    /// <summary>Returns the suggested fix for a manifest that sets a reserved flag. Returns null if the flag is not reserved.</summary>
     public static string? Instead(string flag) =>
         Owned.Where(owned => IsOwned(flag, owned.Flag)).Select(owned => owned.Instead).FirstOrDefault();
 

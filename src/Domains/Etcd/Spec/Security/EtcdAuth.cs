@@ -14,7 +14,9 @@ public sealed record EtcdAuth(ImmutableArray<EtcdUser> Users, ImmutableArray<Etc
     /// <summary>The name of the user and of the role that have full access. The operator connects as this user.</summary>
     public const string Root = "root";
 
-    /// <summary>The user name in the default client certificate, which every cluster with TLS provides for applications.</summary>
+    /// <summary>
+    /// The etcd user name in the default client certificate. Every cluster with TLS provides that certificate for applications.
+    /// </summary>
     public const string Client = "client";
 
     /// <summary>Sorts users and roles by name, so that their order in the manifest does not affect equality.</summary>

@@ -46,15 +46,17 @@ public sealed record EtcdTls
         init => field = Joined(value?.Split(',') ?? []);
     }
 
-    /// <summary>A marker that triggers a CA rotation whenever its value changes. Null if no rotation was requested.</summary>
+    /// <summary>An arbitrary value that triggers a CA rotation whenever it changes. Null if no rotation was requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rotate { get; init; }
 
-    /// <summary>The time for which certificates from the previous CA remain trusted. Null selects the certificate lifetime.</summary>
+    /// <summary>
+    /// How long certificates from the previous CA remain trusted after a CA rotation. Null selects the certificate lifetime.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeSpan? Overlap { get; init; }
 
-    /// <summary>The effective time for which certificates from a replaced CA remain trusted.</summary>
+    /// <summary>How long certificates from the previous CA remain trusted after a CA rotation, with the default applied.</summary>
     [JsonIgnore]
     public TimeSpan TimeToChangeOver => Overlap ?? Duration;
 

@@ -70,8 +70,8 @@ internal static class EtcdTlsReader
     }
 
     /// <summary>
-    /// Reads the name of a user-provided Secret. Rejects a Secret that the operator writes, because the operator would copy that Secret
-    /// onto itself.
+    /// Reads the name of a user-provided Secret. Rejects the names of Secrets that the operator writes, because the operator would
+    /// otherwise use one Secret as both the source and the target of a copy.
     /// </summary>
     private static string? ReadGiven(SpecSection certificates, string name, Metadata? metadata)
     {

@@ -88,7 +88,9 @@ public readonly partial record struct KeyRange(string Key, string End)
     /// <summary>Decodes an escaped key into the text that appears in a manifest.</summary>
     public static string Text(string written) => Encoding.UTF8.GetString(Bytes(written));
 
-    /// <summary>Returns the first key after all keys with the prefix, by incrementing the last byte of the prefix.</summary>
+    /// <summary>
+    /// Returns the exclusive end of the key range for a prefix. The end is computed by incrementing the last byte of the prefix.
+    /// </summary>
     private static byte[] AfterPrefix(byte[] prefix)
     {
         var last = Array.FindLastIndex(prefix, one => one < byte.MaxValue);
