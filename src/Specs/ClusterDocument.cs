@@ -26,12 +26,14 @@ public abstract record ClusterDocument(
     /// </summary>
     public const string RolloutPolicyAnnotation = "gitops-operator.dev/rollout-policy";
 
-    /// <summary>The annotation that requests a rolling restart of the pods that were created before the given time.</summary>
+    /// <summary>
+    /// The annotation that requests a rolling restart. Its value is a timestamp, and pods that were created before that time are restarted.
+    /// </summary>
     public const string RestartAnnotation = "gitops-operator.dev/restart";
 
     /// <summary>
-    /// The annotation that requests deletion of the cluster. The value identifies one specific instance of the cluster, so a copied or
-    /// forgotten annotation cannot delete another cluster or a recreated one.
+    /// The annotation that requests deletion of the cluster. The value identifies one specific instance of the cluster. A copied or
+    /// forgotten annotation therefore cannot delete a different cluster, or a new cluster with the same name.
     /// </summary>
     public const string TombstoneAnnotation = "gitops-operator.dev/tombstone";
 
@@ -49,9 +51,9 @@ public abstract record ClusterDocument(
     public ManifestOrigin? Origin { get; init; }
 
     /// <summary>
-    /// The location in the repository's configured folder that defines or includes the manifest. This location determines which configured
-    /// repository owns the cluster. <see cref="Location"/> is unsuitable for that purpose, because several Kustomize overlays can share one
-    /// base.
+    /// The location where the manifest is defined or included within the repository's configured folder. The operator uses this location to
+    /// determine which configured repository owns the cluster. <see cref="Location"/> cannot identify the owner, because several Kustomize
+    /// overlays can share one base.
     /// </summary>
     public SourceLocation Entry => Origin?.Entry ?? Location;
 
@@ -73,20 +75,21 @@ public abstract record ClusterDocument(
     public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
 
     /// <summary>
-    /// The manifest's values as written, keyed by path (<c>spec.storage.size</c>). Each value is a single printable line. The values are
-    /// used to show how two versions of a manifest differ. Planners use the typed spec instead.
+    /// The manifest's values as written, keyed by field path, such as <c>spec.storage.size</c>. Each value is a single printable line. The
+    /// values are used to show how two versions of a manifest differ. Code that plans changes to a cluster uses the typed spec instead.
     /// </summary>
     public virtual ImmutableSortedDictionary<string, string> Fields { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>
-    /// The fields that describe the desired state of the cluster, including the fields of the resources that the cluster selects. These
-    /// fields determine whether a cluster counts as changed in pull request reviews, rollout waves and the bulk change limit.
+    /// The fields that describe the desired state of the cluster. They include the fields of selected resources, such as ServiceMonitors. A
+    /// cluster counts as changed only if these fields change. Pull request reviews, rollout waves and the bulk change limit all use this
+    /// definition.
     /// </summary>
     public IEnumerable<KeyValuePair<string, string>> DesiredFields => Fields.Where(entry => IsDesired(entry.Key));
 
     /// <summary>
-    /// Returns true if a field is part of the desired state. Within <c>metadata</c>, only this operator's annotations can be part of the
-    /// desired state. An example is the annotation that sets the rule source of a Prometheus.
+    /// Returns true if a field is part of the desired state. Most of <c>metadata</c> is excluded. The exceptions are this operator's
+    /// annotations that configure the cluster, such as the annotation that sets the rule source of a Prometheus.
     /// </summary>
     public static bool IsDesired(string path) =>
         !path.StartsWith("metadata", StringComparison.Ordinal)
@@ -105,19 +108,21 @@ public abstract record ClusterDocument(
     public bool IsSwitchedOff => Switches.Any(path => Fields.GetValueOrDefault(path) == "true");
 
     /// <summary>
-    /// Returns the manifest to apply when this version replaces the version <c>before</c>. If a selected resource has become invalid, such
-    /// as a rule with a typo, the result keeps that resource's content from <c>before</c>.
+    /// Returns the manifest to apply when this manifest replaces the previous version, <c>before</c>. A selected resource may have become
+    /// invalid, for example because of a typo in a PrometheusRule. In that case, the result keeps the resource's content from
+    /// <c>before</c>.
     /// </summary>
     public virtual ClusterDocument After(ClusterDocument before) => this;
 
     /// <summary>
-    /// Returns an equal manifest that reuses the matching <see cref="Fields"/> entries of the version <c>before</c>, to save memory.
+    /// Returns an equal manifest that uses less memory. The result shares its unchanged <see cref="Fields"/> entries with the previous
+    /// version, <c>before</c>.
     /// </summary>
     public virtual ClusterDocument ShareFieldsWith(ClusterDocument before) => this;
 
     /// <summary>
-    /// Returns a copy of this manifest with some annotations taken from a newer version. Only annotations that are not part of the desired
-    /// state are taken, such as approvals and the tombstone.
+    /// Returns a copy of this manifest with the approval and deletion annotations of <c>newer</c>. All other annotations that are not part
+    /// of the desired state are also copied from <c>newer</c>.
     /// </summary>
     public ClusterDocument WithAuthorizationsFrom(ClusterDocument newer) =>
         this with
@@ -128,7 +133,7 @@ public abstract record ClusterDocument(
                 .ToImmutableSortedDictionary(),
         };
 
-    /// <summary>Returns true if this manifest has a different desired state than the version <c>before</c>.</summary>
+    /// <summary>Returns true if the desired state has changed between the previous version, <c>before</c>, and this manifest.</summary>
     public bool DiffersFrom(ClusterDocument before) => !After(before).DesiredFields.SequenceEqual(before.DesiredFields);
 
     private static string PathOf(KeyValuePair<string, string> annotation) => $"metadata.annotations.{annotation.Key}";
@@ -160,7 +165,9 @@ public abstract record ClusterDocument(
     /// </summary>
     public virtual IEnumerable<(string Field, string Namespace)> ScrapedNamespaces => [];
 
-    /// <summary>The files of the resources that the cluster can select, such as the monitors of a Prometheus.</summary>
+    /// <summary>
+    /// The paths of the files that define resources that the cluster can select, such as the ServiceMonitors of a Prometheus.
+    /// </summary>
     public virtual IEnumerable<string> PartFiles => [];
 
     /// <summary>The StatefulSet names that must be checked for collisions with the objects of other clusters.</summary>
@@ -169,12 +176,12 @@ public abstract record ClusterDocument(
     /// <summary>True if the manifest requests the deletion of data volumes.</summary>
     public virtual bool DeletesVolumes => false;
 
-    /// <summary>The name prefix of the cluster's Kubernetes objects, without the hyphen that follows it.</summary>
+    /// <summary>The name prefix of the cluster's Kubernetes objects. The prefix has no trailing hyphen.</summary>
     public virtual string ObjectName => Key.Name;
 
     /// <summary>
-    /// Looks up the cluster's Kubernetes object whose name consists of <see cref="ObjectName"/>, a hyphen and <paramref name="suffix"/>.
-    /// Returns null if the operator never creates an object with that name for this cluster.
+    /// Looks up one of the cluster's Kubernetes objects by name. The name consists of <see cref="ObjectName"/>, a hyphen and
+    /// <paramref name="suffix"/>. Returns null if the operator never creates an object with that name for this cluster.
     /// </summary>
     public virtual OwnObject? FindObject(string suffix) => null;
 

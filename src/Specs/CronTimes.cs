@@ -8,7 +8,7 @@ namespace GitOpsOperator.Specs;
 /// </summary>
 public sealed class CronTimes
 {
-    /// <summary>The number of fields in an expression that is not a macro.</summary>
+    /// <summary>The number of fields in a cron expression. Macros such as <c>@daily</c> are an exception.</summary>
     public const int Fields = 5;
 
     /// <summary>The fix to suggest for an invalid schedule.</summary>
@@ -35,7 +35,7 @@ public sealed class CronTimes
         CronExpression Without(int field) => CronExpression.Parse(string.Join(' ', fields.Select((text, at) => at == field ? "*" : text)));
     }
 
-    /// <summary>Separates the fields with single spaces.</summary>
+    /// <summary>Returns the cron expression with exactly one space between its fields.</summary>
     public static string Normalize(string cron) => string.Join(' ', SplitFields(cron));
 
     public static string[] SplitFields(string text) => text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
@@ -53,7 +53,7 @@ public sealed class CronTimes
     private static bool IsEverySecond(string cron) => cron.Equals("@every_second", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Returns whether a field excludes some values. A step greater than one, such as <c>*/2</c>, counts as a restriction.
+    /// Returns true if a cron field does not match every value. For example, <c>*/2</c> is restricted, but <c>*</c> and <c>*/1</c> are not.
     /// </summary>
     private static bool IsRestricted(string field) => !field.Split(',').Any(part => part is "*" or "?" or "*/1" or "?/1");
 }

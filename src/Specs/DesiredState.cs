@@ -3,10 +3,10 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// The manifests and findings of one revision of a repository. If an error names a cluster as its <see cref="Finding.Subject"/>, that
-/// cluster's manifest is omitted, and the cluster keeps its last accepted state.
+/// The manifests, validation errors and warnings of one revision of a repository. A cluster's manifest is omitted if the cluster is the
+/// <see cref="Finding.Subject"/> of an error. That cluster keeps its last known good configuration.
 /// </summary>
-/// <param name="Documents">The cluster manifests, each combined with the resources that it selects.</param>
+/// <param name="Documents">The cluster manifests, each combined with the resources that the cluster selects.</param>
 public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, ImmutableArray<Finding> Findings)
 {
     /// <summary>The resources that clusters can select, such as monitors. Several clusters can select the same resource.</summary>
@@ -20,8 +20,8 @@ public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, Imm
 
     /// <summary>
     /// Returns true if the cluster was definitely removed from Git. Returns false if any manifest cannot be identified, because that
-    /// manifest might define the cluster. This happens, for example, if a syntax error precedes the manifest's name or a file exceeds a
-    /// limit.
+    /// manifest might define the cluster. For example, a manifest cannot be identified if a syntax error precedes its name, or if its file
+    /// exceeds a limit.
     /// </summary>
     public bool IsWithdrawn(ClusterKey cluster) =>
         !Documents.Any(document => document.Key == cluster)

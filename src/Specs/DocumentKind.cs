@@ -24,13 +24,14 @@ public abstract class DocumentKind
     public virtual string ApiGroup => Group;
 
     /// <summary>
-    /// The custom resource kind that displays these clusters in Kubernetes, or null if the clusters have no such custom resource.
+    /// The custom resource kind through which Kubernetes users can view the clusters of this kind. Null if the operator creates no custom
+    /// resources for these clusters.
     /// </summary>
     public virtual ProjectedKind? Projected => null;
 
     public string ApiVersion => $"{ApiGroup}/{Version}";
 
-    /// <summary>The equivalent kinds of other operators.</summary>
+    /// <summary>The kinds that other operators define for the same purpose as this kind.</summary>
     public virtual ImmutableArray<RelatedKind> Related => [];
 
     /// <summary>The Helm charts that install manifests of this kind and are covered by the migration guide.</summary>
@@ -39,7 +40,7 @@ public abstract class DocumentKind
     /// <summary>The validation settings for <c>metadata</c>.</summary>
     public virtual MetadataStyle MetadataStyle => MetadataStyle.Cluster;
 
-    /// <summary>The validation rules of this kind in addition to <see cref="DocumentRules"/>.</summary>
+    /// <summary>The validation rules that are specific to this kind. The rules in <see cref="DocumentRules"/> also apply.</summary>
     public abstract ImmutableArray<Rule> Rules { get; }
 
     /// <summary>
@@ -49,7 +50,7 @@ public abstract class DocumentKind
     public virtual bool DefinesCluster => true;
 
     /// <summary>
-    /// The singular noun that summaries use when they count manifests of this kind. The plural must be formed by adding "s".
+    /// The singular noun for this kind in summaries, such as "cluster" in "3 clusters". Choose a noun whose plural is formed by adding "s".
     /// </summary>
     public virtual string SummaryNoun => DefinesCluster ? ClusterNoun : "resource";
 
@@ -59,8 +60,8 @@ public abstract class DocumentKind
     public virtual bool IsRequest => false;
 
     /// <summary>
-    /// All known kinds in the API group, if the group belongs to another project. A kind that is not listed is either misspelled or newer
-    /// than this operator.
+    /// The names of all known kinds in this kind's API group. The list is needed only if the group belongs to another project. A kind that
+    /// is not listed is either misspelled or newer than this operator.
     /// </summary>
     public virtual ImmutableArray<string> KindsOfGroup => [];
 
@@ -75,8 +76,8 @@ public abstract class DocumentKind
         UnreadFiles unread
     ) => document;
 
-    /// <summary>Returns the problems that arise only in combination with other manifests.</summary>
-    /// <param name="all">All manifests that passed their own validation.</param>
+    /// <summary>Returns the errors and warnings that can be found only by comparing the manifest with other manifests.</summary>
+    /// <param name="all">All manifests that are valid on their own.</param>
     public virtual IEnumerable<Finding> FindingsBeside(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all) => [];
 
     /// <summary>Reads <c>spec</c>. The caller discards the result if any error was reported.</summary>

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Specs;
 
 /// <summary>
 /// Restricts the manifests of one repository, so that write access to the repository does not grant all of the operator's permissions. A
-/// manifest that violates the policy is rejected, and its cluster keeps its last accepted state.
+/// manifest that violates the policy is rejected, and its cluster keeps its last known good configuration.
 /// </summary>
 public sealed record DocumentPolicy
 {
@@ -20,7 +20,9 @@ public sealed record DocumentPolicy
     /// <summary>The allowed namespaces. <c>*</c> matches any number of characters. The default allows all namespaces.</summary>
     public ImmutableArray<string> Namespaces { get; init; } = ["*"];
 
-    /// <summary>The namespaces to which the operator itself is limited, regardless of the repository. Empty means all namespaces.</summary>
+    /// <summary>
+    /// The namespaces that the operator watches. This restriction applies to every repository. An empty list means all namespaces.
+    /// </summary>
     public ImmutableArray<string> VisibleNamespaces { get; init; } = [];
 
     /// <summary>The names of the allowed kinds. <c>*</c> is a wildcard.</summary>
@@ -34,7 +36,8 @@ public sealed record DocumentPolicy
 
     /// <summary>
     /// The allowed pod privileges from <see cref="PodPrivileges.Names"/>. <c>*</c> is a wildcard. Null if the setting is unknown, for
-    /// example when a manifest is validated without the operator's configuration. A privilege then causes a warning instead of an error.
+    /// example when a manifest is validated without the operator's configuration. If the setting is unknown, requesting a privilege causes
+    /// a warning instead of an error.
     /// </summary>
     public ImmutableArray<string>? Privileges { get; init; }
 
@@ -42,8 +45,8 @@ public sealed record DocumentPolicy
     public ImmutableArray<string> ServiceAccounts { get; init; } = ["*"];
 
     /// <summary>
-    /// The servers that the operator may contact for <c>importFrom</c>, as <c>HOST</c> or <c>HOST:PORT</c>. <c>*</c> is a wildcard. If
-    /// null, merged manifests may use any server, and manifests in pull requests may not use any server.
+    /// The servers that the operator may contact for <c>importFrom</c>, as <c>HOST</c> or <c>HOST:PORT</c>. <c>*</c> is a wildcard. Null
+    /// allows all servers for manifests on the configured branch, and no servers for manifests in pull requests.
     /// </summary>
     public ImmutableArray<string>? ImportFrom { get; init; }
 
@@ -62,8 +65,8 @@ public sealed record DocumentPolicy
     public bool Reaches(string @namespace) => Matches(Namespaces, @namespace) && Sees(@namespace);
 
     /// <summary>
-    /// Returns true if the operator may contact a URL to import data. The URL is either the server in <c>importFrom</c> or a server that
-    /// the import source reports.
+    /// Returns true if the operator may contact a URL to import data. The URL comes from the <c>importFrom</c> field, or is reported by the
+    /// server that this field names.
     /// </summary>
     /// <param name="isMerged">
     /// True if the manifest is on the repository's configured branch. Unmerged manifests are less trusted, because any user who can push a
@@ -198,7 +201,7 @@ public sealed record DocumentPolicy
         }
     }
 
-    /// <summary>Warns once for each field that names a namespace which the repository may not use.</summary>
+    /// <summary>Returns one warning for each field that refers to a namespace that the policy does not allow.</summary>
     private IEnumerable<Finding> FindOtherNamespaces(ClusterDocument document)
     {
         var selected = document
@@ -269,14 +272,14 @@ public sealed record DocumentPolicy
     }
 
     /// <summary>
-    /// Detects a port that follows the allowed host in an image name. Allowing <c>HOST</c> must not allow <c>HOST:PORT</c>.
+    /// Returns true if the allowed host is followed by a port in the image name. Allowing <c>HOST</c> must not allow <c>HOST:PORT</c>.
     /// </summary>
     private static bool IsPort(string image, string allowed) =>
         !allowed.Contains('/', StringComparison.Ordinal) && image.AsSpan(allowed.Length) is [':', ..];
 
     /// <summary>
-    /// Adds the default registry to an image name. In the image reference grammar, the first component is a registry only if it is
-    /// <c>localhost</c> or contains a dot, a port or an uppercase letter.
+    /// Adds <c>docker.io</c> to an image name that has no registry. The first component of an image name is a registry only if it is
+    /// <c>localhost</c>, or if it contains a dot, a port or an uppercase letter.
     /// </summary>
     private static string WithRegistry(string image)
     {

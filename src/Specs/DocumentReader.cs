@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Reading;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// Converts the files of one revision into clusters and findings. Invalid content never causes an exception. Use one instance for each
-/// repository, because the reader caches unchanged files between reads.
+/// Parses the files of one Git revision into cluster manifests, validation errors and warnings. Invalid content never causes an exception.
+/// Use one instance for each repository, because the reader caches unchanged files between reads.
 /// </summary>
 public sealed class DocumentReader
 {
@@ -61,7 +61,10 @@ public sealed class DocumentReader
         IReadingMeter? meter = null
     ) => Read(files, refused ?? [], skipped ?? [], meter, isKept: true);
 
-    /// <summary>Reads a variant of the last revision, such as a pull request. Uses the cache but does not update it.</summary>
+    /// <summary>
+    /// Reads a revision that is based on the last read revision, such as a pull request. This method uses the file cache but does not
+    /// update the cache.
+    /// </summary>
     /// <returns>The desired state. Its memory estimate covers only the files that were not cached.</returns>
     public DesiredState ReadBeside(
         IReadOnlyCollection<SourceFile> files,
@@ -233,7 +236,7 @@ public sealed class DocumentReader
     }
 
     /// <summary>
-    /// Describes the location of a duplicate manifest, including the file that includes it. The location is not sufficient, because two
+    /// Describes where a duplicate manifest is defined and which file includes the manifest. Both facts are needed, because two Kustomize
     /// overlays can include the same base.
     /// </summary>
     private static string Describe(ReadDocument document) =>

@@ -27,7 +27,10 @@ public static partial class Duration
             match.Groups[unit] is { Success: true } group ? size * int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : TimeSpan.Zero;
     }
 
-    /// <summary>Formats a duration in the largest unit that divides it, down to milliseconds.</summary>
+    /// <summary>
+    /// Formats a duration in the largest unit that produces a whole number, such as <c>90m</c> for 1.5 hours. The smallest unit is
+    /// milliseconds.
+    /// </summary>
     public static string Write(TimeSpan duration)
     {
         if (duration.TotalMilliseconds % 1000 != 0)

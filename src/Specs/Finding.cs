@@ -21,8 +21,8 @@ public sealed record Finding(
 )
 {
     /// <summary>
-    /// True if the finding is about a manifest that could not be identified. Such a manifest might define a resource that appears to have
-    /// been removed from Git.
+    /// True if the finding is about a manifest that could not be identified. A resource that seems to have been removed from Git might
+    /// still be defined by that manifest.
     /// </summary>
     public bool IsOfUnknownDocument => Subject is null && (Severity == FindingSeverity.Error || Rule == DocumentRules.UnknownKind.Id);
 

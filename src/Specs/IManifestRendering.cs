@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// Describes how Kustomize, Flux or Argo CD produced a <see cref="SourceFile"/>, and which repository files it came from.
+/// Describes how Kustomize, Flux or Argo CD produced a <see cref="SourceFile"/>, and which repository files were the inputs.
 /// </summary>
 public interface IManifestRendering
 {
@@ -13,13 +13,14 @@ public interface IManifestRendering
     bool IsBuilt { get; }
 
     /// <summary>
-    /// True if Flux variables were substituted. If a <c>${NAME}</c> expression remains, it was either escaped on purpose or has already
-    /// been reported.
+    /// True if Flux variables were substituted. After substitution, any remaining <c>${NAME}</c> expression was either escaped on purpose
+    /// or already reported as unresolved.
     /// </summary>
     bool IsSubstituted { get; }
 
     /// <summary>
-    /// Completes a parsed manifest: applies the default namespace, and points its nodes and findings to the source files.
+    /// Applies the default namespace to a parsed manifest. Also changes the locations of the manifest's nodes and findings to the original
+    /// repository files.
     /// </summary>
     void Complete(YamlDocument manifest);
 }

@@ -1,13 +1,15 @@
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// Tracks the cost of reading a revision. Either method can throw to abort the read, and the reader then discards the revision.
+/// Tracks the cost of reading a Git revision. Either method can throw an exception to abort the read. The reader discards an aborted
+/// revision.
 /// </summary>
 public interface IReadingMeter
 {
-    /// <summary>Called after each step of the read with the estimated number of bytes that the step added.</summary>
+    /// <summary>Called after each step of the read.</summary>
+    /// <param name="bytes">The estimated additional memory that the step used.</param>
     void Spend(long bytes);
 
-    /// <summary>Called with the result before the reader caches the files.</summary>
+    /// <summary>Called when the read is complete, before the reader caches the parsed files.</summary>
     void Finish(DesiredState state);
 }

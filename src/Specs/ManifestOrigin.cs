@@ -2,8 +2,8 @@ namespace GitOpsOperator.Specs;
 
 /// <summary>Describes how Kustomize, Flux or Argo CD includes a manifest.</summary>
 /// <param name="Entry">
-/// The kustomization, Flux Kustomization or Argo CD Application in the repository's configured folder that includes the manifest, directly
-/// or indirectly.
+/// The location of the kustomization, Flux Kustomization or Argo CD Application that includes the manifest, directly or indirectly. This
+/// location is always in the repository's configured folder.
 /// </param>
 /// <param name="Inputs">The other files that can change the manifest, such as kustomizations and patches.</param>
 public sealed record ManifestOrigin(SourceLocation Entry, InputSet Inputs);

@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// Checks a manifest that is stored in Kubernetes against the repository's policy. Each property returns the violation that blocks one
-/// action. A stored manifest can violate the policy if the policy has changed or a user has edited the stored copy.
+/// Checks the copy of a manifest that is stored in Kubernetes against the repository's policy. Each property covers one action, such as
+/// creating pods, and returns the violation that blocks the action. The stored copy can violate the policy if the policy has changed or a
+/// user has edited the copy.
 /// </summary>
 /// <param name="kind">The name of the manifest's kind.</param>
 public sealed class PolicyViolations(DocumentPolicy policy, string kind, ClusterDocument document)
@@ -14,10 +15,12 @@ public sealed class PolicyViolations(DocumentPolicy policy, string kind, Cluster
         .. policy.Findings(document, kind).Where(finding => finding.Severity == FindingSeverity.Error),
     ];
 
-    /// <summary>The violation that forbids the repository to define the cluster, or null.</summary>
+    /// <summary>
+    /// The violation that prevents the repository from defining the cluster. Null if the cluster's kind and namespace are allowed.
+    /// </summary>
     public Finding? Cluster => Find(DocumentRules.KindNotAllowed, DocumentRules.NamespaceNotAllowed);
 
-    /// <summary>The violation that forbids creating pods from the manifest, or null.</summary>
+    /// <summary>The violation that forbids creating pods from the manifest. Null if the pods are allowed.</summary>
     public Finding? Pods => Find(DocumentRules.PrivilegeNotAllowed, DocumentRules.ServiceAccountNotAllowed, DocumentRules.ImageNotAllowed);
 
     /// <summary>The violation that forbids exposing the cluster outside Kubernetes. Null if exposure is allowed or not requested.</summary>

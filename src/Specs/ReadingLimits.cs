@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// Limits the resources that reading a repository can use. Repository content is untrusted, so the reader checks each limit before it does
-/// the corresponding work.
+/// Limits the memory and work that the operator spends on reading a repository. Repository content is untrusted, so the reader checks each
+/// limit before it does the corresponding work.
 /// </summary>
 public sealed record ReadingLimits
 {

@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// Describes the equivalent kinds of another operator. This operator ignores manifests of these kinds, but reports a warning because users
-/// might expect the manifests to be applied.
+/// Describes kinds that another operator defines for the same purpose as one of this operator's kinds. This operator ignores manifests of
+/// the other operator's kinds. It reports a warning, because users might expect the manifests to be applied.
 /// </summary>
 /// <param name="Project">The common name of the other project.</param>
-/// <param name="WayOver">The last clause of the warning, which refers to the migration instructions.</param>
+/// <param name="WayOver">The end of the warning message, which refers the user to the migration instructions.</param>
 public sealed record RelatedKind(string Group, ImmutableArray<string> Kinds, string Project, string WayOver);

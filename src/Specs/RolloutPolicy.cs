@@ -4,11 +4,13 @@ namespace GitOpsOperator.Specs;
 public enum RolloutPolicy
 {
     /// <summary>
-    /// Only changes in Git restart pods. If a new operator version renders the same manifest differently, the operator waits for the next
-    /// change in Git before it applies the new rendering.
+    /// Only changes in Git restart pods. If a new operator version generates different pods from the same manifest, the operator postpones
+    /// the restart until the next change in Git.
     /// </summary>
     OnChange,
 
-    /// <summary>Pods are also restarted if a new operator version renders the same manifest differently.</summary>
+    /// <summary>
+    /// Changes in Git restart pods. Pods are also restarted if a new operator version generates different pods from the same manifest.
+    /// </summary>
     Always,
 }

@@ -1,6 +1,8 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>A Kubernetes object of one cluster whose name can collide with an object of another cluster.</summary>
+/// <summary>
+/// A Kubernetes object that the operator creates for a cluster. The object's name can collide with the name of another cluster's object.
+/// </summary>
 /// <param name="Severity">The severity of a collision. Use <c>Warning</c> if the object exists only in some cases.</param>
 /// <param name="AskedForBy">
 /// The manifest field that causes the object to be created. The user can change this field to resolve a collision. Null if the object is
@@ -9,9 +11,9 @@ namespace GitOpsOperator.Specs;
 public sealed record OwnObject(FindingSeverity Severity, string? AskedForBy = null);
 
 /// <summary>
-/// Finds clusters whose Kubernetes objects would have the same name, because one cluster would block the other. For example, the etcd
-/// cluster <c>prometheus-main</c> and the Prometheus <c>main-0</c> would both need a StatefulSet named <c>prometheus-main-0</c>. Similarly,
-/// the Prometheus servers <c>main</c> and <c>main-confirmed</c> would need Secrets with the same name.
+/// Finds pairs of clusters whose Kubernetes objects would have the same name. In such a pair, one cluster would block the other. For
+/// example, the etcd cluster <c>prometheus-main</c> and the Prometheus <c>main-0</c> would both need a StatefulSet named
+/// <c>prometheus-main-0</c>. Similarly, the Prometheus servers <c>main</c> and <c>main-confirmed</c> would need Secrets with the same name.
 /// </summary>
 internal static class SharedNames
 {

@@ -3,13 +3,14 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// The files of a revision that may contain manifests that the operator could not identify. Causes include a wrong encoding, a Git LFS
-/// pointer and a misspelled kind. A resource that was previously defined in one of these files must not be treated as removed.
+/// The files of a Git revision that the operator could not fully read, and that may therefore contain unidentified manifests. Causes
+/// include a wrong encoding, a Git LFS pointer and a misspelled kind. A resource that was previously defined in one of these files must not
+/// be treated as removed.
 /// </summary>
 /// <param name="unread">The paths of these files and of unreadable folders. An empty path means the root folder.</param>
 /// <param name="present">The paths of all files in the revision.</param>
 /// <param name="skipped">
-/// The paths in <c>unread</c> that are assumed not to contain manifests moved from other files. An example is a symbolic link to a README.
+/// The paths in <c>unread</c> to which a missing manifest is unlikely to have been moved. An example is a symbolic link to a README.
 /// </param>
 public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHashSet<string> present, ImmutableHashSet<string> skipped)
     : IEquatable<UnreadFiles>
@@ -34,7 +35,7 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
             return false;
         }
 
-        // If a commit both renames and damages a file, the file appears as a new unread path.
+        // If a commit both renames a file and makes it unreadable, the missing manifest is in an unread file with a new path.
         var isAnyNew = unread.Any(file => !before.Contains(file) && !skipped.Contains(file));
         return path is null || IsUnread(path) || (!present.Contains(path) && isAnyNew);
     }
@@ -55,7 +56,9 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         return [.. now.Concat(kept).OrderBy(one => one.Key)];
     }
 
-    /// <summary>Returns the keys of the invalid manifests, plus the keys of the manifests that <see cref="Keep"/> added.</summary>
+    /// <summary>
+    /// Returns the keys of the invalid manifests, plus the keys of the manifests whose previous version <see cref="Keep"/> retained.
+    /// </summary>
     public static ImmutableArray<ClusterKey> AddKept<T>(ImmutableArray<ClusterKey> broken, ImmutableArray<T> now, ImmutableArray<T> kept)
         where T : ClusterDocument => [.. broken.Union(kept.Select(one => one.Key).Except(now.Select(one => one.Key))).Order()];
 

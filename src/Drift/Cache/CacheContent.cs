@@ -23,10 +23,12 @@ public sealed record CacheContent
 
     public bool AllNames { get; private init; }
 
-    /// <summary>Selects additional objects to fetch in full even though they lack the owner label.</summary>
+    /// <summary>
+    /// A predicate that selects additional objects to fetch in full. These objects do not need the operator's owner label.
+    /// </summary>
     public Predicate<V1ObjectMeta>? Desired { get; private init; }
 
-    /// <summary>Caches the name and owner of every object, and fetches the objects that match the predicate in full.</summary>
+    /// <summary>Caches the name and owner of every object. Objects that match the predicate are cached in full.</summary>
     public static CacheContent NamesAnd(Predicate<V1ObjectMeta> desired) => Names with { Desired = desired };
 
     internal CacheContent And(CacheContent other) =>

@@ -6,14 +6,14 @@ namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
 /// The cached objects of one Kubernetes kind, across all namespaces that the operator can access. The kind is watched while at least one
-/// caller uses it. After a period without callers, the objects are evicted.
+/// caller uses it. If the kind is unused for 10 minutes, its objects are evicted from the cache.
 /// </summary>
 public sealed class CachedKind<T> : ICachedKind
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
     /// <summary>
-    /// How long the watch continues after the last use. Without this delay, each occasional plan would have to list all objects of the kind
-    /// again.
+    /// How long the watch continues after the kind was last used. Without this delay, occasional callers would have to list all objects of
+    /// the kind every time.
     /// </summary>
     private static readonly TimeSpan Linger = TimeSpan.FromMinutes(10);
 
@@ -21,8 +21,8 @@ public sealed class CachedKind<T> : ICachedKind
     private readonly ChangeSignal _usesChanged = new();
 
     /// <summary>
-    /// The change signals, partitioned by a hash of the object key. A commit can change thousands of clusters. With a single signal, every
-    /// changed object would wake all waiting tasks.
+    /// The signals that wake waiting tasks when an object changes. A hash of the object's namespace and name selects the signal. One commit
+    /// can change thousands of clusters, and with a single signal, every changed object would wake all waiting tasks.
     /// </summary>
     private readonly ImmutableArray<ChangeSignal> _changed = [.. Enumerable.Range(0, 256).Select(_ => new ChangeSignal())];
 
@@ -36,8 +36,8 @@ public sealed class CachedKind<T> : ICachedKind
     private int _generation;
 
     /// <param name="open">
-    /// A function that starts the watches. The function receives a callback, which it calls with the key, the current object (null if
-    /// deleted) and the last known object.
+    /// A function that starts the watches and receives a callback for changes. The callback's arguments are the object's key, the current
+    /// object (null if deleted) and the last known object.
     /// </param>
     internal CachedKind(string kind, Func<Action<ObjectKey, T?, T>, IEnumerable<IObjectSource>> open, TimeProvider time) =>
         (Kind, _open, _time) = (kind, open, time);
@@ -46,7 +46,7 @@ public sealed class CachedKind<T> : ICachedKind
 
     public Task Synced => _synced.Task;
 
-    /// <summary>Whether the API server serves this kind.</summary>
+    /// <summary>False if the API server does not serve this kind, for example because its CRD is not installed.</summary>
     public bool Served => _sources?.All(source => source.Served) ?? true;
 
     public ViewAge? Age => _sources?.Select(source => source.Age).MaxBy(age => age.Age);

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>A group of cached kinds that must all be fresh before the operator makes a decision.</summary>
+/// <summary>A group of Kubernetes kinds whose caches must all be up to date before the operator makes a decision.</summary>
 /// <param name="maxAge">The maximum age of each kind's cache.</param>
 public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAge, TimeProvider time)
 {

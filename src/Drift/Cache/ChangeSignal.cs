@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Counts changes and wakes the tasks that are waiting for the next change. If a change occurs after a task has read the count but before
-/// the task waits, the task still wakes. Tasks resume directly in their own synchronization context rather than on the thread pool, so
-/// single-threaded code runs in a deterministic order.
+/// Counts changes and wakes the tasks that are waiting for the next change. A task first reads the count and then waits, so it cannot miss
+/// a change between those two steps. Tasks resume directly in their own synchronization context rather than on the thread pool.
+/// Single-threaded code therefore runs in a deterministic order.
 /// </summary>
 public sealed class ChangeSignal
 {

@@ -8,10 +8,10 @@ namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
 /// The operator's shared cache of Kubernetes objects. Watches keep the cache up to date, so observing a cluster needs no API request. Kinds
-/// must be registered before the cache starts, and registrations for the same kind share their watches. The cache holds full objects only
-/// if this operator owns them or explicitly requested them. For other objects, the cache holds at most basic metadata.
+/// must be registered before the cache starts, and registrations for the same kind share their watches. An object is cached in full only if
+/// this operator owns the object or has explicitly requested it. For other objects, the cache holds at most basic metadata.
 /// </summary>
-/// <remarks>The metadata of foreign objects is needed to detect an object that already has a name that the operator wants to use.</remarks>
+/// <remarks>The operator needs the metadata of other objects to detect that a name is already in use.</remarks>
 public sealed class KubernetesCache
 {
     private readonly Dictionary<string, CacheContent> _contents = [];
@@ -32,7 +32,7 @@ public sealed class KubernetesCache
 
     public OwnerId Owner { get; }
 
-    /// <summary>Whether the cache is restricted to namespaces and must not make cluster-wide requests.</summary>
+    /// <summary>True if the cache is restricted to specific namespaces and must not make cluster-wide requests.</summary>
     public bool IsNamespaced => _options.IsNamespaced;
 
     /// <summary>The maximum age of cached data that the operator may use for decisions.</summary>
@@ -40,7 +40,8 @@ public sealed class KubernetesCache
 
     public IEnumerable<ICachedKind> Kinds => _kinds.Values;
 
-    /// <summary>Registers a kind with the specified content. The kind is watched for as long as the cache runs.</summary>
+    /// <summary>Registers a kind to cache. The kind is watched for as long as the cache runs.</summary>
+    /// <param name="content">Specifies which objects are cached, and in how much detail.</param>
     /// <param name="changed">Called on any thread for each added, changed or deleted object.</param>
     public CachedKind<T> Request<T>(ApiResource resource, CacheContent content, Action<T> changed)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
@@ -58,8 +59,8 @@ public sealed class KubernetesCache
     }
 
     /// <summary>
-    /// Watches the objects that have the given label for as long as the cache runs. An object is cached in full if this operator owns the
-    /// object or if the object's owner label was removed.
+    /// Watches the objects that have the given label. The watch continues for as long as the cache runs. An object is cached in full if
+    /// this operator owns the object or if the object's owner label was removed.
     /// </summary>
     public CachedKind<T> RequestLabelled<T>(ApiResource resource, string label, Action<T> changed)
         where T : class, IKubernetesObject<V1ObjectMeta>, new() =>
@@ -79,8 +80,8 @@ public sealed class KubernetesCache
                 )
         );
 
-    /// <summary>Registers all objects of a kind. The kind is watched only while it is in use.</summary>
-    /// <param name="keep">Returns the part of an object to keep.</param>
+    /// <summary>Registers a kind whose objects are cached regardless of their owner. The kind is watched only while it is in use.</summary>
+    /// <param name="keep">Returns the part of an object to keep in the cache.</param>
     public CachedKind<T> RequestOnDemand<T>(ApiResource resource, Func<T, T> keep, Action<T> changed, bool metadataOnly = false)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         Add(
@@ -90,7 +91,7 @@ public sealed class KubernetesCache
             (all, show) => new CollectionSource<T>(_reflectors, all with { MetadataOnly = metadataOnly }, keep, show)
         );
 
-    /// <summary>Groups kinds that must all be fresh before the operator makes a decision.</summary>
+    /// <summary>Groups kinds whose caches must all be up to date before the operator makes a decision.</summary>
     public CachedKinds Together(IReadOnlyList<ICachedKind> kinds) => new(kinds, MaxAge, _reflectors.Time);
 
     /// <summary>Watches one ConfigMap, regardless of its owner.</summary>

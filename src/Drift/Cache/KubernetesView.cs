@@ -6,9 +6,9 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The cached Kubernetes objects of all clusters of one type of workload, such as etcd. Objects of other owners are included to detect name
-/// conflicts. Pods are an exception, because unrelated pods are numerous, and only StatefulSets and this operator create pods that are
-/// named like cluster members.
+/// The cached Kubernetes objects for one type of workload, such as all etcd clusters. Objects that this operator does not own are included
+/// to detect name conflicts. Unrelated pods are excluded, because they are numerous. They are also unlikely to conflict, because only
+/// StatefulSets and this operator create pods that are named like cluster members.
 /// </summary>
 public sealed class KubernetesView
 {
@@ -22,8 +22,8 @@ public sealed class KubernetesView
     /// True to watch NetworkPolicies. Like <paramref name="secrets"/>, this requires an extra permission.
     /// </param>
     /// <param name="claims">
-    /// Selects PVCs to fetch in full although they lack the owner label. A cluster member's PVC can lack that label, because the PVC's
-    /// labels come from the StatefulSet's template.
+    /// A predicate that selects additional PVCs to fetch in full. A cluster member's PVC can lack the operator's owner label, because the
+    /// PVC's labels come from the StatefulSet's template.
     /// </param>
     /// <param name="daemonSets">True to watch DaemonSets. Like <paramref name="secrets"/>, this requires an extra permission.</param>
     public KubernetesView(
@@ -51,7 +51,7 @@ public sealed class KubernetesView
         _kinds = cache.Together([.. kinds.OfType<ICachedKind>()]);
     }
 
-    /// <summary>Creates a view from the given kinds instead of a cache.</summary>
+    /// <summary>Creates a view from existing <c>CachedKind</c> instances, without registering them in a <c>KubernetesCache</c>.</summary>
     internal KubernetesView(
         OwnerId owner,
         CachedKinds kinds,
@@ -123,7 +123,7 @@ public sealed class KubernetesView
     /// <summary>The number of clusters that have a change signal.</summary>
     internal int Signals => _changes.Count;
 
-    /// <summary>The StatefulSets and DaemonSets of this operator.</summary>
+    /// <summary>The StatefulSets and DaemonSets that this operator owns.</summary>
     public IEnumerable<IKubernetesObject<V1ObjectMeta>> Sets =>
         StatefulSets
             .Objects.Values.Cast<IKubernetesObject<V1ObjectMeta>>()
@@ -152,8 +152,8 @@ public sealed class KubernetesView
     {
         NoteUnreadable(item);
 
-        // Do not create a signal here, because unrelated objects can have the same labels. A signal is created only when a task waits for
-        // the cluster.
+        // Do not create a signal here, because unrelated objects can have the same labels. A cluster's signal is created only when a task
+        // waits for changes to that cluster.
         if (ClusterOf(item) is { } cluster && _changes.TryGetValue(new(item.Metadata.NamespaceProperty, cluster), out var signal))
         {
             signal.Notify();
@@ -161,8 +161,8 @@ public sealed class KubernetesView
     }
 
     /// <summary>
-    /// Returns the name of the cluster that an object belongs to. If the cluster label is missing, the instance label is used, so that
-    /// changes to the object still wake the reconcile loop.
+    /// Returns the name of the cluster that an object belongs to. If the operator's cluster label is missing,
+    /// <c>app.kubernetes.io/instance</c> is used, so that changes to the object still wake the reconcile loop.
     /// </summary>
     private static string? ClusterOf(IKubernetesObject<V1ObjectMeta> item) =>
         item.GetLabel(ObjectLabels.Cluster) ?? item.GetLabel(ObjectLabels.Instance);
@@ -181,8 +181,8 @@ public sealed class KubernetesView
     }
 
     /// <summary>
-    /// Returns true if the object still exists. The object itself does not show this, because a deletion notification carries the object's
-    /// last known state.
+    /// Returns true if the object still exists in the cache. The lookup is needed because a notification for a deleted object carries the
+    /// object's last known state and looks like an update.
     /// </summary>
     private bool IsThere(IKubernetesObject<V1ObjectMeta> item)
     {

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Logs the kinds that the API server does not serve. Several watches can detect a missing kind repeatedly, so this class logs only when
-/// the kind's availability changes.
+/// Logs the kinds that the API server does not serve. A message is logged only when a kind's availability changes, because several watches
+/// can repeatedly detect the same missing kind.
 /// </summary>
 public sealed partial class MissingKinds(ILogger logger)
 {

@@ -7,10 +7,10 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Reads a node from the API server on demand, when a pod is unresponsive. Nodes update their status constantly, so watching them would
-/// cost more than all of the operator's other watches combined.
+/// Reads a node from the API server when a pod on that node is unresponsive. Nodes are not watched, because they update their status
+/// constantly. A node watch would cost more than all of the operator's other watches combined.
 /// </summary>
-/// <param name="mayAsk">True if the operator has permission to read nodes. A namespace-scoped operator does not.</param>
+/// <param name="mayAsk">True if the operator has permission to read nodes. A namespace-scoped operator lacks this permission.</param>
 public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
 {
     /// <summary>
@@ -19,8 +19,8 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
     public const string ZoneLabel = "topology.kubernetes.io/zone";
 
     /// <summary>
-    /// Reads whether a node is ready to run and terminate its pods. A node that cannot be read does not count as ready. See
-    /// https://kubernetes.io/docs/reference/node/node-status/ for the conditions.
+    /// Checks whether a node is ready, which means that the node can run and terminate pods. A node that cannot be read does not count as
+    /// ready. See https://kubernetes.io/docs/reference/node/node-status/ for the node conditions.
     /// </summary>
     public async Task<NodeState> ReadAsync(string name, CancellationToken cancellationToken)
     {
@@ -85,11 +85,11 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
 }
 
 /// <param name="NotReadyReason">
-/// The reason why the node is not known to be ready, as a sentence without a final period. Null if the node is ready.
+/// The reason why the node is not ready or could not be checked. The text has no trailing period. Null if the node is ready.
 /// </param>
 /// <param name="Since">
-/// The time when the node's readiness last changed, according to the node's clock. It is used only to distinguish outages, never to measure
-/// durations.
+/// The time when the node's readiness last changed, according to the node's clock. The time is used only to distinguish one outage from
+/// another, never to measure durations.
 /// </param>
 public readonly record struct NodeState(string? NotReadyReason, DateTime? Since = null)
 {

@@ -10,7 +10,7 @@ public static class ObjectVersion
 {
     public static bool IsNewer(string? version, string? than) => TryRead(version, than, out var left, out var right) && left > right;
 
-    /// <summary>Returns whether a version is the desired one or newer.</summary>
+    /// <summary>Returns true if the resource version <c>version</c> is equal to or newer than <c>desired</c>.</summary>
     public static bool IsAtLeast(string? version, string? desired) =>
         TryRead(version, desired, out var left, out var right) ? left >= right : version is not null && version == desired;
 

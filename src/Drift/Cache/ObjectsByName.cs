@@ -34,7 +34,7 @@ public sealed class ObjectsByName<T>
 
     public T? GetValueOrDefault(ObjectKey key) => TryGetValue(key, out var item) ? item : null;
 
-    /// <summary>Returns the objects of a namespace whose names begin with a prefix, in order.</summary>
+    /// <summary>Returns the objects in a namespace whose names start with the prefix, sorted by name.</summary>
     public IEnumerable<KeyValuePair<ObjectKey, T>> Beginning(string @namespace, string prefix)
     {
         var found = _entries.IndexOf(new(new(@namespace, prefix), null));

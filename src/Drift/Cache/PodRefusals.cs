@@ -8,8 +8,8 @@ namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
 /// Determines why the StatefulSet controller cannot create a pod. The controller reports the reason only in Events
-/// (https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/). This class lists Events when a pod is missing and
-/// never watches them.
+/// (https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/). This class does not watch Events, but lists them when
+/// a pod is missing.
 /// </summary>
 public sealed class PodRefusals(IKubernetes client, TimeProvider time)
 {
@@ -18,16 +18,16 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
     private const int MaxKept = 10_000;
 
     /// <summary>
-    /// The backoff between Event queries for one StatefulSet, for as long as the queries return the same error. A resource quota can block
-    /// the pods of many clusters for days.
+    /// The delay between Event queries for one StatefulSet. The delay grows while the queries return the same error, because a resource
+    /// quota can block the pods of many clusters for days.
     /// </summary>
     private static readonly Backoff Pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10));
 
     private readonly ConcurrentDictionary<string, (string? Text, long At, int Same)> _said = [];
 
     /// <returns>
-    /// The StatefulSet controller's last error as a sentence without a final period. Null if no error exists or Events cannot be read.
-    /// Because of the backoff, the result can be up to ten minutes old.
+    /// The StatefulSet controller's last error. The text has no trailing period. Null if no error exists or Events cannot be read. Repeated
+    /// queries are rate limited, so the result can be up to ten minutes old.
     /// </returns>
     public async Task<string?> ReadAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
     {
@@ -66,7 +66,8 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
     }
 
     /// <summary>
-    /// Returns when an error last occurred. Kubernetes aggregates repeated errors into one Event, which keeps its original creation time.
+    /// Returns the time of the Event's most recent occurrence. Kubernetes aggregates repeated errors into one Event, so the Event's
+    /// creation time shows only the first occurrence.
     /// </summary>
     private static DateTime? Last(Corev1Event said) =>
         said.Series?.LastObservedTime ?? said.LastTimestamp ?? said.EventTime ?? said.Metadata.CreationTimestamp;

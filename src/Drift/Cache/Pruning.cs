@@ -5,7 +5,7 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Removes unused parts of cached objects to save memory, because a Kubernetes cluster can contain many objects of other owners.
+/// Removes unused parts of cached objects to save memory. A Kubernetes cluster can contain many objects that this operator does not own.
 /// </summary>
 public static class Pruning
 {
@@ -48,8 +48,8 @@ public static class Pruning
                 Labels = OwnLabels(metadata.Labels),
                 OwnerReferences = metadata.OwnerReferences is { Count: > 0 } references ? references : null,
 
-                // Keep the operator's managedFields entry, which identifies the object as the operator's after the owner label has been
-                // removed.
+                // Keep the operator's managedFields entry. If the owner label was removed, this entry still shows that the operator owns
+                // the object.
                 ManagedFields = Ownership.IsStripped(metadata)
                     ? metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Take(1).ToList()
                     : null,

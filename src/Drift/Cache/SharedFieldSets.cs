@@ -10,8 +10,8 @@ namespace GitOpsOperator.Drift.Cache;
 internal static class SharedFieldSets
 {
     /// <summary>
-    /// The maximum number of shared values. A limit is needed because other clients can write objects with any number of different
-    /// structures.
+    /// The maximum number of distinct field sets to share. A limit is needed because other clients can write objects with any number of
+    /// different structures.
     /// </summary>
     private const int Most = 1_000;
 

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed class StringDeduplicator : JsonConverter<string>
 {
     /// <summary>
-    /// The maximum length of a string to deduplicate. Longer strings, such as cluster records, certificates and configuration files, are
-    /// usually unique.
+    /// The maximum length of a string to deduplicate. Longer strings, such as certificates, configuration files and the content of a
+    /// cluster's record ConfigMap, are usually unique.
     /// </summary>
     private const int Longest = 128;
 

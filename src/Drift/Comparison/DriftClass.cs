@@ -16,7 +16,8 @@ public enum DriftClass
     Immutable,
 
     /// <summary>
-    /// The difference is inside the workload, such as in the etcd member list, versions or data, rather than in a Kubernetes object.
+    /// The difference is in the workload's own state rather than in a Kubernetes object. Examples are the etcd member list, versions and
+    /// data.
     /// </summary>
     Domain,
 }

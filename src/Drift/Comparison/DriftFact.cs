@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// One difference between Git and the live state. The record contains no observation time, so that decisions about drift do not depend on
-/// the clock.
+/// One difference between Git and the live state. This type has no timestamp for the observation, so that decisions about drift do not
+/// depend on the clock.
 /// </summary>
 /// <param name="Target">The object or system that differs, such as <c>StatefulSet/orders-0</c> or <c>etcd/members</c>.</param>
 /// <param name="Path">The dotted path of the field, with list items identified by their keys. Empty for the whole object.</param>
@@ -10,8 +10,8 @@ namespace GitOpsOperator.Drift.Comparison;
 /// <param name="Live">The live value, or null if the field is absent.</param>
 /// <param name="Actor">The field manager that changed the field, or null if the API server did not record a manager.</param>
 /// <param name="Reverts">
-/// True if a revert step restores the value from Git. If false, the operator either resolves the difference in another way or leaves the
-/// live value in place.
+/// True if the operator reverts the field to the value from Git. If false, the operator either resolves the difference in another way or
+/// leaves the live value in place.
 /// </param>
 public sealed record DriftFact(
     string Target,
@@ -30,7 +30,9 @@ public sealed record DriftFact(
     /// <summary>The maximum length of a displayed value. Lists and ConfigMap entries can be very long.</summary>
     public const int MaxValueLength = 200;
 
-    /// <summary>A description of the field manager that made the change, or a note that the API server did not record it.</summary>
+    /// <summary>
+    /// Describes the field manager that changed the field. The text starts with "unknown" if the API server did not record a manager.
+    /// </summary>
     public string ChangedBy =>
         Actor switch
         {
@@ -39,7 +41,9 @@ public sealed record DriftFact(
             null => "unknown (not recorded by the API server)",
         };
 
-    /// <summary>Whether the difference results from a Git change that is being applied, and is therefore not drift.</summary>
+    /// <summary>
+    /// True if the difference exists because the operator is still applying a change from Git. Such a difference is not drift.
+    /// </summary>
     public bool IsUnderWay => Class == DriftClass.Intent && !IsOlderRendering;
 
     /// <summary>
@@ -50,6 +54,9 @@ public sealed record DriftFact(
     /// <summary>True if the operator reverts this field with a patch, because it cannot apply the whole object yet.</summary>
     public bool RevertsByPatch { get; init; }
 
-    /// <summary>Whether the live state differs from the desired state. Fields that other managers added do not count.</summary>
+    /// <summary>
+    /// True if the live state differs from the desired state. False for a field that another field manager added and that Git does not
+    /// declare.
+    /// </summary>
     public bool Differs => Class != DriftClass.Foreign;
 }

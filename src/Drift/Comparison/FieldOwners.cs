@@ -39,8 +39,8 @@ public sealed class FieldOwners
         _entries.Any(entry => entry.Actor.Manager == ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0));
 
     /// <summary>
-    /// Returns the field manager, other than this operator, that owns a field. If several managers own the field, returns the most recently
-    /// active one. Returns null if no other manager owns the field.
+    /// Returns the field manager that owns a field, ignoring this operator. If several managers own the field, returns the manager with the
+    /// most recent update. Returns null if no other manager owns the field.
     /// </summary>
     public FieldActor? Other(FieldPath path) =>
         _entries
@@ -49,8 +49,8 @@ public sealed class FieldOwners
             .MaxBy(actor => actor.Time ?? DateTimeOffset.MinValue);
 
     /// <summary>
-    /// Returns true if another manager owns a field atomically. All lists without merge keys and some maps are atomic. <c>managedFields</c>
-    /// does not list the items of an atomic field separately.
+    /// Returns true if another field manager owns a field atomically, that is, as a single value. Lists without merge keys are always
+    /// atomic, and some maps are atomic. <c>managedFields</c> does not list the items of an atomic field separately.
     /// </summary>
     public bool IsOthersAsWhole(FieldPath path) =>
         _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0, asWhole: true));
@@ -69,7 +69,10 @@ public sealed class FieldOwners
         return found.ToImmutable();
     }
 
-    /// <param name="asWhole">Whether the field or one of its ancestors must be owned atomically, with no child fields listed.</param>
+    /// <param name="asWhole">
+    /// True to count only atomic ownership of the field or one of its ancestors. An atomic field has no child fields in
+    /// <c>managedFields</c>.
+    /// </param>
     private static bool Owns(JsonElement node, ImmutableArray<FieldPath.Segment> path, int depth, bool asWhole = false)
     {
         if (node.ValueKind != JsonValueKind.Object || (depth > 0 && !node.EnumerateObject().MoveNext()))
@@ -137,8 +140,8 @@ public sealed class FieldOwners
     }
 
     /// <summary>
-    /// Returns true if a list item contains all keys of a <c>k:</c> entry. The API server also includes keys that have default values in
-    /// such an entry.
+    /// Returns true if a list item matches every key of a <c>k:</c> entry in <c>managedFields</c>. The entry can include keys that the item
+    /// leaves at their default, such as <c>protocol: TCP</c>.
     /// </summary>
     internal static bool Names(string property, JsonNode? item)
     {

@@ -9,7 +9,9 @@ public sealed record FieldPath(ImmutableArray<FieldPath.Segment> Segments)
     public static readonly FieldPath Root = new([]);
 
     /// <summary>A path segment, which is either a field name or a list item.</summary>
-    /// <param name="Item">The list item to match against a manager's <c>k:{…}</c> entries, or null for a field.</param>
+    /// <param name="Item">
+    /// The list item, or null if the segment is a field name. The item is matched against the <c>k:{…}</c> entries in <c>managedFields</c>.
+    /// </param>
     public sealed record Segment(string Name, JsonNode? Item);
 
     /// <summary>The name of the last field in the path. Empty for the root.</summary>

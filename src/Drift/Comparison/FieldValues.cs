@@ -7,8 +7,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Compares values semantically, taking into account quantities, durations, ports, numbers and defaults. A field's type is inferred from
-/// its name, following the Kubernetes OpenAPI schemas.
+/// Compares field values by meaning rather than by text. The comparison understands quantities, durations, ports, numbers and defaults. A
+/// field's type is inferred from its name, based on the Kubernetes OpenAPI schemas.
 /// </summary>
 public static class FieldValues
 {

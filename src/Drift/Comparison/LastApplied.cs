@@ -7,8 +7,8 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Reverts drift in an object that a previous operator version rendered. If the current operator version renders a field differently, the
-/// field keeps its last applied value, because changing the field would restart pods.
+/// Reverts drift in an object that a previous operator version rendered. Fields that differ only because of the operator upgrade keep their
+/// last applied values, because changing them would restart pods.
 /// </summary>
 public static class LastApplied
 {

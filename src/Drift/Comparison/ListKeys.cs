@@ -10,8 +10,8 @@ namespace GitOpsOperator.Drift.Comparison;
 public static class ListKeys
 {
     /// <summary>
-    /// The candidate keys of each list. An item is identified by the first candidate key that the item contains. Commas separate the fields
-    /// of a composite key.
+    /// The candidate keys of each list, in order of preference. An item is identified by the first of these keys that is set in the item.
+    /// Commas separate the fields of a composite key.
     /// </summary>
     private static readonly FrozenDictionary<string, string[]> Keyed = new Dictionary<string, string[]>
     {
@@ -47,7 +47,9 @@ public static class ListKeys
     public static string? KeyOf(string field, JsonNode? item) =>
         (Keyed.GetValueOrDefault(field) ?? []).Select(key => Value(item, key)).FirstOrDefault(value => value is not null);
 
-    /// <summary>Finds the item with the same key in another list. A port that has no match by name is matched by number.</summary>
+    /// <summary>
+    /// Finds the item in <c>list</c> that has the same key as <c>desired</c>. A port that has no match by name is matched by number.
+    /// </summary>
     public static JsonNode? Find(string field, JsonArray list, JsonNode desired)
     {
         foreach (var key in Keyed.GetValueOrDefault(field) ?? [])

@@ -35,7 +35,8 @@ public static class ManualEditMerger
     }
 
     /// <summary>
-    /// Returns the path of the outermost missing field, because a user may have removed a whole parent rather than a single field.
+    /// Returns the shortest prefix of the path that is missing from the live object. A user may have removed a whole parent mapping rather
+    /// than a single field.
     /// </summary>
     private static FieldPath Removed(FieldPath path, JsonNode live)
     {
@@ -56,8 +57,8 @@ public static class ManualEditMerger
     }
 
     /// <summary>
-    /// Returns true if a field is part of the spec. Pod template annotations are excluded, because they identify the rendered version and
-    /// must be updated with each new version.
+    /// Returns true if a field is part of the object's <c>spec</c>. Pod template annotations are excluded, because they identify the
+    /// version of the rendered template and must change whenever the template changes.
     /// </summary>
     private static bool IsOfSpec(FieldPath path) =>
         path.Segments is [{ Name: "spec" }, ..]

@@ -5,9 +5,9 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Compares the declared fields of a rendered object with the live object. Fields that the API server or other managers added are ignored.
-/// The exception is an addition inside an atomic field, because server-side apply would replace that field. The comparison has no side
-/// effects.
+/// Compares the declared fields of a rendered object with the live object. Fields that the API server or other field managers added are
+/// ignored. However, an item that was added to an atomic list or map is reported, because server-side apply would replace the whole list or
+/// map. The comparison has no side effects.
 /// </summary>
 public sealed class ObjectComparison
 {
@@ -27,8 +27,8 @@ public sealed class ObjectComparison
     public static bool IsSelector(string field) => SelectorNames.Contains(field);
 
     /// <summary>
-    /// Returns true if an empty value has a different meaning than an absent field. An empty <c>emptyDir</c> defines a volume, and an empty
-    /// selector matches all objects. <c>nodeSelector</c> is an exception, because it is a plain map.
+    /// Returns true if an empty value has a different meaning than an absent field. For example, an empty <c>emptyDir</c> defines a volume,
+    /// and an empty selector matches all objects. <c>nodeSelector</c> does not count as a selector here, because it is a plain map.
     /// </summary>
     private static bool IsEmptyValueSignificant(string field) =>
         field == "emptyDir" || (field.EndsWith("selector", StringComparison.OrdinalIgnoreCase) && field != "nodeSelector");

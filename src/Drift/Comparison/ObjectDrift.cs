@@ -24,7 +24,7 @@ public static class ObjectDrift
         "ignored: `kubectl rollout restart` has no effect. Use `gitops-operator restart KIND/NAME` to restart the pods one at a time";
 
     /// <summary>
-    /// The fields that the API server does not allow to change. See ValidateStatefulSetUpdate and ValidateServiceUpdate in Kubernetes.
+    /// The immutable fields of Kubernetes objects. See ValidateStatefulSetUpdate and ValidateServiceUpdate in Kubernetes.
     /// </summary>
     private static readonly FrozenSet<string> Immutable = FrozenSet.Create(
         "StatefulSet spec.volumeClaimTemplates",
@@ -40,8 +40,8 @@ public static class ObjectDrift
     private static readonly FieldPath TemplateHashPath = Annotation(ObjectLabels.SpecHashAnnotation, Template);
 
     /// <summary>
-    /// The annotations that the operator updates only when it applies another change to the object. Until then, outdated values are not
-    /// reported as differences.
+    /// The annotations that never trigger an update on their own. The operator refreshes them when it applies another change to the object.
+    /// Until then, outdated values are not reported as differences.
     /// </summary>
     private static readonly FrozenSet<string> Following = new[]
     {
@@ -75,8 +75,8 @@ public static class ObjectDrift
     public static bool HashIsOurs(V1ObjectMeta live) => new FieldOwners(live).IsOurs(HashPath);
 
     /// <param name="sameDesired">
-    /// True if the manifest has not changed after the object was last applied. If this operator version renders the object differently, the
-    /// new rendering is then deferred until the next change in Git. Reverting drift does not apply the new rendering either (see
+    /// True if the manifest is the same as when the operator last applied the object. In that case, differences that an operator upgrade
+    /// caused are deferred until the next change in Git. They remain deferred even if the operator reverts drift in the object (see
     /// <see cref="LastApplied"/>).
     /// </param>
     public static ImmutableArray<DriftFact> Compare<T>(T rendered, T live, bool sameDesired = false)
@@ -126,7 +126,10 @@ public static class ObjectDrift
         ];
     }
 
-    /// <summary>Returns a merge patch that reverts only individual fields, or null if no field has to be reverted individually.</summary>
+    /// <summary>
+    /// Returns a merge patch for the drifted fields that must be reverted without applying the whole object. Returns null if there are no
+    /// such fields.
+    /// </summary>
     /// <param name="facts">The observed differences of the object.</param>
     public static JsonObject? PatchOf<T>(T rendered, T live, IReadOnlyCollection<DriftFact> facts)
         where T : IKubernetesObject<V1ObjectMeta>
@@ -199,8 +202,8 @@ public static class ObjectDrift
             : [Missing($"{rendered.Kind}/{rendered.Metadata.Name}", whenMissing)];
 
     /// <summary>
-    /// Returns the expected pod of a StatefulSet, with labels but no spec. The spec is omitted, because it is a copy of the pod template,
-    /// which is compared separately.
+    /// Returns the pod that a StatefulSet is expected to create, with labels but no spec. The spec is omitted, because the StatefulSet's
+    /// pod template is compared separately.
     /// </summary>
     public static V1Pod PodOf(V1StatefulSet set, string name) =>
         new()
@@ -216,8 +219,8 @@ public static class ObjectDrift
         };
 
     /// <param name="behind">
-    /// True if Git has changed after the object was last applied. Null if this is unknown because another manager changed the hash
-    /// annotation.
+    /// True if the desired object has changed after the operator last applied it. Null if the operator cannot determine this, because
+    /// another field manager changed the spec hash annotation.
     /// </param>
     private static DriftFact Fact(string target, string kind, FieldDifference difference, FieldOwners owners, bool? behind)
     {
@@ -246,7 +249,7 @@ public static class ObjectDrift
         );
     }
 
-    /// <param name="whole">Whether the whole object may be applied now.</param>
+    /// <param name="whole">True if the operator may revert the drift by applying the whole object.</param>
     private static DriftFact Revert((FieldDifference Difference, DriftFact Fact) drift, bool whole)
     {
         if (whole)
@@ -272,7 +275,7 @@ public static class ObjectDrift
 
     /// <summary>
     /// Returns true if a field can be patched individually. Fields in the pod template are excluded, because the template takes effect as a
-    /// whole. List items are excluded, because the operator may have applied them under a different merge key.
+    /// whole. List items are excluded, because an item's merge key may have changed after the operator last applied the item.
     /// </summary>
     private static bool CanRevertAlone(FieldPath path) =>
         path.Segments.All(segment => segment.Item is null) && path.Segments is not [{ Name: "spec" }, { Name: "template" }, ..];
@@ -280,7 +283,10 @@ public static class ObjectDrift
     private static bool FollowsLater(FieldDifference difference, FieldOwners owners) =>
         Following.Contains(difference.Path.ToString()) && owners.IsOurs(difference.Path);
 
-    /// <summary>Returns the pod template's hash. If only pod annotations have changed, this may be the only hash that differs.</summary>
+    /// <summary>
+    /// Returns the spec hash annotation of the pod template. If only pod annotations have changed, this hash can differ even though the
+    /// object's own hash is the same.
+    /// </summary>
     private static string? TemplateHashOf(JsonObject item) =>
         item["spec"]?["template"]?["metadata"]?["annotations"]?[ObjectLabels.SpecHashAnnotation]?.ToString();
 

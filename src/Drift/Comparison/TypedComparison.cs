@@ -24,7 +24,8 @@ internal static class TypedComparison
     private static readonly ConcurrentDictionary<Type, PropertyInfo[]> Properties = new();
 
     /// <returns>
-    /// True if all declared values are identical in the live object. Values that are only semantically equal count as different.
+    /// True if every field that the rendered object sets has an identical value in the live object. Equivalent values with different
+    /// spellings count as different.
     /// </returns>
     public static bool IsSame<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta> =>

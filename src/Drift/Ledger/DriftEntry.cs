@@ -2,9 +2,11 @@ using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Drift.Ledger;
 
-/// <summary>A difference in a drift report, with its timestamps and the operator's action.</summary>
+/// <summary>One entry of a drift report.</summary>
 /// <param name="FirstSeen">The time when the difference was first observed.</param>
-/// <param name="CuredAt">The time when the difference was found to be resolved, or null if it still exists.</param>
+/// <param name="CuredAt">
+/// The time when the operator observed that the difference was resolved, or null if the difference still exists.
+/// </param>
 /// <param name="When">A description of when the operator will act, or null if no action is planned.</param>
 public sealed record DriftEntry(DriftFact Fact, DateTimeOffset FirstSeen, DateTimeOffset? CuredAt, string Action, string? When)
 {
@@ -12,8 +14,8 @@ public sealed record DriftEntry(DriftFact Fact, DateTimeOffset FirstSeen, DateTi
     public bool IsOpen => CuredAt is null && Fact.Differs && Fact.Class != DriftClass.Intent;
 
     /// <summary>
-    /// A description of the field manager that made the change. If the manager is unknown, the description includes the time when the
-    /// difference was first observed.
+    /// Describes the field manager that changed the field. If the manager is unknown, the text includes the time when the difference was
+    /// first observed.
     /// </summary>
     public string ChangedBy => Fact.Actor is null ? $"{Fact.ChangedBy}, first seen {DriftTime.Shown(FirstSeen)}" : Fact.ChangedBy;
 }

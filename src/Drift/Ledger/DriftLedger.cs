@@ -12,8 +12,8 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     private readonly Dictionary<(string Target, string Path), DateTimeOffset> _firstSeen = [];
 
     /// <summary>
-    /// The time when each difference was resolved. The times are monotonic, so that setting the clock back cannot keep an entry in the
-    /// report.
+    /// The time when each difference was resolved. The times come from the monotonic clock, so a resolved entry expires on schedule even if
+    /// the system clock is set back.
     /// </summary>
     private readonly Dictionary<(string Target, string Path), long> _curedSince = [];
     private readonly RevertAttempts _attempts = new(options, time);
@@ -23,8 +23,8 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     public ImmutableArray<DriftEntry> Entries => _entries.Value;
 
     /// <summary>
-    /// Records the differences from a new observation and returns them. If the revert of a difference is postponed, <c>Reverts</c> is false
-    /// in the returned copy.
+    /// Records the differences from a new observation and returns them. If the operator postpones reverting a difference, that difference
+    /// is returned with <c>Reverts</c> set to false.
     /// </summary>
     public ImmutableArray<DriftFact> Take(ImmutableArray<DriftFact> facts)
     {
@@ -61,7 +61,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
         );
 
     /// <summary>Records a failed revert. The next attempt is delayed, so that the cluster's other reconcile steps can run first.</summary>
-    /// <param name="reason">The cause of the failure, as a sentence without a final period.</param>
+    /// <param name="reason">The cause of the failure. The text has no trailing period.</param>
     public void NoteFailure(string target, string reason) => _attempts.NoteFailure(target, reason);
 
     private DriftEntry Judge(DriftFact fact)
@@ -80,8 +80,8 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     private DriftEntry Entry(DriftFact fact, string? when) => new(fact, _firstSeen[fact.Where], CuredAt: null, fact.Action, when);
 
     /// <summary>
-    /// Returns the entries for recently resolved drift. Differences that a change in Git caused are not included, so they leave the report
-    /// as soon as the change is applied.
+    /// Returns the entries for recently resolved drift. Differences that came from a change in Git are excluded, so they disappear from the
+    /// drift report as soon as the change is applied.
     /// </summary>
     private IEnumerable<DriftEntry> ListResolved(HashSet<(string Target, string Path)> seen, DateTimeOffset now) =>
         Entries

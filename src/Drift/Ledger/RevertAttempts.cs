@@ -8,12 +8,15 @@ namespace GitOpsOperator.Drift.Ledger;
 /// </summary>
 internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 {
-    /// <summary>The monotonic time of each revert of a field within <see cref="DriftOptions.FightWindow"/>.</summary>
+    /// <summary>
+    /// The times at which each field was reverted within the last <see cref="DriftOptions.FightWindow"/>. The times come from the monotonic
+    /// clock.
+    /// </summary>
     private readonly Dictionary<(string Target, string Path), List<long>> _reverts = [];
     private readonly Dictionary<string, Failure> _failures = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Fight> _fights = new(StringComparer.Ordinal);
 
-    /// <summary>Updates the backoff of each object from the differences in a new observation.</summary>
+    /// <summary>Starts or clears each object's revert backoff, based on the differences in a new observation.</summary>
     public void Observe(IReadOnlyCollection<DriftFact> facts)
     {
         ForgetOldReverts();
@@ -23,8 +26,8 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
             _failures.Remove(target);
         }
 
-        // A conflicting field manager can change the object again shortly after a revert. Consider the conflict resolved only if the object
-        // has no drift and no recent revert, which shows that the other manager has stopped.
+        // A conflicting field manager can change the object again shortly after a revert. The conflict therefore counts as resolved only if
+        // the object has no drift and was not reverted recently.
         var reverted = _reverts.Keys.Select(where => where.Target).ToHashSet(StringComparer.Ordinal);
         foreach (var target in _fights.Keys.Where(target => !drifted.Contains(target) && !reverted.Contains(target)).ToList())
         {
@@ -73,7 +76,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     }
 
     /// <summary>Records a failed revert.</summary>
-    /// <param name="reason">The cause of the failure, as a sentence without a final period.</param>
+    /// <param name="reason">The cause of the failure. The text has no trailing period.</param>
     public void NoteFailure(string target, string reason)
     {
         var attempts = (_failures.GetValueOrDefault(target)?.Attempts ?? 0) + 1;
@@ -122,7 +125,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 
     private sealed record Fight(int Attempts, TimeSpan Pause, long Since)
     {
-        /// <summary>Whether the object was reverted again after the backoff.</summary>
+        /// <summary>True if the operator reverted the object again after the backoff expired.</summary>
         public bool WasTriedAgain { get; init; }
     }
 }

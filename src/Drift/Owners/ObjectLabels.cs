@@ -30,8 +30,8 @@ public static class ObjectLabels
     public const string PathAnnotation = "gitops-operator.dev/path";
 
     /// <summary>
-    /// The annotation with the hash of the rendered object that the operator last applied. The operator compares this hash with the hash of
-    /// a newly rendered object, so defaults that the API server adds do not count as changes.
+    /// The annotation that holds a hash of the object as the operator last applied it. To detect changes, the operator compares this hash
+    /// with the hash of the newly rendered object. Defaults that the API server adds therefore do not count as changes.
     /// </summary>
     public const string SpecHashAnnotation = "gitops-operator.dev/spec-hash";
 

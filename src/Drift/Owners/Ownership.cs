@@ -3,20 +3,20 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Owners;
 
 /// <summary>
-/// Determines an object's owner from its owner label. If the label was removed, <c>managedFields</c> still shows whether the operator wrote
-/// the object. An object with another owner's label never belongs to this operator.
+/// Determines which operator installation owns an object, based on the object's owner label. If the label was removed, <c>managedFields</c>
+/// still shows whether the operator wrote the object. An object whose label names a different owner never belongs to this operator.
 /// </summary>
 public static class Ownership
 {
     public static bool IsOurs(V1ObjectMeta metadata, OwnerId owner) => IsOurs(metadata, owner.Label);
 
-    /// <param name="ownerLabel">The owner's label value.</param>
+    /// <param name="ownerLabel">The value that this operator sets in the owner label.</param>
     public static bool IsOurs(V1ObjectMeta metadata, string? ownerLabel) =>
         Label(metadata) is { } label ? label == ownerLabel : IsStripped(metadata);
 
     /// <summary>
-    /// Returns whether the owner label was removed from one of the operator's objects. These objects are recognized by the operator's field
-    /// manager or by the member label.
+    /// Returns true if the operator created the object, but the object's owner label was removed. Such an object still has the operator's
+    /// <c>managedFields</c> entry or the <c>gitops-operator.dev/member</c> label.
     /// </summary>
     public static bool IsStripped(V1ObjectMeta metadata) =>
         Label(metadata) is null

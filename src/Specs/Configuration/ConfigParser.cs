@@ -6,7 +6,9 @@ using YamlEvents = GitOpsOperator.Specs.Yaml.YamlEvents;
 
 namespace GitOpsOperator.Specs.Configuration;
 
-/// <summary>Parses configurations that users write in a program's native format, for example in a Secret.</summary>
+/// <summary>
+/// Parses YAML that users write in the native format of a program such as Alertmanager, for example a configuration in a Secret.
+/// </summary>
 public static class ConfigParser
 {
     /// <summary>
@@ -16,14 +18,15 @@ public static class ConfigParser
     private const int MaxLevels = 64;
 
     /// <summary>
-    /// The nesting levels that the parser counts in addition to mappings and lists: the YAML stream, the document and the innermost value.
+    /// The number of nesting levels that are neither mappings nor lists. These levels are the YAML stream, the document and the innermost
+    /// value.
     /// </summary>
     private const int LevelsAround = 3;
 
     /// <returns>The root node, or null if the text contains no YAML document.</returns>
     /// <exception cref="InvalidDataException">
-    /// The text is invalid. The message reports the cause and location, and never quotes the content. Put the name of the configuration
-    /// before the message to form a sentence.
+    /// The text is invalid. The message reports the cause and location, and never quotes the content. The message has no subject ("is not
+    /// valid YAML"), so the caller must prepend the name of the configuration.
     /// </exception>
     public static ConfigNode? Parse(string text)
     {
@@ -116,7 +119,8 @@ public static class ConfigParser
 
                 return items;
             case YamlScalarNode scalar:
-                // Unquoted scalars are written back unquoted, so that the program infers the type that the author intended.
+                // Unquoted scalars remain unquoted in the output, so that Prometheus or Alertmanager infers the type that the author
+                // intended.
                 return new ConfigScalar(
                     scalar.Value ?? "",
                     isText: scalar.Style is not ScalarStyle.Plain || scalar.Value is { Length: > 0 } text && !IsOneToken(text)

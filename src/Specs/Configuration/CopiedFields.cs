@@ -2,7 +2,9 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Specs.Configuration;
 
-/// <summary>Copies manifest fields into a program's configuration under different keys.</summary>
+/// <summary>
+/// Copies manifest fields into a Prometheus or Alertmanager configuration, where the same settings have different key names.
+/// </summary>
 public static class CopiedFields
 {
     /// <summary>Copies a value. Mappings are sorted by key, because the order of map keys in a manifest is not significant.</summary>

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
 /// The description, limits and error messages of a manifest field that this operator defines. The values come from a <c>FieldTable</c>. The
-/// header of <c>src/Domains/Etcd/Spec/fields.txt</c> documents each detail.
+/// header of <c>src/Domains/Etcd/Spec/fields.txt</c> documents each setting.
 /// </summary>
 public sealed record FieldDetails
 {
@@ -41,7 +41,9 @@ public sealed record FieldDetails
 
     public bool IsOptionalInSchema { get; init; }
 
-    /// <summary>Returns a copy that includes one more detail line from a field table.</summary>
+    /// <summary>
+    /// Parses one line of a field table, such as <c>range 1..9</c>, and returns a copy of this record with that setting applied.
+    /// </summary>
     internal FieldDetails With(string line) =>
         line.Split(' ', 2) switch
         {

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// A schema that lists the fields of each structure type. The header of <c>fields.txt</c> documents the format. Each workload module
-/// extends the table of Kubernetes types with its own types.
+/// A schema that lists the fields of each structured type, such as a container. The header of <c>fields.txt</c> documents the format. Each
+/// workload module, such as the etcd module, adds its own types to the built-in Kubernetes types.
 /// </summary>
 public sealed class FieldTable
 {

@@ -42,10 +42,12 @@ public enum SimpleType
     /// <summary>Any value. Its content is not validated.</summary>
     Any,
 
-    /// <summary>A <see cref="Specs.Duration"/> within a range. Supported only in the operator's own fields.</summary>
+    /// <summary>
+    /// A <see cref="Specs.Duration"/> that has a minimum and a maximum. Supported only in fields that this operator defines.
+    /// </summary>
     Duration,
 
-    /// <summary>A positive quantity of bytes. Supported only in the operator's own fields.</summary>
+    /// <summary>A positive quantity of bytes. Supported only in fields that this operator defines.</summary>
     Bytes,
 }
 
@@ -58,7 +60,10 @@ public sealed record TextFormat(string Name, Func<string, bool> IsValid, string 
     /// <summary>True if an empty string is accepted. Kubernetes treats an empty string in an optional field as absent.</summary>
     public bool TakesEmpty { get; init; } = true;
 
-    /// <summary>True if a number is accepted and read as its literal text. Supported only in the operator's own fields.</summary>
+    /// <summary>
+    /// True if an unquoted number is also accepted. The number is read as a string, exactly as written. Supported only in fields that this
+    /// operator defines.
+    /// </summary>
     public bool TakesNumbers { get; init; }
 
     /// <summary>
@@ -72,10 +77,12 @@ public sealed record FieldDefinition(string Name, FieldType Type, bool IsRequire
 {
     public FieldDetails Details { get; init; } = FieldDetails.None;
 
-    /// <summary>The fix to suggest for an invalid value, as an imperative. It applies only to fields that this operator defines.</summary>
+    /// <summary>
+    /// The fix to suggest for an invalid value, phrased as an instruction. Only fields that this operator defines use this text.
+    /// </summary>
     public string Advice => Details.Advice ?? (Type as FieldType.Formatted)?.Format.Allowed ?? "";
 }
 
-/// <summary>The finding to report when a manifest sets a field that has no effect.</summary>
-/// <param name="Severity">Use <c>Error</c> if applying the manifest without the field would be unacceptable.</param>
+/// <summary>The warning or error to report when a manifest sets a field that the operator ignores.</summary>
+/// <param name="Severity">Use <c>Error</c> if the manifest must be rejected rather than applied without the field.</param>
 public sealed record FieldAdvice(Rule Rule, string Message, FindingSeverity Severity = FindingSeverity.Warning);

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static class KeyedLists
 {
     /// <summary>
-    /// The key fields of each list. Containers and environment variables are omitted, because entries with the same name are merged.
-    /// Volumes are omitted, because they are checked together with their mounts.
+    /// The key fields of each list. The lists of containers and environment variables are omitted, because their entries are merged by
+    /// name. The list of volumes is omitted, because volumes are validated together with their mounts.
     /// </summary>
     private static readonly Dictionary<string, string[]> Keys = new(StringComparer.Ordinal)
     {

@@ -13,7 +13,9 @@ public readonly record struct LabelSelector(SpecNode Selector)
             .SortedFields.Select(entry => entry.Key)
             .Concat(Selector["matchExpressions"].Items.Select(expression => expression["key"].Text ?? ""));
 
-    /// <summary>Returns the first condition that the labels do not satisfy, or null if the labels match.</summary>
+    /// <summary>
+    /// Describes the first selector condition that the labels do not satisfy. Returns null if the labels match the selector.
+    /// </summary>
     public string? Mismatch(IReadOnlyDictionary<string, string> labels)
     {
         foreach (var (label, desired) in Selector["matchLabels"].SortedFields)

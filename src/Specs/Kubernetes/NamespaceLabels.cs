@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// The label that the API server sets on every namespace (https://kubernetes.io/docs/reference/labels-annotations-taints/). Any other
-/// namespace label must be read from the API server.
+/// Provides the <c>kubernetes.io/metadata.name</c> label, which the API server sets on every namespace
+/// (https://kubernetes.io/docs/reference/labels-annotations-taints/). Any other namespace label must be read from the API server.
 /// </summary>
 public static class NamespaceLabels
 {

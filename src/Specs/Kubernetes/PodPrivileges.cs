@@ -10,8 +10,8 @@ public sealed record PodPrivilege(string Name, string Field, string Value);
 
 /// <summary>
 /// Finds settings that give a pod control over its node or other pods. These are the settings that the baseline Pod Security Standard
-/// forbids (https://kubernetes.io/docs/concepts/security/pod-security-standards/#baseline), and the two system priority classes, which can
-/// preempt any other pod.
+/// forbids (https://kubernetes.io/docs/concepts/security/pod-security-standards/#baseline). The two system priority classes also count,
+/// because their pods can preempt any other pod.
 /// </summary>
 public static class PodPrivileges
 {
@@ -64,7 +64,7 @@ public static class PodPrivileges
     private static readonly ImmutableArray<string> HostNamespaces = ["hostNetwork", "hostPID", "hostIPC"];
     private static readonly ImmutableArray<string> ContainerLists = ["containers", "initContainers"];
 
-    /// <summary>The handlers of probes and hooks that accept a <c>host</c> field.</summary>
+    /// <summary>The probe and lifecycle hook handlers that have a <c>host</c> field.</summary>
     private static readonly ImmutableArray<string> Ways = ["httpGet", "tcpSocket"];
 
     /// <summary>The probes and lifecycle hooks of a container.</summary>
@@ -174,7 +174,7 @@ public static class PodPrivileges
     private static IEnumerable<PodPrivilege> IfTrue(string name, SpecNode node, string path) =>
         node.Boolean == true ? [new(name, path, "true")] : [];
 
-    /// <summary>An empty string counts as absent.</summary>
+    /// <summary>Reports the privilege if the field is set. An empty string counts as not set.</summary>
     private static IEnumerable<PodPrivilege> IfGiven(string name, SpecNode node, string path) =>
         node.ScalarText is { Length: > 0 } text ? [new(name, path, text)] : [];
 

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// Uses only the content of Git to determine which resources a cluster might select by label. Git does not contain the labels of
-/// namespaces. If the result depends on those labels, the resource counts as selected, so that changes to the resource are not missed.
+/// Determines which resources a cluster might select by label, using only the manifests in Git. Namespace labels are not available in Git.
+/// If a match depends on namespace labels, the resource counts as selected, so that changes to the resource are not missed.
 /// </summary>
 public static class PossibleSelection
 {

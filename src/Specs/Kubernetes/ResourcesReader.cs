@@ -9,7 +9,10 @@ public static class ResourcesReader
 {
     private static readonly string[] Known = ["cpu", "memory", "ephemeral-storage"];
 
-    /// <param name="ofBytes">True if the quantity is a number of bytes. A fraction of a byte is then reported as a typo.</param>
+    /// <param name="ofBytes">
+    /// True if the quantity is a number of bytes. Byte quantities with a fractional suffix, such as <c>100m</c> instead of <c>100Mi</c>,
+    /// are reported as typos.
+    /// </param>
     internal static Quantity? ReadQuantity(Fields fields, string name, bool ofBytes, bool zeroAllowed)
     {
         if (fields.NumberOrText(name, QuantityValidator.Allowed) is not { } text)

@@ -11,8 +11,8 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static class ScalarValidator
 {
     /// <summary>
-    /// Writes the field's value as JSON, or writes null if the value is absent or unusable. An invalid string is reported and also written,
-    /// so that rules that involve several fields can detect that the field is set.
+    /// Writes the field's value as JSON, or writes null if the value is absent or unusable. An invalid string is reported as an error but
+    /// is still written. Cross-field validation rules can therefore detect that the field is set.
     /// </summary>
     public static void Write(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
     {

@@ -26,8 +26,8 @@ internal static class SchedulingValidator
         };
 
     /// <summary>
-    /// Returns true if the API server validates the selector at this path. The selectors for monitors and rules never reach the API server,
-    /// because the operator evaluates them.
+    /// Returns true if the API server validates the selector at this path. Selectors such as <c>serviceMonitorSelector</c> and
+    /// <c>ruleSelector</c> never reach the API server, because the operator evaluates them.
     /// </summary>
     private static bool IsOfKubernetes(string path) =>
         path.Contains("ffinity", StringComparison.Ordinal)

@@ -91,8 +91,8 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
     public IEnumerable<KeyValuePair<string, SpecNode>> SortedFields => Fields.OrderBy(entry => entry.Key, StringComparer.Ordinal);
 
     /// <summary>
-    /// True if the node is absent, or is a mapping whose values are all blank in the same sense. prometheus-operator treats such a mapping
-    /// as absent, because Go cannot distinguish the two in a non-pointer struct field.
+    /// True if the node is absent, or is a mapping that contains no values except other blank mappings. prometheus-operator treats such a
+    /// mapping as absent, because Go cannot distinguish an empty struct from an absent struct in a non-pointer field.
     /// </summary>
     public bool IsBlank => !Exists || (IsMapping && Fields.All(entry => entry.Value.IsBlank));
 

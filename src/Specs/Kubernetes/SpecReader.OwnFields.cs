@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-// Reads the fields that this operator defines. FieldDetails provides the suggested fix and the rule ID for their findings.
+// Reads the fields that this operator defines. When a field is invalid, its FieldDetails provide the suggested fix and the rule ID.
 public sealed partial class SpecReader
 {
     /// <summary>The rules that the field table refers to by ID.</summary>
@@ -18,8 +18,9 @@ public sealed partial class SpecReader
     public Func<string, string, string?>? HintAtOwnField { get; init; }
 
     /// <summary>
-    /// Starts reading the spec of a kind that this operator defines. Each field and its children are validated on first access, so a rule
-    /// can depend on whether the fields accessed so far have errors. <see cref="Close"/> validates the remaining fields.
+    /// Starts reading the spec of a kind that this operator defines. Each field and its children are validated on first access. A
+    /// validation rule can therefore check whether the fields that were already accessed have errors. <see cref="Close"/> validates the
+    /// remaining fields.
     /// </summary>
     public SpecSection Open(Fields spec, string type)
     {
@@ -151,7 +152,7 @@ public sealed partial class SpecReader
         json.WriteEndArray();
     }
 
-    /// <summary>Returns the items of a list. The result is empty if the list is absent or invalid as a whole.</summary>
+    /// <summary>Returns the items of a list. The result is empty if the list is absent, is too long or has the wrong type.</summary>
     private static List<YamlNode> GetItems(Fields fields, FieldDefinition field, bool ofMappings, Rule rule)
     {
         var node = fields.Mapping[field.Name];
@@ -183,8 +184,8 @@ public sealed partial class SpecReader
         && !(text.Plain && CoreSchema.IsAmbiguous(text.Text));
 
     /// <summary>
-    /// Returns true if a required field must be reported as missing. A string or mapping that is set to null counts as missing. A number
-    /// that is set to null does not, because it already has its own error.
+    /// Returns true if a required field must be reported as missing. A string or mapping that is set to null counts as missing. A numeric
+    /// field that is set to null does not count as missing, because it is already reported as invalid.
     /// </summary>
     private static bool IsMissing(Fields fields, FieldDefinition field) =>
         field.Type is FieldType.Simple or FieldType.Formatted { Format.TakesNumbers: true }

@@ -319,7 +319,9 @@ public sealed partial class SpecReader(
                 or YamlMapping { Entries.Count: 0 }
                 or YamlSequence { Items.Count: 0 };
 
-    /// <summary>Returns whether a quantity is measured in bytes. This applies to all built-in resources except CPU.</summary>
+    /// <summary>
+    /// Returns true if the quantity at this path is measured in bytes. All built-in resources except CPU are measured in bytes.
+    /// </summary>
     private static bool IsOfBytes(string path) => BytesAt.Any(name => path.EndsWith(name, StringComparison.Ordinal));
 
     private static bool IsAbsent(YamlNode? node) => node is null or YamlScalar { Type: ScalarType.Null };

@@ -2,7 +2,9 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>An error for which the API server would reject a structure, even though all fields have the correct types.</summary>
+/// <summary>
+/// An error that would cause the API server to reject an object, even though all of the object's fields have the correct types.
+/// </summary>
 /// <param name="Field">The name of the invalid field.</param>
 /// <param name="At">The invalid value, or the enclosing structure if the field is missing.</param>
 /// <param name="Message">The problem and its fix.</param>

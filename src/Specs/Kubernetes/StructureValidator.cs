@@ -23,8 +23,8 @@ internal static class StructureValidator
         };
 
     /// <summary>
-    /// Returns the text of a scalar. Returns null for any other node. A YAML null also returns null, because <c>SpecReader</c> drops null
-    /// values.
+    /// Returns the text of a scalar, or null if the node is not a scalar. The result is also null for a YAML null, because
+    /// <c>SpecReader</c> drops null values.
     /// </summary>
     public static string? TextOf(this YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : null;
 
@@ -34,7 +34,7 @@ internal static class StructureValidator
 
     public static bool HasItems(this YamlNode? node) => node is YamlSequence { Items.Count: > 0 };
 
-    /// <summary>Reports each of the integer fields whose value is out of range.</summary>
+    /// <summary>Reports an error for each of the given integer fields that is out of range.</summary>
     public static IEnumerable<StructureError> ValidateNumbers(YamlMapping structure, long least, long most, params string[] fields) =>
         fields
             .Where(field => IsOutOfRange(structure[field], least, most))
@@ -69,7 +69,10 @@ internal static class StructureValidator
             .Where(field => source[field].TextOf() is "")
             .Select(field => StructureError.Value(source, field, "cannot be empty. Set a value, or remove the field"));
 
-    /// <summary>Reports empty strings and lists in required fields, for the types where Kubernetes treats them as missing.</summary>
+    /// <summary>
+    /// Reports required fields that contain an empty string or an empty list. Use this method only for types in which Kubernetes treats an
+    /// empty value as missing.
+    /// </summary>
     public static IEnumerable<StructureError> ValidateFieldsNotEmpty(string type, YamlMapping source) =>
         FieldTable
             .Kubernetes.GetFields(type)

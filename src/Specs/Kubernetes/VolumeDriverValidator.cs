@@ -146,8 +146,8 @@ internal static partial class VolumeDriverValidator
     private static bool IsTrue(YamlNode? node) => node is YamlScalar { Type: ScalarType.Boolean, Text: ['t' or 'T', ..] };
 
     /// <summary>
-    /// Matches an iSCSI name. Kubernetes accepts any separator after the prefixes <c>eui</c> and <c>naa</c>. It also accepts any text
-    /// between the prefix <c>iqn</c> and a valid IQN.
+    /// Matches an iSCSI name as leniently as Kubernetes does. Any separator can follow the prefixes <c>eui</c> and <c>naa</c>. A name that
+    /// starts with <c>iqn</c> only has to end with a valid IQN.
     /// </summary>
     [GeneratedRegex(
         @"\A(eui.[0-9A-Za-z]{16}|naa.[0-9A-Za-z]{32}|(?=iqn)(?s:.*)iqn\.[0-9]{4}-[0-9]{2}\.[-.0-9A-Za-z]+:[^,;*&$| \t\n\f\r]+)\z"

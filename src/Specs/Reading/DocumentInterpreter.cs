@@ -16,7 +16,10 @@ public sealed class DocumentInterpreter(
     /// <summary>The maximum number of characters that a finding quotes from an exception message.</summary>
     private const int MaxErrorLength = 200;
 
-    /// <summary>Returns the manifest with its findings. For a list, returns each item with its own findings.</summary>
+    /// <summary>
+    /// Returns the manifest with its errors and warnings. If the document is a Kubernetes list, each item is returned as a separate
+    /// manifest.
+    /// </summary>
     public IEnumerable<(ReadDocument Document, FindingList Findings)> Read(YamlDocument yaml, SourceLocation partStart, string blobId)
     {
         if (yaml.Root is not YamlMapping root)

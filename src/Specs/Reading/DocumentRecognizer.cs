@@ -6,8 +6,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
-/// Determines from the API group and kind whether a manifest is meant for this operator. It decides as early as possible, so that the
-/// manifests of other tools are not validated.
+/// Uses the API group and kind to determine whether a manifest is meant for this operator. The decision is made as early in parsing as
+/// possible, so that the manifests of other tools are not validated.
 /// </summary>
 public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kinds)
 {
@@ -19,8 +19,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     private readonly ImmutableArray<RelatedKind> _related = [.. kinds.SelectMany(kind => kind.Related)];
 
     /// <summary>
-    /// Returns true if an unrelated <c>apiVersion</c> is not enough to skip the document, so the parser must also read <c>kind</c>. This is
-    /// the case if the text might contain a Kubernetes list, or a kind that the operator warns about.
+    /// Returns true if the parser must read <c>kind</c> before it can skip a document with an unrelated <c>apiVersion</c>. The kind is
+    /// needed if the text might contain a Kubernetes list, or a kind that the operator warns about.
     /// </summary>
     public bool NeedsKind(string text) =>
         text.Contains("List", StringComparison.Ordinal)
@@ -38,8 +38,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         && !kinds.Any(kind => text.Contains(kind.ApiGroup, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>
-    /// Returns true if the fields that were parsed so far show that the manifest belongs to another tool. In another project's API group,
-    /// the operator reads only the kinds that it supports.
+    /// Returns true if the fields that were parsed so far show that the manifest belongs to another tool. In a third-party API group, such
+    /// as <c>monitoring.coreos.com</c>, unsupported kinds count as belonging to another tool.
     /// </summary>
     /// <param name="needsKind">The result of <see cref="NeedsKind"/> for the manifest's text.</param>
     public bool IsForeign(YamlMapping root, bool needsKind)
@@ -60,8 +60,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     }
 
     /// <summary>
-    /// Returns true if the name is the kind's name or a likely misspelling of it. If misspelled kinds were ignored, the operator would
-    /// silently treat the resource as removed from Git.
+    /// Returns true if <c>name</c> is the name of <c>kind</c>, spelled correctly or with a likely typo. If misspelled kinds were ignored,
+    /// the operator would silently treat the resource as removed from Git.
     /// </summary>
     private bool IsMeant(DocumentKind kind, string name) =>
         kind.Name == name
@@ -71,7 +71,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         );
 
     /// <summary>
-    /// Returns a warning if a manifest belongs to another tool, but users might expect this operator to read it. Otherwise, returns null.
+    /// Returns a warning for a manifest that this operator ignores although users might expect it to be applied. Returns null for other
+    /// manifests.
     /// </summary>
     public (string Message, Rule Rule)? Notice(YamlMapping root)
     {
@@ -128,7 +129,9 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
 
     public static string GroupOf(string apiVersion) => apiVersion.IndexOf('/') is >= 0 and var slash ? apiVersion[..slash] : apiVersion;
 
-    /// <summary>Returns true if a manifest combines one of this operator's kinds with a built-in Kubernetes API group.</summary>
+    /// <summary>
+    /// Returns true if <c>kind</c> is one of this operator's kinds, but <c>apiVersion</c> names a built-in Kubernetes API group.
+    /// </summary>
     public bool IsMisplaced(string apiVersion, string kind) =>
         _ownNames.Contains(kind)
         && (

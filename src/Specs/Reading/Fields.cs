@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
-/// Reads typed values from one mapping of a manifest and reports findings for its fields. Reading a field marks it as known, and
-/// <see cref="Close"/> reports all other fields as unknown. The field table of each kind defines the fields of its spec.
+/// Reads typed values from one YAML mapping of a manifest and reports invalid fields. Reading a field marks it as known, and
+/// <see cref="Close"/> reports all other fields as unknown. The fields of each kind's spec are defined in a <c>FieldTable</c>.
 /// </summary>
 public class Fields(YamlMapping mapping, string path, FindingList findings)
 {
@@ -156,7 +156,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
     /// <summary>Marks fields as known without reading them.</summary>
     public void Ignore(IEnumerable<string> names) => _known.UnionWith(names);
 
-    /// <summary>Reports an unknown field for each field that was neither read nor ignored.</summary>
+    /// <summary>Reports each field that was neither read nor ignored as unknown.</summary>
     /// <param name="wordsOfOthers">
     /// Returns a hint for a field name that users may know from another project, or null. The hint is appended to the error message.
     /// </param>

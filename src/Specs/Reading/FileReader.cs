@@ -15,8 +15,8 @@ public sealed record FileContent(ImmutableArray<ReadDocument> Documents, Immutab
 public sealed record ReadDocument(ClusterKey? Key, SourceLocation Location, ClusterDocument? Valid)
 {
     /// <summary>
-    /// True if the manifest only requests an action (see <see cref="DocumentKind.IsRequest"/>). Such a manifest can have the same key as
-    /// the manifest that defines the cluster.
+    /// True if the manifest only requests an action for a cluster that another manifest defines (see <see cref="DocumentKind.IsRequest"/>).
+    /// The two manifests can have the same <c>Key</c>.
     /// </summary>
     public bool IsRequest { get; init; }
 }
@@ -38,7 +38,8 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
     private readonly ManifestFilter _filter = new(kinds);
 
     /// <param name="spend">
-    /// A callback that receives the number of bytes kept in memory for each document. The callback can throw to abort the read.
+    /// A callback that receives the estimated memory use of each parsed document in bytes. The callback can throw an exception to abort the
+    /// read.
     /// </param>
     public FileContent Read(SourceFile file, Action<long>? spend = null)
     {

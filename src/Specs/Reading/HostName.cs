@@ -15,7 +15,8 @@ public static partial class HostName
     public static string? Normalize(string text) => Address(text) ?? DnsNameOf(text.ToLowerInvariant());
 
     /// <summary>
-    /// Returns whether a label exceeds the DNS limit (RFC 1035, 2.3.4). A certificate cannot contain a name with such a label.
+    /// Returns true if a dot-separated label of the name exceeds the DNS length limit (RFC 1035, 2.3.4). A certificate cannot contain such
+    /// a name.
     /// </summary>
     public static bool HasLongLabel(string name) => name.Split('.').Any(label => label.Length > LongestLabel);
 

@@ -31,15 +31,20 @@ public sealed partial class ManifestFilter
         _markers = [.. _groups, .. kinds.Where(kind => kind.ApiGroup == DocumentKind.Group).Select(kind => kind.Name)];
     }
 
-    /// <summary>The Helm charts that install software which this operator can take over.</summary>
+    /// <summary>The Helm charts whose installations can be migrated to this operator.</summary>
     public ImmutableArray<string> MigratableCharts { get; }
 
     public bool IsClusterKind(string kind) => _clusterKinds.Contains(kind);
 
-    /// <summary>Returns true if the text names an API group or a kind of this operator anywhere. The text is not parsed.</summary>
+    /// <summary>
+    /// Returns true if the text contains the name of one of this operator's API groups or kinds. The check is a substring search and does
+    /// not parse the text.
+    /// </summary>
     public bool MentionsOwnKind(string text) => _markers.Any(marker => text.Contains(marker, StringComparison.Ordinal));
 
-    /// <summary>Returns true if the text contains a manifest that the operator reads or warns about, even a malformed one.</summary>
+    /// <summary>
+    /// Returns true if the text contains a manifest that the operator reads or warns about. Malformed manifests also count.
+    /// </summary>
     public bool ContainsOwnManifest(string text) => MentionsOwnKind(text) && DocumentSplitter.Split(text).Exists(IsOwnManifest);
 
     /// <summary>Returns true if the file is a Helm template that declares none of the operator's kinds.</summary>
@@ -55,7 +60,7 @@ public sealed partial class ManifestFilter
             return false;
         }
 
-        // Check only the top-level fields, because the matching text may be nested in a CRD or a JSON schema.
+        // The search for apiVersion and kind can also match text that is nested in a CRD or a JSON schema, so check the top-level fields.
         var manifest = YamlDocument.Read("", part, Limits, IsIdentified);
         if (manifest.Root is not YamlMapping root)
         {

@@ -3,8 +3,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
-/// Estimates the memory use of parsed manifests in bytes. File size is a poor estimate, because aliases repeat values and a short line can
-/// produce a long finding.
+/// Estimates the memory use of parsed manifests in bytes. File size is a poor estimate, because YAML aliases repeat values, and a short
+/// line can produce a long error message.
 /// </summary>
 public static class MemoryEstimate
 {
@@ -17,7 +17,7 @@ public static class MemoryEstimate
 
     private const int PerEntry = 120;
 
-    /// <summary>Long keys are truncated in field paths.</summary>
+    /// <summary>The maximum number of characters that one key adds to a field path. Longer keys are truncated.</summary>
     private const int LongestKey = 100;
 
     /// <summary>Returns the estimated size of a valid manifest after its aliases are expanded.</summary>

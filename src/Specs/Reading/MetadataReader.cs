@@ -16,8 +16,8 @@ public static partial class MetadataReader
     private const string NamespaceAllowed = "Use 1 to 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit";
 
     /// <summary>
-    /// Returns the cluster that the manifest refers to, or null if the cluster is uncertain. After a null result, callers must not assume
-    /// that a missing cluster was removed.
+    /// Returns the cluster that the manifest refers to, or null if the cluster cannot be identified with certainty. An unidentified
+    /// manifest might define any cluster, so callers must not treat missing clusters as removed from Git.
     /// </summary>
     public static ClusterKey? Subject(YamlMapping root, DocumentKind kind)
     {
@@ -112,7 +112,9 @@ public static partial class MetadataReader
         return pairs.ToImmutable();
     }
 
-    /// <summary>Validates a label or annotation of any object against the Kubernetes syntax and the operator's reserved prefix.</summary>
+    /// <summary>
+    /// Checks that a label or annotation is valid in Kubernetes and does not use the reserved prefix <c>gitops-operator.dev/</c>.
+    /// </summary>
     public static void CheckPair(Fields pairs, YamlScalar key, string value, bool isLabel)
     {
         if (isLabel)
@@ -212,7 +214,7 @@ public static partial class MetadataReader
         }
     }
 
-    /// <summary>Kubernetes lowercases annotation keys before it validates them, so their prefix may contain uppercase letters.</summary>
+    /// <summary>Kubernetes lowercases an annotation key before validation, so the key's prefix may contain uppercase letters.</summary>
 #pragma warning disable CA1308 // Kubernetes validates the lowercase form.
     private static string InLowerCase(string key) => key.ToLowerInvariant();
 #pragma warning restore CA1308

@@ -5,9 +5,9 @@ namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>The validation settings for the <c>metadata</c> of a kind.</summary>
 /// <param name="Noun">The noun that messages use for a resource of this kind.</param>
-/// <param name="NameAllowed">The description of valid names that messages use.</param>
+/// <param name="NameAllowed">The text that describes valid names in error messages.</param>
 /// <param name="IgnoredFields">
-/// The <c>metadata</c> fields to ignore, because Kubernetes sets them and exported manifests contain them.
+/// The <c>metadata</c> fields to ignore. Kubernetes sets these fields, so they appear in exported manifests.
 /// </param>
 /// <param name="IgnoredRootFields">The top-level fields to ignore, such as <c>status</c>.</param>
 public sealed partial record MetadataStyle(

@@ -2,14 +2,17 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>Validates quantities in any field.</summary>
+/// <summary>Validates Kubernetes quantities, such as <c>500m</c> and <c>1Gi</c>.</summary>
 internal static class QuantityValidator
 {
     public const string Allowed = "specify a quantity such as 500m, 2, 512Mi or 1.5Gi";
 
     private static readonly Quantity Kibibyte = Quantity.TryParse("1Ki", out var quantity) ? quantity : default;
 
-    /// <param name="ofBytes">True if the quantity is a number of bytes. A fraction of a byte is then reported as a typo.</param>
+    /// <param name="ofBytes">
+    /// True if the quantity is a number of bytes. Byte quantities with a fractional suffix, such as <c>100m</c> instead of <c>100Mi</c>,
+    /// are reported as typos.
+    /// </param>
     /// <returns>The validation error, or null if the quantity is valid.</returns>
     public static (string Message, Rule Rule)? Find(string text, bool ofBytes, bool zeroAllowed, out Quantity quantity)
     {

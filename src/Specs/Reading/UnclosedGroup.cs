@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
-/// Detects unbalanced parentheses and brackets in a regular expression, which are invalid in RE2 and other dialects. The program that uses
-/// the expression validates the remaining syntax.
+/// Detects unbalanced parentheses and brackets in a regular expression. Such an expression is invalid in RE2 and other dialects. All other
+/// syntax is validated by the program that uses the expression, such as Prometheus.
 /// </summary>
 public static class UnclosedGroup
 {

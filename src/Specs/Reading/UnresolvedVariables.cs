@@ -9,10 +9,15 @@ namespace GitOpsOperator.Specs.Reading;
 /// </summary>
 internal static partial class UnresolvedVariables
 {
-    /// <summary>The number of checks is limited, because each variable requires a search of the whole manifest.</summary>
+    /// <summary>
+    /// The maximum number of values to check, and of variables to check in each value. The limit is needed because each variable requires a
+    /// search of the whole manifest.
+    /// </summary>
     private const int MaxChecked = 30;
 
-    /// <summary>Kubernetes and shells expand their own variables in these fields of a container.</summary>
+    /// <summary>
+    /// The container fields that are not checked, because Kubernetes and shells expand their own variables in these fields.
+    /// </summary>
     private static readonly string[] ContainerFields = ["command", "args", "env"];
 
     public static void Warn(YamlMapping manifest, FindingList findings)
@@ -39,9 +44,9 @@ internal static partial class UnresolvedVariables
     }
 
     /// <summary>
-    /// Returns true if a variable is meant to be expanded by a program other than Flux. This applies to named capture groups and to
-    /// environment variables of the workload's container. It also applies to lowercase names in annotations, which are usually Grafana
-    /// variables in links.
+    /// Returns true if a variable is meant to be expanded by a program other than Flux. Named capture groups and the container's
+    /// environment variables are such variables. Lowercase names in annotations also count, because they are usually Grafana variables in
+    /// links.
     /// </summary>
     private static bool IsExpandedLater(YamlMapping manifest, string field, string name) =>
         name == "POD_NAME"

@@ -4,15 +4,15 @@ using System.Text;
 namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
-/// Escapes and shortens manifest text for single-line messages. Findings appear in terminals, commits and pull requests. Without escaping,
-/// a manifest could forge operator output with line breaks, escape sequences or bidirectional marks.
+/// Escapes and shortens manifest text for single-line messages. Validation messages appear in terminals, commits and pull requests. Without
+/// escaping, a manifest could use line breaks, escape sequences or bidirectional marks to forge operator output.
 /// </summary>
 public static class DisplayText
 {
     public static string Quoted(string text) => $"\"{Shorten(text)}\"";
 
     /// <summary>
-    /// Capitalizes a suggested fix so that it can follow a period. A leading identifier, such as <c>spec.size</c>, keeps its case.
+    /// Capitalizes a suggested fix so that it can start a sentence. A leading identifier, such as <c>spec.size</c>, keeps its case.
     /// </summary>
     public static string AsSentence(string advice)
     {

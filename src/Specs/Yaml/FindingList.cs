@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
-/// Collects the findings of one manifest. The manifest's cluster is known only after reading, so <c>Take</c> assigns the cluster to all
-/// findings at the end.
+/// Collects the validation errors and warnings of one manifest. The cluster that the manifest defines is unknown until the manifest has
+/// been read. <c>Take</c> therefore sets the cluster on all findings at the end.
 /// </summary>
 public sealed class FindingList
 {
@@ -17,7 +17,8 @@ public sealed class FindingList
         Add(FindingSeverity.Error, location, field, message, rule);
 
     /// <summary>
-    /// Reports an invalid value. If the value is encrypted or is a template expression, reports that cause instead of the given message.
+    /// Reports an invalid value. If the value is encrypted with SOPS or is a template expression, the error explains that problem instead
+    /// of using <c>message</c>.
     /// </summary>
     public void ErrorOf(YamlNode? value, SourceLocation location, string field, string message, Rule rule)
     {
@@ -33,7 +34,8 @@ public sealed class FindingList
         }
         else if (Template.Explain(text) is { } template)
         {
-            // An unresolved Flux variable is already reported with a more specific fix.
+            // Skip the template error if the value was already reported as an unresolved Flux variable, because that message has a more
+            // specific fix.
             if (!_findings.Exists(finding => finding.Rule == DocumentRules.UnresolvedVariable.Id && finding.Location == value!.Location))
             {
                 Error(location, field, template, DocumentRules.Template);

@@ -19,8 +19,8 @@ public static partial class Template
         Expression().Match(value) is { Success: true } found ? $"{DisplayText.Shorten(found.Value)} is {Explanation}" : null;
 
     /// <summary>
-    /// Like <c>Explain</c>, but checks the raw text at <paramref name="start"/>. This is needed because YAML parses an unquoted <c>{{ …
-    /// }}</c> expression as nested mappings.
+    /// Like <c>Explain</c>, but checks the unparsed text at <paramref name="start"/>. The parsed value cannot be used, because YAML parses
+    /// an unquoted <c>{{ … }}</c> expression as nested mappings.
     /// </summary>
     public static string? ExplainAt(string text, int start)
     {
@@ -31,7 +31,10 @@ public static partial class Template
             : null;
     }
 
-    /// <summary>Finds the template expression that probably caused a syntax error, on or shortly before the line of the error.</summary>
+    /// <summary>
+    /// Finds the template expression that probably caused a syntax error. Only the line of the error and the two preceding lines are
+    /// searched.
+    /// </summary>
     /// <param name="line">The line of the error, counted from 1.</param>
     public static (int Line, int Column, string Explanation)? Before(string text, int line)
     {

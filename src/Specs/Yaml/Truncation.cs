@@ -3,12 +3,12 @@ using static GitOpsOperator.Specs.Yaml.DocumentSplitter;
 
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>Distinguishes a truncated YAML file from a file whose last manifests were removed.</summary>
+/// <summary>Distinguishes an accidentally truncated YAML file from a file whose last manifests were removed on purpose.</summary>
 public static class Truncation
 {
     /// <summary>
-    /// Returns true if a file appears to be truncated. The file must be a strict prefix of its previous version, and must not end cleanly
-    /// after a manifest.
+    /// Returns true if a file appears to be truncated. A file counts as truncated if it is a strict prefix of its previous version and does
+    /// not end cleanly after a manifest.
     /// </summary>
     public static bool IsCutOff(ReadOnlySpan<byte> file, ReadOnlySpan<byte> earlier)
     {
@@ -25,8 +25,8 @@ public static class Truncation
     }
 
     /// <summary>
-    /// Returns true if a file is a strict prefix of its previous version and ends in the middle of a line or with <c>---</c>. Use this
-    /// method for files in which removing the last lines is an ordinary edit, such as kustomizations.
+    /// Returns true if a file is a strict prefix of its previous version and ends abruptly. An abrupt end is an incomplete line or a final
+    /// <c>---</c>. Use this method for files such as kustomizations, in which removing the last lines is an ordinary edit.
     /// </summary>
     public static bool EndsAbruptly(ReadOnlySpan<byte> file, ReadOnlySpan<byte> earlier)
     {

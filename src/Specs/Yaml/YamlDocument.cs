@@ -4,7 +4,8 @@ using YamlDotNet.Core.Events;
 namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
-/// The tree of one YAML document. After a syntax error, the partial tree is kept because it often identifies the cluster.
+/// The parsed tree of one YAML document. After a syntax error, the partial tree is kept, because it often contains the name of the cluster
+/// that the document defines.
 /// </summary>
 public sealed class YamlDocument
 {
@@ -45,7 +46,8 @@ public sealed class YamlDocument
     public FindingList Findings { get; } = new();
 
     /// <param name="isForeign">
-    /// Called after each top-level entry. If it returns true, parsing stops, and the rest of the document is not validated.
+    /// A callback that is called after each top-level entry. If the callback returns true, parsing stops, and the rest of the document is
+    /// not validated.
     /// </param>
     public static YamlDocument Read(string path, DocumentSplitter.Part part, ReadingLimits limits, Func<YamlMapping, bool> isForeign)
     {
@@ -248,7 +250,7 @@ public sealed class YamlDocument
     private static bool IsMergeKey(NodeEvent node) =>
         node is Scalar { Value: "<<", Style: ScalarStyle.Plain } && node.Tag.Value == "tag:yaml.org,2002:merge";
 
-    /// <returns>Always true, because the value of a tagged node cannot be determined.</returns>
+    /// <returns>Always true. The operator cannot determine the value of a node with a YAML tag, so every such node is rejected.</returns>
     private bool RefuseTag(NodeEvent node, SourceLocation location)
     {
         var tag = node.Tag.IsNonSpecific ? "!" : node.Tag.Value.Replace("tag:yaml.org,2002:", "!!", StringComparison.Ordinal);
@@ -263,8 +265,8 @@ public sealed class YamlDocument
         _events.Advance();
         while (!_stopped && _events.Current is not SequenceEnd)
         {
-            // The node limit applies separately to each item of a Kubernetes list. If the list uses aliases, the limit applies to all items
-            // together, which restricts how far the aliases can expand.
+            // The node limit applies separately to each item of a Kubernetes list. If the list uses aliases, all items share one limit, so
+            // that the aliases cannot expand too far.
             _nodes = depth == 1 && _field is ["items"] && !_hasAliases ? 0 : _nodes;
             _field.Add($"[{sequence.Items.Count}]");
             sequence.Items.Add(ReadNode(depth + 1, _ => { }));
@@ -316,8 +318,8 @@ public sealed class YamlDocument
     }
 
     /// <summary>
-    /// Expands the merge key <c>&lt;&lt;</c> as kubectl does (https://yaml.org/type/merge.html). The mapping's own keys take precedence,
-    /// followed by the merged mappings in order.
+    /// Expands the merge key <c>&lt;&lt;</c> as kubectl does (https://yaml.org/type/merge.html). The mapping's own keys override merged
+    /// keys. If several mappings are merged, the first one in the list takes precedence.
     /// </summary>
     private void Merge(YamlMapping mapping, Dictionary<string, SourceLocation> known)
     {

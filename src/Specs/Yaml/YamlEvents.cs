@@ -29,8 +29,8 @@ public sealed class YamlEvents(string text)
         catch (Exception slip)
             when (slip is InvalidOperationException or ArgumentException or IndexOutOfRangeException or OverflowException)
         {
-            // YamlDotNet's scanner throws other exception types for some invalid input, such as a block key inside an open bracket. These
-            // exceptions also indicate a syntax error, but their messages are not useful.
+            // For some invalid input, such as a block key inside an open bracket, YamlDotNet's scanner throws exceptions other than
+            // YamlException. These exceptions also indicate a syntax error, but their messages are not useful.
             throw new YamlException(
                 _last,
                 _last,

@@ -54,7 +54,9 @@ public sealed class YamlSequence(SourceLocation location) : YamlNode(location)
     public override string Description => "a list";
 }
 
-/// <summary>A placeholder for a value that has already been reported as invalid. It causes no further findings.</summary>
+/// <summary>
+/// A placeholder for a value that has already been reported as invalid. The placeholder causes no further errors or warnings.
+/// </summary>
 public sealed class YamlRefused(SourceLocation location) : YamlNode(location)
 {
     public override string Description => "an invalid value";

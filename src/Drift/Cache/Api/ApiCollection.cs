@@ -17,10 +17,10 @@ public sealed record ApiCollection(ApiResource Resource, string? Namespace = nul
 
     public string? FieldSelector { get; init; }
 
-    /// <summary>Whether only metadata is requested, as PartialObjectMetadata.</summary>
+    /// <summary>True if only the metadata of the objects is requested, as PartialObjectMetadata.</summary>
     public bool MetadataOnly { get; init; }
 
-    /// <summary>Restricts the collection to the objects that have the given owner's label.</summary>
+    /// <summary>Restricts the collection to the objects whose owner label matches <c>owner</c>.</summary>
     internal ApiCollection OwnedBy(OwnerId owner) => this with { LabelSelector = $"{ObjectLabels.Owner}={owner.Label}" };
 
     internal string ListPath(string? continueToken) => Path(("limit", Number(PageSize)), ("continue", continueToken));

@@ -46,8 +46,8 @@ public sealed class ApiConnection : IDisposable
         var client = new Kubernetes(configuration, [.. handlers, bounded, .. beneath]);
         if ((beneath.LastOrDefault() ?? bounded).InnerHandler is SocketsHttpHandler sockets)
         {
-            // An idle connection is pinged after a third of the maximum age, and the ping times out after another third. A dead connection
-            // therefore closes its watches before the cache becomes stale.
+            // An idle connection is pinged after a third of the maximum cache age, and the ping times out after another third. The watches
+            // on a dead connection are therefore closed before the cache becomes stale.
             var part = maxAge / 3;
             sockets.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
             sockets.KeepAlivePingDelay = sockets.KeepAlivePingTimeout = part > MinPingDelay ? part : MinPingDelay;

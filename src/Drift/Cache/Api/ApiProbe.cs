@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Probes the API server if no response has arrived for half of the maximum cache age. An operator replica that takes part in leader
-/// election needs no probes, because it already sends frequent requests.
+/// Probes the API server if no response has arrived for half of the maximum cache age. With leader election, probes are normally
+/// unnecessary, because each operator replica already sends frequent Lease requests.
 /// </summary>
 public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan maxAge, TimeProvider time, ILogger logger)
 {

@@ -6,7 +6,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>One page of a list.</summary>
+/// <summary>One page of the response to a Kubernetes list request.</summary>
 /// <param name="Version">The resource version of the whole list, or null if the server did not send it.</param>
 /// <param name="Continue">The token for the next page, or null on the last page.</param>
 public sealed record ApiPage<T>(IReadOnlyList<T> Items, string? Version, string? Continue);
@@ -78,7 +78,7 @@ public sealed class ApiReader(Kubernetes client, ApiLiveness liveness)
         }
     }
 
-    /// <summary>Probes the server at a path that every account may read.</summary>
+    /// <summary>Probes the API server by requesting a path that needs no special permission.</summary>
     public async Task ProbeAsync(CancellationToken cancellationToken)
     {
         using var answer = await SendAsync("livez", "*/*", cancellationToken);

@@ -6,12 +6,12 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed record ApiResource(string Kind, string Group, string Version, string Plural)
 {
     /// <summary>
-    /// True if the operator can work without this kind. If false, a 404 response is an error, because the configured address may not be an
-    /// API server at all.
+    /// True if the operator can work without this kind. For a required kind, a 404 response is an error, because it can mean that the
+    /// configured address is not an API server.
     /// </summary>
     public bool MayBeMissing { get; init; }
 
-    /// <summary>Whether the kind is cluster-scoped rather than namespaced.</summary>
+    /// <summary>True if the kind is cluster-scoped. False if it is namespaced.</summary>
     public bool IsClusterScoped { get; init; }
 
     /// <param name="namespace">The namespace, or null for all namespaces or a cluster-scoped kind.</param>
@@ -38,7 +38,8 @@ public static class ApiResources
     public static readonly ApiResource Namespaces = new("Namespace", "", "v1", "namespaces") { IsClusterScoped = true };
 
     /// <summary>
-    /// The PodDisruptionBudget kind. policy/v1 requires Kubernetes 1.21 or later. On older versions, clusters have no disruption budget.
+    /// The PodDisruptionBudget kind. policy/v1 requires Kubernetes 1.21 or later. On older Kubernetes versions, the operator creates no
+    /// PodDisruptionBudgets.
     /// </summary>
     public static readonly ApiResource DisruptionBudgets = new("PodDisruptionBudget", "policy", "v1", "poddisruptionbudgets")
     {

@@ -13,7 +13,8 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// The maximum response size. It fits a page of <see cref="ApiCollection.PageSize"/> objects at etcd's limit of 1.5 MB each.
+    /// The maximum response size. The limit is large enough for a page of <see cref="ApiCollection.PageSize"/> objects of 1.5 MB each,
+    /// which is etcd's maximum object size.
     /// </summary>
     private const long MaxBytes = 64 * 1024 * 1024;
 

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Fetches full objects one at a time when the watch provides only their metadata. This case is rare and mainly affects objects whose owner
-/// label was removed.
+/// Fetches full objects one at a time when a watch provides only their metadata. Such fetches are rare and are mainly needed for objects
+/// whose owner label was removed.
 /// </summary>
 /// <param name="arrived">A callback that receives each fetched object.</param>
 public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResource resource, Action<ObjectKey, T> arrived)
@@ -24,7 +24,7 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     private readonly Dictionary<ObjectKey, string> _desired = [];
     private (long Since, string Reason)? _error;
 
-    /// <summary>How long fetching objects has been failing, or null if fetching succeeds.</summary>
+    /// <summary>The time that has passed since fetches began to fail, and the last error. Null if fetches are succeeding.</summary>
     public ViewAge? Age
     {
         get
@@ -144,7 +144,9 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
         }
     }
 
-    /// <param name="item">The object, or null if it was deleted. The watch reports the deletion.</param>
+    /// <param name="item">
+    /// The fetched object, or null if the object was deleted. This method does not report deletions, because the watch reports them.
+    /// </param>
     private void Take(ObjectKey key, string version, T? item)
     {
         lock (_lock)

@@ -5,14 +5,14 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Combines two watches of one kind. One watch provides the metadata of all objects, and the other provides this operator's objects in
-/// full. Other objects are fetched in full when needed. The two watches are not synchronized. If they disagree about an object, this class
-/// uses the newer state, or keeps the previous state until the slower watch catches up. An existing object therefore never appears to be
-/// missing.
+/// Combines two watches of one kind. The metadata watch provides the metadata of all objects. The full watch provides complete objects, but
+/// only if they have this operator's owner label. Other objects are fetched in full when needed. The two watches are not synchronized, so
+/// they can disagree about an object. In that case, this class uses the newer state, or keeps the previous state until the slower watch
+/// catches up. An existing object therefore never appears to be missing.
 /// </summary>
 /// <remarks>
-/// The watches are compared by resourceVersion. If a user removes the owner label from a managed object, the object leaves the
-/// label-selected watch and is read by name instead.
+/// The newer state is determined by resourceVersion. If a user removes the owner label from a managed object, the full watch no longer
+/// reports the object, so the object is fetched by name instead.
 /// </remarks>
 public sealed class JoinedSource<T> : IObjectSource
     where T : class, IKubernetesObject<V1ObjectMeta>, new()
@@ -99,8 +99,8 @@ public sealed class JoinedSource<T> : IObjectSource
         var whole = owned?.Objects.GetValueOrDefault(key);
         if (name is null)
         {
-            // Only the full watch can still have the object. If the object is newer than the metadata watch's resource version, it was just
-            // created. Otherwise, it has been deleted.
+            // The metadata watch does not have the object, but the full watch might. If the full watch's copy is newer than the metadata
+            // watch's resource version, the object was just created. Otherwise, the object was deleted.
             _bodies.Forget(key);
             return whole is not null && ObjectVersion.IsNewer(whole.Metadata.ResourceVersion, names.Version) ? whole : null;
         }

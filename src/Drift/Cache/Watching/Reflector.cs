@@ -48,13 +48,13 @@ public sealed partial class Reflector<T>(
     /// </summary>
     public Task Synced => _synced.Task;
 
-    /// <summary>Whether the API server serves this kind.</summary>
+    /// <summary>False if the API server does not serve this kind, for example because its CRD is not installed.</summary>
     public bool Served => _served;
 
     /// <summary>An immutable snapshot of all objects.</summary>
     public Copy Now => _copy;
 
-    /// <summary>The age of the copy. A kind that the API server does not serve always counts as fresh.</summary>
+    /// <summary>The age of the cached objects. If the API server does not serve the kind, the cache always counts as up to date.</summary>
     public ViewAge Age
     {
         get
@@ -92,8 +92,8 @@ public sealed partial class Reflector<T>(
             catch (ApiResponseException absent)
                 when (absent.Code == HttpStatusCode.NotFound && collection.Resource.MayBeMissing && _resumeAt is null)
             {
-                // A list returns 404 only if the kind is not served. An empty collection returns an empty list, even in a namespace that
-                // does not exist.
+                // A list request returns 404 only if the API server does not serve the kind. If there are no objects, the response is an
+                // empty list, even for a namespace that does not exist.
                 TakeAsMissing();
                 failures = 0;
                 await Task.Delay(MissingPause, time, cancellationToken);
@@ -134,7 +134,7 @@ public sealed partial class Reflector<T>(
 
         // During startup, an API server returns 404 until it has loaded the CRDs. Discard the cached objects only after a second 404.
         var again = !_served;
-        // Set this flag before the collection is marked as synced, because waiters read it immediately afterward.
+        // Set _served before the collection is marked as synced, because waiting tasks read _served as soon as they resume.
         _served = false;
         if (again || _copy.Objects.IsEmpty)
         {

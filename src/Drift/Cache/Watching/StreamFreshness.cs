@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Determines how outdated the data from a watch may be, using the monotonic clock. With HTTP/2, pings verify the connection, so the age of
-/// an open watch is measured from the server's last response to any request. With HTTP/1.1, an idle watch is indistinguishable from a dead
-/// watch, so the age is measured from the watch's last event. The age increases while the watch is closed.
+/// Determines how outdated the data from a watch may be. Ages are measured with the monotonic clock. With HTTP/2, pings verify the
+/// connection, so the age of an open watch is measured from the server's last response to any request. With HTTP/1.1, an idle watch is
+/// indistinguishable from a dead watch, so the age is measured from the watch's last event. The age increases while the watch is closed.
 /// </summary>
 public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
 {
@@ -13,7 +13,7 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     private bool _pinged;
     private string? _reason = "the initial list request has not completed";
 
-    /// <summary>Whether the watch was last opened over HTTP/2, which supports pings.</summary>
+    /// <summary>True if the watch was last opened over HTTP/2, which supports pings.</summary>
     public bool IsPinged => Volatile.Read(ref _pinged);
 
     public (TimeSpan Age, string? Reason) Now

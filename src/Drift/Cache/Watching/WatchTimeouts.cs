@@ -7,12 +7,14 @@ namespace GitOpsOperator.Drift.Cache;
 /// </summary>
 public readonly record struct WatchTimeouts(TimeSpan MaxAge)
 {
-    /// <summary>An idle watch is reopened at this interval, so it costs six API calls per hour.</summary>
+    /// <summary>
+    /// The duration of a watch over HTTP/2. The watch is reopened when it ends, so an idle watch costs six API calls per hour.
+    /// </summary>
     private static readonly TimeSpan Pinged = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Bounds how long a stalled watch can go unnoticed while the server still responds to other requests. In that case, the cache can be
-    /// 150 seconds old although it is reported as fresh.
+    /// How long a watch over HTTP/2 may be idle before the operator aborts it. A watch can stall while the server still responds to other
+    /// requests. In that case, the cache is reported as up to date but can be up to 150 seconds old.
     /// </summary>
     private static readonly TimeSpan MaxIdleTime = TimeSpan.FromSeconds(150);
 
