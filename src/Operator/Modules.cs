@@ -11,11 +11,11 @@ namespace GitOpsOperator.Operator;
 internal delegate ImmutableArray<IDomainModule> ModuleFactory();
 
 /// <summary>
-/// Lists the module for each workload type (etcd, Prometheus and Alertmanager). A new workload type must be registered only in this class.
+/// Lists the module for each workload type (etcd, Prometheus and Alertmanager). This class is the only place where a new workload type
+/// needs to be registered.
 /// </summary>
 internal static class Modules
 {
-    /// <summary>Creates new modules with default options.</summary>
     public static ImmutableArray<IDomainModule> Create() => [new EtcdModule(), new PrometheusModule(), new AlertmanagerModule()];
 
     /// <summary>The manifest kinds of all workload types, including disabled types.</summary>
@@ -24,11 +24,13 @@ internal static class Modules
     public static ImmutableArray<DocumentKind> KindsOf(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds)];
 
-    /// <summary>Every kind that the modules can read, including the kinds of other operators.</summary>
+    /// <summary>Returns every manifest kind that the modules can read, including kinds that other Kubernetes operators define.</summary>
     public static ImmutableArray<DocumentKind> EveryKindOf(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds.Concat(module.KindsOfOthers))];
 
-    /// <summary>Returns the kinds of other operators that belong to the given API groups.</summary>
+    /// <summary>
+    /// Returns the manifest kinds in the given API groups. Only kinds that other Kubernetes operators define are included.
+    /// </summary>
     public static IEnumerable<DocumentKind> KindsOfOthers(IEnumerable<IDomainModule> modules, IEnumerable<string> groups) =>
         modules.SelectMany(module => module.KindsOfOthers).Where(kind => groups.Contains(kind.ApiGroup));
 

@@ -70,7 +70,7 @@ internal sealed class BulkChangeLimit(int limit)
         );
 }
 
-/// <summary>Explains why a bulk change was rejected and how to approve it.</summary>
+/// <summary>The reason why the bulk change limit rejected a commit, and the instructions for approving that commit.</summary>
 internal sealed record BulkRefusal(string Reason, string Remediation)
 {
     public override string ToString() => $"{Reason}. {Remediation}";

@@ -13,7 +13,9 @@ namespace GitOpsOperator.Operator.Admission;
 /// <param name="changes">The signal to notify when a slot is released.</param>
 internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimeProvider time)
 {
-    /// <summary>A cluster loses its slot if it completes no step within this time. The cluster may then request a new slot.</summary>
+    /// <summary>
+    /// A cluster loses its slot if it completes no step within this time. After losing the slot, the cluster can request a new one.
+    /// </summary>
     public static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(15);
 
     /// <summary>A waiting cluster is removed from the queue if it does not request a slot again within this time.</summary>
@@ -24,7 +26,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
     private readonly Dictionary<ClusterKey, Waiter> _waiting = [];
 
     /// <summary>
-    /// Returns true if the cluster holds a slot for a planned change. A slot for a repair does not count, because a repair must not let a
+    /// Returns true if the cluster holds a slot for a planned change. A slot for a repair does not count. Otherwise, a repair would let a
     /// planned change bypass the maintenance window.
     /// </summary>
     public bool IsChanging(ClusterKey cluster)
@@ -69,7 +71,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
                     return null;
                 }
 
-                // The repair is complete, so the cluster must queue for a regular slot.
+                // The repair is complete, so the cluster must queue for a slot in the pool for planned changes.
                 _holders.Remove(cluster);
             }
 

@@ -66,7 +66,7 @@ internal sealed class StopSwitch
     }
 
     /// <summary>Returns the status message for a value of the stop annotation.</summary>
-    /// <remarks>Do not reword it. Released CLIs compare the status with this text to confirm a <c>suspend</c> request.</remarks>
+    /// <remarks>Do not reword the message. Released CLIs compare the status with this text to confirm a <c>suspend</c> request.</remarks>
     public static string Shown(string reason)
     {
         var said = string.Concat(reason.Where(character => !char.IsControl(character)).Take(MaxReasonLength));

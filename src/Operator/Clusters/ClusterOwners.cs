@@ -18,7 +18,9 @@ internal sealed class ClusterOwners(
     ClusterReportStore known
 )
 {
-    /// <summary>Returns a user-facing reason why the repository may not own the cluster, or null if there is no conflict.</summary>
+    /// <summary>
+    /// Returns a user-facing reason why the repository is not allowed to own the cluster, or null if there is no conflict.
+    /// </summary>
     /// <param name="repository">The name of the repository.</param>
     public string? FindOwnershipConflict(ClusterKey cluster, string repository)
     {
@@ -45,7 +47,7 @@ internal sealed class ClusterOwners(
     /// <summary>Returns true if the cluster has no objects in Kubernetes and no repository manages it.</summary>
     public bool IsNew(ClusterKey cluster) => !managed.ContainsKey(cluster) && !made.ContainsKey(cluster);
 
-    /// <summary>Returns the clusters that the repository may not define, each with the reason and the fix.</summary>
+    /// <summary>Returns the clusters that the repository is not allowed to define, each with the reason and the fix.</summary>
     /// <param name="repository">The name of the repository.</param>
     public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters, string repository) =>
         clusters
@@ -54,9 +56,9 @@ internal sealed class ClusterOwners(
             .ToDictionary(asked => asked.Cluster, asked => asked.WhyNot!);
 
     /// <summary>
-    /// Returns true if the cluster's origin annotations are out of date. The annotations must name the current repository URL and a file in
-    /// the folder that is configured for this repository. If a Kustomization or an Argo CD Application includes the manifest, the
-    /// annotations must name the file of that Kustomization or Application.
+    /// Returns true if the annotations that record the cluster's repository and manifest file are out of date. The annotations must name
+    /// the current repository URL and a file in the folder that is configured for this repository. If a Kustomization or an Argo CD
+    /// Application includes the manifest, the annotations must name the file of that Kustomization or Application.
     /// </summary>
     /// <param name="repository">The name of the repository.</param>
     public bool IsMadeElsewhere(ClusterDocument document, string repository, string url) =>

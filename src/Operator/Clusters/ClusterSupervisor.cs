@@ -95,7 +95,7 @@ internal sealed class ClusterSupervisor(
 
     /// <summary>
     /// Returns the Kustomize, Flux or Argo CD source that included the cluster's last manifest. Returns null if the manifest is a plain
-    /// file or has not been read since the operator started.
+    /// file, or if this process has not read the manifest yet.
     /// </summary>
     public ManifestOrigin? FindManifestOrigin(ClusterKey cluster)
     {
@@ -157,12 +157,13 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Keeps reconciling a repository's running clusters when the operator has not been able to read the repository since it started. Each
+    /// Keeps reconciling a repository's running clusters if every attempt to read the repository has failed after an operator restart. Each
     /// cluster uses its last accepted spec. Clusters that were suspended or orphaned before the restart are not reconciled.
     /// </summary>
     /// <param name="error">The reason why the repository cannot be read.</param>
     /// <param name="leftAlone">
-    /// The clusters that were suspended or orphaned. Null means that these clusters are unknown, and then no cluster is reconciled.
+    /// The clusters that were suspended or orphaned. If this set is unknown (null), the operator does not reconcile any of the repository's
+    /// clusters.
     /// </param>
     /// <param name="source">The repository's URL and settings, which apply to all of its clusters.</param>
     public void KeepUnread(string repository, string error, IReadOnlySet<ClusterKey>? leftAlone, DocumentSource source)
@@ -307,8 +308,8 @@ internal sealed class ClusterSupervisor(
         report is { Phase: not ClusterPhase.Progressing } && report.Blocker?.Kind != ReconcileBlockers.PassFailed;
 
     /// <summary>
-    /// Stops each reconcile loop after its current step. No new loop starts afterward, even if a repository poll is still applying
-    /// manifests. The last reports are kept, because a replica's shutdown does not change the state of its clusters.
+    /// Stops each reconcile loop after its current step. No new loop starts afterward, even if a repository poll is still in progress and
+    /// delivers more manifests. The last reports are kept, because a replica's shutdown does not change the state of its clusters.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -363,7 +364,7 @@ internal sealed class ClusterSupervisor(
 
     /// <summary>
     /// Stores a cluster's report only if the cluster is still managed. Without this check, a reconcile loop that is shutting down could
-    /// restore the report of a cluster that is no longer managed.
+    /// store a report after the operator has stopped managing the cluster.
     /// </summary>
     private void Report(ClusterKey key, Managed? managed)
     {

@@ -28,14 +28,14 @@ public readonly record struct Shard(int Index, int Of)
     public bool IsWhole => Of == 1;
 
     /// <summary>
-    /// The holder identity that all shards write to their shared Lease. The identity contains the shard count, so an operator with a
+    /// The <c>holderIdentity</c> that all shards write to their shared Lease. The identity contains the shard count, so an operator with a
     /// different shard count cannot acquire the Lease.
     /// </summary>
     public string CommonHolder => string.Create(CultureInfo.InvariantCulture, $"{Of}{HolderEnding}");
 
     /// <summary>
-    /// Returns all shards that the holder identity of a shared Lease represents. Returns only <c>Whole</c> if the holder is a replica of an
-    /// unsharded operator.
+    /// Lists the operator's shards, based on the shard count in the shared Lease's holder identity. Returns only <c>Whole</c> if the holder
+    /// is a replica of an unsharded operator.
     /// </summary>
     /// <param name="holder">The Lease's <c>holderIdentity</c>.</param>
     public static IEnumerable<Shard> HoldingLease(string? holder) =>

@@ -9,8 +9,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>
-/// A placeholder for a workload type, such as Alertmanager, whose clusters cannot be observed without permission to read Secrets. Every
-/// operation on one of these clusters throws an exception.
+/// Replaces the implementation of a workload type, such as Alertmanager, if the user lacks the permission to read the Secrets that it
+/// needs. Every operation on a cluster of that type throws an exception.
 /// </summary>
 /// <param name="why">The reason from <see cref="DomainServices.SecretsDenied"/>.</param>
 internal sealed class UnreadDomain(string domain, string why) : IClusterDomain

@@ -45,7 +45,9 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
 
     public string PathIn(ParseResult parsed) => parsed.GetRequiredValue(_config);
 
-    /// <param name="isOutside">See the parameter of the same name in <see cref="ConfigurationReader"/>.</param>
+    /// <param name="isOutside">
+    /// True if the command runs outside the operator's pod, where mounted files may be missing. See <see cref="ConfigurationReader"/>.
+    /// </param>
     public OperatorConfiguration Read(ParseResult parsed, bool isOutside = false) =>
         ConfigurationReader.Read(
             PathIn(parsed),

@@ -146,7 +146,7 @@ internal static class ExplainCommand
 
     /// <summary>
     /// Queries the running operator for an explanation of the cluster's state. If the operator has no explanation and <c>canLook</c> is
-    /// true, returns null so that the command observes the cluster directly.
+    /// true, returns null. The command then observes the cluster directly.
     /// </summary>
     /// <param name="canLook">True if a configuration file specifies where to find the manifests.</param>
     private static async Task<string?> QueryAsync(

@@ -13,7 +13,7 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// A read-only session in which a command observes live clusters directly. Its temporary files are deleted when the session is disposed.
+/// A read-only session in which a command observes live clusters directly. Disposing of the session deletes the session's temporary files.
 /// </summary>
 internal sealed class LiveClusterSession : IAsyncDisposable
 {
@@ -88,8 +88,8 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     }
 
     /// <returns>
-    /// The reason why the user may not list Secrets. Null if the user may list them in all watched namespaces, or if the API server rejects
-    /// the access review.
+    /// The reason why the user is not allowed to list Secrets. Null if the user can list Secrets in all watched namespaces, or if the API
+    /// server rejects the access review.
     /// </returns>
     private static async Task<string?> FindDeniedSecretsAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {

@@ -67,8 +67,8 @@ internal static class LiveDiff
         $"the change in Git was refused [{refusal.Rule}]: {refusal.Reason}. {refusal.Remediation}";
 
     /// <summary>
-    /// Returns true if the manifest in Git has been fully applied. The plan may still contain steps in that case, because the operator also
-    /// uses steps to correct drift and repair failed members.
+    /// Returns true if the manifest in Git has been fully applied. The result can be true even if the plan has steps, because steps also
+    /// correct drift and repair failed members.
     /// </summary>
     internal static bool IsFollowed(PlanForecast plan, bool isSpecChanged, bool hasDrift)
     {
@@ -86,7 +86,7 @@ internal static class LiveDiff
         return hasDrift || (plan.Summary.Restart == 0 && plan.Stop is null);
     }
 
-    /// <summary>Returns the reason for a blocker and its fix if an approval can unblock the cluster. Otherwise, returns null.</summary>
+    /// <summary>If an approval can unblock the cluster, returns the blocker's reason and fix. Otherwise, returns null.</summary>
     public static string? DescribeApprovableBlocker(Blocker? stop) =>
         stop?.OffersApproval() == true ? $"{stop.Reason}. {stop.Remediation}" : null;
 }

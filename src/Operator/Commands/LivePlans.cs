@@ -89,7 +89,8 @@ internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
             : source;
 
     /// <summary>
-    /// Labels the plan with the path of the local file, even if the cluster already runs an identical manifest from a commit.
+    /// Labels the plan with the path of the local manifest file. The local path is used even if an identical manifest is already committed
+    /// and applied.
     /// </summary>
     private static PlanView Named(PlanView view, ClusterDocument document, DocumentSource source) =>
         PlanView.Create(view.Forecast with { Source = $"{document.Entry.Path}:{document.Entry.Line}", Commit = source.Commit }, source);

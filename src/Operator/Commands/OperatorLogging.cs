@@ -5,12 +5,14 @@ namespace GitOpsOperator.Operator.Commands;
 
 internal static class OperatorLogging
 {
-    /// <summary>Creates loggers for a read-only command. They write only warnings and errors, to standard error.</summary>
+    /// <summary>
+    /// Creates loggers for a read-only command. The loggers write warnings and errors to standard error and discard other messages.
+    /// </summary>
     public static ILoggerFactory ForReading() =>
         LoggerFactory.Create(logging => Configure(logging, LogLevel.Warning, toStandardError: true));
 
     /// <summary>
-    /// Configures logging with one line per event. Commands that print their result to standard output log to standard error.
+    /// Configures logging with one line per event. If a command prints its result to standard output, the log is written to standard error.
     /// </summary>
     public static void Configure(ILoggingBuilder logging, LogLevel least, bool toStandardError, LogFormat format = LogFormat.Text)
     {

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Commands;
 /// <summary>
 /// Defines the shared flags of <c>plan</c>, <c>diff</c> and <c>explain</c>, and loads the settings for these commands. Settings in a
 /// configuration file take precedence, and the running operator supplies the rest. If the operator does not respond, the command assumes
-/// values for the missing settings and prints them.
+/// values for the missing settings and prints the assumed values.
 /// </summary>
 internal sealed class PlanningOptions(ModuleFactory modules)
 {
@@ -81,12 +81,13 @@ internal sealed class PlanningOptions(ModuleFactory modules)
     }
 
     /// <summary>
-    /// Reads the settings for planning. Prints a warning to standard error if the file differs from the running operator's settings or if
-    /// values must be assumed.
+    /// Reads the settings for planning. Prints a warning to standard error if the configuration file differs from the running operator's
+    /// settings. Also prints a warning if the command must assume values for missing settings.
     /// </summary>
     public async Task<OperatorConfiguration> ReadAsync(ParseResult parsed, OperatorShards running, CancellationToken cancellationToken)
     {
-        // Validate the operator's name first, so that an invalid name fails the command instead of falling back to assumed settings.
+        // Validate the operator's name first. Otherwise, an invalid name would look like an unresponsive operator, and the command would
+        // continue with assumed settings.
         _ = running.Id;
         string missing;
         try

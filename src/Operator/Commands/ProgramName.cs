@@ -20,7 +20,9 @@ internal static partial class ProgramName
     public static string Current { get; } =
         CalledAs().Append(Environment.ProcessPath).Any(path => Path.GetFileNameWithoutExtension(path) == PluginFile) ? Plugin : Own;
 
-    /// <summary>Replaces the program's name in the text with the name that the user must type.</summary>
+    /// <summary>
+    /// Replaces the program's default name in the text with the command that the user must type, such as the kubectl plugin's name.
+    /// </summary>
     public static string In(string text, string name) => name == Own ? text : Command().Replace(text, name);
 
     private static IEnumerable<string?> CalledAs() =>

@@ -171,7 +171,7 @@ internal static class SyncCommand
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The reports and the exit code show which clusters are still busy after the timeout.
+            // Ignore the timeout. The cluster reports and the exit code show which clusters are still busy.
         }
     }
 }

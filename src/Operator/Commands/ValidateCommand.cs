@@ -119,7 +119,8 @@ internal static class ValidateCommand
             configuration.Repositories = [RevisionPlan.Choose(configuration, repository)];
         }
 
-        // Validate every workload type that the file does not explicitly disable, because the operator's environment may enable it.
+        // Validate every workload type unless the configuration file explicitly disables it. The operator's environment may enable a type
+        // that the file does not mention.
         var written = SettingsTree.Read(configuration.FileText);
         var kinds = Modules.KindsOf([
             .. modules.Where(module => module.IsEnabled || !SettingsTree.Has(written, $"{module.Options?.Section}", "enabled")),

@@ -25,7 +25,7 @@ public static class ConfigurationReader
 
     /// <param name="modules">Creates the module for each workload type. Each module may have its own section in the file.</param>
     /// <param name="isOutside">
-    /// True if the caller runs outside the operator's pod. Files that are mounted into that pod may then be missing.
+    /// True if the caller runs outside the operator's pod. Such a caller may not have the files that are mounted into the pod.
     /// </param>
     internal static OperatorConfiguration Read(
         string path,
@@ -40,7 +40,7 @@ public static class ConfigurationReader
         return Finish(configuration, path, environment, @override, mayBeMissing: file => isOutside && file.IsMountedInPod);
     }
 
-    /// <summary>Reads the configuration for an offline command. The files that the configuration refers to do not have to exist.</summary>
+    /// <summary>Reads the configuration for an offline command. Referenced files, such as tokens and keys, do not have to exist.</summary>
     /// <exception cref="ConfigurationException">The configuration has an error other than a missing file.</exception>
     internal static OperatorConfiguration ReadWithoutCredentials(string path, Func<string, string?> environment, ModuleFactory modules)
     {

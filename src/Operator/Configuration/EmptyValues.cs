@@ -114,7 +114,7 @@ internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
 
 /// <summary>
 /// Marks an optional security section that must not be disabled by accident. If the section's key has no value in the YAML file, the
-/// section still counts as present. Validation then reports the missing required options.
+/// section still counts as present. As a result, validation reports the section's required options as missing.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class PresentWhenEmptyAttribute : Attribute;

@@ -7,7 +7,7 @@ using YamlDotNet.Serialization.NamingConventions;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Replaces a conversion error with a message that describes the values that the option accepts.</summary>
+/// <summary>Replaces a conversion error with a message that describes the option's valid values.</summary>
 /// <param name="inner">The deserializer for scalar values.</param>
 internal sealed class ExplainingValueDeserializer(INodeDeserializer inner) : INodeDeserializer
 {

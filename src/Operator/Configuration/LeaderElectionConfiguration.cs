@@ -79,7 +79,7 @@ public sealed class LeaderElectionConfiguration
     }
 
     /// <summary>
-    /// Returns the namespace of this process's pod, or null if the process does not run in the target Kubernetes cluster.
+    /// Returns the namespace of this process's pod, or null if the process runs outside the Kubernetes cluster that it connects to.
     /// </summary>
     internal static string? FindPodNamespace(string kubeconfig) =>
         IsInPod(kubeconfig) ? KubernetesClientConfiguration.InClusterConfig().Namespace : null;

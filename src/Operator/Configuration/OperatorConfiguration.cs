@@ -98,16 +98,16 @@ public sealed class OperatorConfiguration
     internal string? PodNamespace { get; set; }
 
     /// <summary>
-    /// The namespace from which the operator connects to clusters, or null if it is unknown. For a sharded operator, the value is an empty
-    /// string, which means any namespace. Each shard may run in its own namespace, and the first shard also queries the clusters of the
-    /// other shards.
+    /// The namespace from which the operator connects to the managed clusters, or null if that namespace is unknown. For a sharded
+    /// operator, the value is an empty string, which means any namespace. Each shard may run in its own namespace, and the first shard also
+    /// queries the clusters of the other shards.
     /// </summary>
     [YamlIgnore]
     internal string? OperatorNamespace => Shard.Of > 1 ? "" : PodNamespace;
 
     /// <summary>
-    /// The reason why a command may not read Secrets, as a sentence without a final period. Null if the command may read Secrets. Without
-    /// that permission, the command can observe only the clusters that do not need Secrets.
+    /// The reason why a command is not allowed to read Secrets, or null if the command has that permission. The text has no trailing
+    /// period. Without the permission, the command can observe only the clusters that do not need Secrets.
     /// </summary>
     [YamlIgnore]
     internal string? SecretsDenied { get; set; }

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Configuration;
 /// <summary>Rejects an unknown option and suggests the option that the user probably meant.</summary>
 internal sealed class OptionSuggestingInspector(ITypeInspector inner) : TypeInspectorSkeleton, ITypeInspector
 {
-    /// <summary>Maps the option names that other tools use to this operator's equivalents.</summary>
+    /// <summary>Maps option names from other tools to the equivalent options of this operator.</summary>
     private static readonly FrozenDictionary<string, string> ForeignOptionNames = new Dictionary<string, string>
     {
         ["branch"] = "ref",

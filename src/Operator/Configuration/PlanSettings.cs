@@ -65,8 +65,8 @@ internal static class PlanSettings
     }
 
     /// <summary>
-    /// Returns true if a pattern in the repository's <c>allow.namespaces</c> matches the namespace. The catch-all pattern <c>*</c> does not
-    /// count.
+    /// Returns true if a pattern in the repository's <c>allow.namespaces</c> matches the namespace. The catch-all pattern <c>*</c> is
+    /// ignored.
     /// </summary>
     private static bool IsNamedBy(RepositoryConfiguration repository, string @namespace) =>
         repository.Allow.Namespaces.Any(pattern =>

@@ -20,7 +20,8 @@ internal static class PullRequestValidation
             yield return $"{where}.forge: unknown Git provider '{pulls.Forge}'. Supported providers: "
                 + string.Join(", ", kinds.Select(known => known.Name));
 
-            // The Git provider is invalid. Continue with the first supported provider, so that one run also reports the other errors.
+            // The configured Git provider is invalid. Continue with the first supported provider, so that the remaining options are
+            // validated in the same run.
             kind = kinds[0];
         }
 

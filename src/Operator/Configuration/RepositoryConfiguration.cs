@@ -231,7 +231,7 @@ public sealed class RepositoryConfiguration
             KnownHostsFile = KnownHostsFile.Length > 0 ? KnownHostsFile : null,
             CaFile = CaFile.Length > 0 ? CaFile : null,
 
-            // If both key files are unset, KeysFile is an empty string, which validation rejects.
+            // If neither verify.keys nor verify.openPgpKeys is set, KeysFile is an empty string. Validation rejects that value.
             KeysFile = Verify is { Keys.Length: 0, OpenPgpKeys.Length: > 0 } ? null : Verify?.Keys,
             OpenPgpKeysFile = Verify is { OpenPgpKeys: { Length: > 0 } keys } ? keys : null,
             Proxy = Proxy,

@@ -26,7 +26,7 @@ internal static class SettingsTree
 
     public static bool Has(YamlMappingNode root, string section) => Child(root, section) is YamlMappingNode;
 
-    /// <summary>Returns whether an option of a section has a value.</summary>
+    /// <summary>Returns true if the given option has a non-empty value in the given section.</summary>
     public static bool Has(YamlMappingNode root, string section, string option) =>
         Child(root, section) is YamlMappingNode options && Child(options, option) is YamlScalarNode { Value.Length: > 0 };
 
@@ -57,7 +57,7 @@ internal static class SettingsTree
                 continue;
             }
 
-            // An empty value counts as omitted, so the operator's value is kept.
+            // An empty value in the file counts as omitted, so the running operator's value is kept.
             if (value is YamlScalarNode { Value: null or "" } && Child(running, $"{key}") is not null)
             {
                 continue;
@@ -104,8 +104,8 @@ internal static class SettingsTree
     }
 
     /// <summary>
-    /// Finds the repository in the running operator's settings that corresponds to a repository in the file. Repositories are matched by
-    /// URL, because different repositories may have the same name. An entry without a URL is matched by name.
+    /// For a repository in the configuration file, finds the matching repository in the running operator's settings. Repositories are
+    /// matched by URL, because different repositories may have the same name. An entry without a URL is matched by name.
     /// </summary>
     private static YamlMappingNode? FindSame(YamlMappingNode repository, List<YamlMappingNode> known)
     {

@@ -20,7 +20,7 @@ internal sealed class LeadershipSession : IAsyncDisposable
     public Task Lost { get; }
 
     /// <param name="elections">
-    /// The Leases to acquire. The list is empty if leader election is disabled, in which case leadership is never lost.
+    /// The Leases to acquire. If leader election is disabled, the list is empty and leadership is never lost.
     /// </param>
     public static async Task<LeadershipSession> AcquireAsync(ImmutableArray<LeaseElection> elections, CancellationToken cancellationToken)
     {

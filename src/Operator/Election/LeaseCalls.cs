@@ -6,8 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Election;
 
 /// <summary>
-/// Reads, creates and replaces one Lease, with a timeout on each request. A replacement fails if another client has modified the Lease
-/// since it was read.
+/// Reads, creates and replaces one Lease, with a timeout on each request. A replacement fails if another client modified the Lease after
+/// this process read it.
 /// </summary>
 internal sealed class LeaseCalls(IKubernetes client, LeaseOptions terms, TimeProvider time)
 {
@@ -38,9 +38,9 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions terms, TimePro
         }
     }
 
-    /// <returns>The written Lease, or null if another client changed it first.</returns>
+    /// <returns>The written Lease, or null if another client changed the Lease first.</returns>
     /// <param name="before">The version to replace, or null to create the Lease.</param>
-    /// <param name="page">The URL of the holder's web UI, or null if the holder does not serve it.</param>
+    /// <param name="page">The URL of the holder's web UI, or null if the holder does not serve the web UI.</param>
     public async Task<V1Lease?> TryWriteAsync(V1Lease? before, string holder, Uri? page, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow().UtcDateTime;

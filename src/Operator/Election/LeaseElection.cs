@@ -6,8 +6,8 @@ namespace GitOpsOperator.Operator.Election;
 
 /// <summary>
 /// Acquires, renews and releases a Lease. Each process measures time only with its own monotonic clock, so clock skew and clock jumps
-/// cannot produce two leaders. The leader election in the Kubernetes client library is unsuitable. It uses the wall clock and can still
-/// report leadership after the Lease is lost.
+/// cannot produce two leaders. The leader election in the Kubernetes client library is not used, because that implementation relies on the
+/// wall clock and can still report leadership after the Lease is lost.
 /// </summary>
 /// <param name="leadership">Receives updates about the state of the Lease.</param>
 internal sealed partial class LeaseElection(
@@ -129,7 +129,7 @@ internal sealed partial class LeaseElection(
         catch (Exception error)
             when (LeaseCalls.IsTransient(error) || (error is OperationCanceledException && cancellationToken.IsCancellationRequested))
         {
-            // The Lease will expire, so the failure only delays the next holder.
+            // The Lease expires even if it is not released, so this failure only delays the takeover by another replica.
             LogNotReleased(terms.Namespace, terms.Name, error.Message);
         }
     }
@@ -159,8 +159,8 @@ internal sealed partial class LeaseElection(
                 return true;
             }
 
-            // A conflict does not prove that the Lease is lost. An earlier renewal may have succeeded without a response, or another client
-            // may have annotated the Lease. Read the Lease again and check the holder identity.
+            // A conflict does not prove that the Lease is lost. An earlier renewal may have succeeded although its response was lost, or
+            // another client may have annotated the Lease. Read the Lease again and check the holder identity.
             _held = await _calls.ReadAsync(cancellationToken);
             if (_held?.Spec?.HolderIdentity != terms.Identity)
             {

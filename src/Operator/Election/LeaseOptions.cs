@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.Election;
 /// this process.
 /// </param>
 /// <param name="Duration">
-/// How long other replicas must see the Lease unchanged before they take it over, measured on their own monotonic clocks.
+/// How long the Lease must remain unchanged before another replica takes over. Each replica measures this time on its own monotonic clock.
 /// </param>
 /// <param name="RenewDeadline">
 /// How long the holder remains active after sending its last successful renewal. The rest of <paramref name="Duration"/> is a safety margin
@@ -23,8 +23,8 @@ internal sealed record LeaseOptions(
 )
 {
     /// <summary>
-    /// The minimum gap between the renew deadline and the Lease's expiry. The gap lets a request to a managed etcd cluster, which has a
-    /// 2-second timeout, finish before another replica takes over.
+    /// The minimum gap between the renew deadline and the Lease's expiry. Requests to managed etcd clusters have a 2-second timeout, so the
+    /// gap lets them finish before another replica takes over.
     /// </summary>
     public static readonly TimeSpan LeastMargin = TimeSpan.FromSeconds(3);
 

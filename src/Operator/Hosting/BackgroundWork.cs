@@ -9,7 +9,9 @@ using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>Runs the long-lived background tasks, which are the Kubernetes watches and, optionally, the output writers.</summary>
+/// <summary>
+/// Runs the long-lived background tasks: the Kubernetes watches and, optionally, the writers that publish the operator's state.
+/// </summary>
 internal sealed class BackgroundWork(
     ApiConnection connection,
     KubernetesCache cache,

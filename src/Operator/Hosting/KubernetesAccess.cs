@@ -55,13 +55,16 @@ internal static class KubernetesAccess
 
     /// <summary>Creates the connector through which a command reaches pods, from inside or outside the Kubernetes cluster.</summary>
     /// <param name="client">A client for the same kubeconfig and context.</param>
-    /// <param name="goesOn">True if the process observes clusters repeatedly. See <see cref="PodConnections"/>.</param>
+    /// <param name="goesOn">
+    /// True for a long-running process, which can wait for a ready pod before it chooses between direct connections and port forwarding.
+    /// See <see cref="PodConnections"/>.
+    /// </param>
     public static PodConnections PodsOf(Kubernetes client, string kubeconfig, string? context, TimeProvider time, bool goesOn = false) =>
         new(client, Configuration(kubeconfig, context).TlsServerName, LeaderElectionConfiguration.IsInPod(kubeconfig), time, goesOn);
 
     /// <summary>
-    /// Parses a kubeconfig file without the parser of the Kubernetes client library. That parser first scans all of the library's types,
-    /// which takes longer than the rest of a short command.
+    /// Parses a kubeconfig file without the parser of the Kubernetes client library. The library's parser starts by scanning all of the
+    /// library's types. In a short command, that scan would take most of the run time.
     /// </summary>
     private static K8SConfiguration Read(string file)
     {

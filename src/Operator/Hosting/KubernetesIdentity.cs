@@ -5,7 +5,7 @@ using k8s.Autorest;
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Identifies a Kubernetes cluster by the UID of its <c>kube-system</c> namespace, which exists for the lifetime of the cluster.
+/// Identifies a Kubernetes cluster by the UID of its <c>kube-system</c> namespace. That namespace exists for the lifetime of the cluster.
 /// </summary>
 internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<KubernetesIdentity> logger)
 {

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// A monotonic clock whose initial value is the current wall-clock time. Recurring jobs use this clock, because they would stall if they
-/// used the wall clock and it was set back.
+/// A monotonic clock whose initial value is the current wall-clock time. Recurring jobs use this clock, so that they do not stall when the
+/// system clock is set back.
 /// </summary>
 internal sealed class MonotonicTimeProvider(TimeProvider real) : TimeProvider
 {

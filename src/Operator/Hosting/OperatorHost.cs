@@ -28,7 +28,7 @@ internal static class OperatorHost
             .AddQuartz(quartz => Schedule(quartz, configuration, time));
         var host = builder.Build();
 
-        // Resolve these services before the host starts, so that a construction failure ends the program with a clear error.
+        // Resolve these services before the host starts, so that an exception in a constructor terminates the program with a clear error.
         _ = host.Services.GetRequiredService<RepositoryRegistry>();
         _ = host.Services.GetRequiredService<PullRequestRegistry>();
         return host;

@@ -3,7 +3,7 @@ using GitOpsOperator.Operator.Configuration;
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Registers the services that all commands share. The registrations follow the order in which the services process a commit.
+/// Registers the services that all commands share. The services are registered in the order in which they process a Git commit.
 /// </summary>
 internal static class OperatorServices
 {

@@ -26,7 +26,7 @@ internal static class OutputServices
 {
     /// <summary>
     /// The maximum number of concurrent writes to status branches. Each write needs a Git process of about 45 MB, and many repositories
-    /// need a write at the same time after startup. If all of these writes hang on unresponsive Git servers, the status updates of other
+    /// need a write at the same time after startup. If this many writes hang on unresponsive Git servers, the status updates of other
     /// repositories must wait.
     /// </summary>
     private const int StatusBranchesAtOnce = 8;

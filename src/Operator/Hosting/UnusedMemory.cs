@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Returns unused memory to the operating system when the operator is idle. A commit that changes 1,000 clusters leaves a heap that is
-/// twice the size of its live objects. An idle process allocates too little to trigger a garbage collection, so it would keep that memory
-/// indefinitely.
+/// Returns unused memory to the operating system when the operator is idle. After a commit that changes 1,000 clusters, the heap is twice
+/// as large as the objects that are still in use. An idle process allocates too little to trigger a garbage collection, so it would keep
+/// that memory indefinitely.
 /// </summary>
 internal static class UnusedMemory
 {

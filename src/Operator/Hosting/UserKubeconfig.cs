@@ -3,7 +3,8 @@ using k8s.KubeConfigModels;
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Merges kubeconfig files in the same way as kubectl. The first entry with a given name wins, and so does the first current context.
+/// Merges kubeconfig files in the same way as kubectl. If several entries have the same name, the first entry wins. The first file that
+/// sets <c>current-context</c> determines the current context.
 /// </summary>
 internal static class UserKubeconfig
 {
@@ -16,7 +17,7 @@ internal static class UserKubeconfig
 
         foreach (var file in files)
         {
-            // Relative paths are resolved against the directory of the file that contains them.
+            // Relative paths in a kubeconfig file are resolved against that file's directory.
             var folder = Path.GetDirectoryName(file.FileName)!;
             foreach (var cluster in (file.Clusters ?? []).Select(cluster => cluster.ClusterEndpoint).Where(cluster => cluster is not null))
             {

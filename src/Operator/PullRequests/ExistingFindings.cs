@@ -11,7 +11,10 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
     private readonly Dictionary<FindingIdentity, int> _counts = GroupByIdentity(existing, targetFiles)
         .ToDictionary(same => same.Key, same => same.Count());
 
-    /// <summary>Returns the findings that are new or that occur more often than on the target branch.</summary>
+    /// <summary>
+    /// Returns the errors and warnings that the pull request introduces. An existing message also counts if it occurs more often than on
+    /// the target branch.
+    /// </summary>
     public ImmutableArray<Finding> FindIntroduced(ImmutableArray<Finding> findings, IEnumerable<SourceFile> files) =>
         [.. GroupByIdentity(findings, files).SelectMany(same => same.Skip(_counts.GetValueOrDefault(same.Key)))];
 

@@ -31,8 +31,8 @@ internal interface ILiveClusters
     string? Followed { get; }
 
     /// <summary>
-    /// Returns the revision that the clusters still run if newer commits are blocked for changing too many clusters at once. Returns null
-    /// if no commit is blocked.
+    /// If the bulk change limit blocks the newest commits, returns the older revision that the clusters still run. Returns null if no
+    /// commit is blocked.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     Task<string?> FindHeldAtAsync(CancellationToken cancellationToken);

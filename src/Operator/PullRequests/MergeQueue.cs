@@ -81,8 +81,8 @@ internal sealed partial class MergeQueue(
         // Only a user with write access can queue a pull request, so the entry is trusted regardless of its author.
         var review = await reviewer.ReviewAsync(proposal, withoutLiveState: null, cancellationToken);
 
-        // Report an entry that exceeds the memory budget as pending. A failed status would remove the entry from the queue, although enough
-        // memory may become available later.
+        // If the entry exceeds the memory budget, set its commit status to pending. A failed status would remove the entry from the queue,
+        // although enough memory may become available later.
         var state = proposal.IsOverBudget ? CommitState.Pending : StateOf(review);
         var status = new CommitStatus(settings.StatusContext, state, ReviewMessages.Verdict(review), null)
         {
@@ -96,7 +96,7 @@ internal sealed partial class MergeQueue(
 
         if (proposal.IsOverBudget)
         {
-            // Throwing triggers the backoff, so that the entry is not read again on every pass.
+            // Throwing triggers the backoff, so that the operator does not read the merge queue entry again on every poll.
             throw new IOException(proposal.Blocker!.By.Reason);
         }
     }

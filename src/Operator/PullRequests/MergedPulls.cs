@@ -24,13 +24,12 @@ internal sealed class MergedPulls(
     private const int MaxResumed = 10;
 
     /// <summary>
-    /// True if the operator has finished searching for pull requests that were merged before it started and still need comment updates.
+    /// True if <c>ResumeAsync</c> has finished its search. The search finds pull requests that were merged before the operator started and
+    /// still need comment updates.
     /// </summary>
     private bool _resumed;
 
-    /// <summary>
-    /// The revision of the target branch when the operator last searched for pull requests that were merged before it started.
-    /// </summary>
+    /// <summary>The target branch's revision at the time of the last search by <c>ResumeAsync</c>.</summary>
     private string? _resumedAt;
 
     /// <summary>
@@ -94,8 +93,8 @@ internal sealed class MergedPulls(
             var now = await forge.FindAsync(number, cancellationToken);
             if (now is { State: PullRequestState.Open } && now.Target == settings.Branch)
             {
-                // The pull request is still open although it was missing from the list of open pull requests. It may have been reopened or
-                // be in the middle of a merge, or the list may have changed during paging.
+                // The pull request is still open although it was missing from the list of open pull requests. Possible causes are a
+                // reopened pull request, a merge in progress, or a list that changed during pagination.
                 return;
             }
 

@@ -19,8 +19,8 @@ internal sealed partial record PlanComment(string Start, string Text)
     public string Body => string.Create(CultureInfo.InvariantCulture, $"{Start} digest={Digest} -->\n{Text}");
 
     /// <summary>
-    /// Returns the start of the hidden marker, which contains the operator ID and the repository name. The names need no escaping, because
-    /// they cannot contain characters that would close the HTML comment.
+    /// Returns the start of the hidden marker, which contains the operator ID and the repository name. These two values need no escaping,
+    /// because they cannot contain characters that would close the HTML comment.
     /// </summary>
     public static string StartFor(string operatorId, string repository) =>
         $"<!-- gitops-operator:v1 id={operatorId} repository={repository}";

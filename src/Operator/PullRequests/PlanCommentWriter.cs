@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="start">The marker prefix that identifies the operator's comments.</param>
 internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider time)
 {
-    /// <summary>The interval at which a comment is checked for edits by users.</summary>
+    /// <summary>How often the operator checks whether a user has edited its comment.</summary>
     private static readonly TimeSpan TimeToCheck = TimeSpan.FromMinutes(10);
 
     /// <param name="write">Renders the text. Its argument is the maximum length in characters.</param>
@@ -23,8 +23,8 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
         known is { Comment: not null, Digest: not null, IsMuted: false } && time.GetUtcNow() - known.CommentSeen >= TimeToCheck;
 
     /// <summary>
-    /// Checks whether a user has edited the operator's comment. An edited comment is marked to be rewritten. A deleted comment is not
-    /// recreated until the operator has new text to post.
+    /// Checks whether a user has edited the operator's comment. If so, the operator rewrites the comment on the next update. A deleted
+    /// comment is not recreated until the operator has new text to post.
     /// </summary>
     public async Task CheckAsync(int number, PullRequestMemory known, CancellationToken cancellationToken)
     {

@@ -66,8 +66,8 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
 
         if (AdmissionBlockers.IsOne(report.Blocker?.Rule))
         {
-            // The change is only postponed, for example by a maintenance window. The review predicted this delay, so do not report the
-            // outcome as worse than the reviewed plan.
+            // The change is only postponed, for example by a maintenance window. The review predicted this delay, so do not set
+            // WorseThanReviewed.
             return new(
                 change.Cluster,
                 StageOfPostponed(report.Blocker!),

@@ -40,7 +40,7 @@ internal sealed record Proposal(
 }
 
 /// <param name="Path">
-/// The file that defines the cluster after the merge. If the merge removes the manifest, this is its previous file.
+/// The file that defines the cluster after the merge. If the merge removes the manifest, this is the file that contained the manifest.
 /// </param>
 /// <param name="Document">The manifest after the merge, or null if the merge removes it.</param>
 internal sealed record ProposedChange(
@@ -51,6 +51,6 @@ internal sealed record ProposedChange(
     ClusterDocument? Document
 )
 {
-    /// <summary>The manifest before the merge, or null if the target has no valid manifest for the cluster.</summary>
+    /// <summary>The manifest before the merge, or null if the target branch has no valid manifest for the cluster.</summary>
     public ClusterDocument? Former { get; init; }
 }

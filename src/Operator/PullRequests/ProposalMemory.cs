@@ -6,9 +6,9 @@ using GitOpsOperator.Sync.Budgets;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// Limits the share of a repository's memory budget that pull request reviews can use. Pull requests may use half of the memory that the
-/// tracked branch does not need. For untrusted authors, the limit is a quarter. These limits reserve memory for trusted authors and for the
-/// tracked branch.
+/// Limits the share of a repository's memory budget that pull request reviews can use. The tracked branch is counted first, and pull
+/// requests may use half of the remaining memory. Pull requests from untrusted authors may use only a quarter of the remaining memory.
+/// These limits reserve memory for trusted authors and for the tracked branch.
 /// </summary>
 /// <param name="maxReadTime">The CPU time limit for reading one revision.</param>
 internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime)
@@ -35,7 +35,7 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
             Admit = state => AdmitTarget(revision, state),
         };
 
-    /// <exception cref="OverBudgetException">The target's manifests exceed the memory budget.</exception>
+    /// <exception cref="OverBudgetException">The target branch's manifests exceed the memory budget.</exception>
     private void AdmitTarget(string revision, DesiredState state)
     {
         if (!_target.TryResize(state.Bytes))

@@ -42,8 +42,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     }
 
     /// <param name="target">The revision to merge into.</param>
-    /// <param name="head">A commit that was fetched.</param>
-    /// <exception cref="IOException">The mirror is damaged, or the target is too large.</exception>
+    /// <param name="head">The pull request's head commit, which must already be fetched.</param>
+    /// <exception cref="IOException">The local Git mirror is damaged, or the target revision is too large.</exception>
     public Proposal Compare(string target, string head)
     {
         switch (mirror.Merge(target, head))
@@ -81,7 +81,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private Proposal CompareWithinBudget(string target, string head, string tree)
     {
-        // Read the target branch first, so that only the files that the pull request changes count against its memory budget.
+        // Read the target branch first, so that only the changed files count against the pull request's memory budget.
         Targets.Read(target);
         try
         {
@@ -154,19 +154,22 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     }
 
     /// <summary>Returns the valid manifests of a revision, keyed by cluster.</summary>
-    /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
+    /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
     public IReadOnlyDictionary<ClusterKey, ClusterDocument> At(string revision) =>
         Target(revision).Documents.ToDictionary(document => document.Key);
 
-    /// <summary>Returns whether a revision has no manifest for the cluster and no error that could hide a manifest.</summary>
-    /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
+    /// <summary>
+    /// Returns true if the revision has no manifest for the cluster. Returns false if the revision has an error that could hide the
+    /// manifest.
+    /// </summary>
+    /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
     public bool IsWithdrawn(string revision, ClusterKey cluster) => Target(revision).IsWithdrawn(cluster);
 
     /// <summary>
-    /// Adds the commits that are on the target branch but not applied yet to a pull request's changes. <c>inForce</c> is the revision that
-    /// the clusters still run.
+    /// Extends a pull request's changes with the unapplied changes on the target branch. <c>inForce</c> is the revision that the clusters
+    /// still run.
     /// </summary>
-    /// <exception cref="IOException">A revision is missing, or the mirror is damaged.</exception>
+    /// <exception cref="IOException">A revision is missing, or the local Git mirror is damaged.</exception>
     public Proposal Since(string inForce, Proposal proposal)
     {
         var before = Target(inForce);
@@ -184,8 +187,11 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return proposal with { Changes = ProposedChanges.Between(before, after, FindDefiningFiles(before)) };
     }
 
-    /// <summary>Returns the errors that remain at the given revision in the manifests that a merged pull request made invalid.</summary>
-    /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
+    /// <summary>
+    /// Checks the manifests that a merged pull request made invalid. Returns the errors that those manifests still have at the given
+    /// revision.
+    /// </summary>
+    /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
     public ImmutableArray<Finding> ErrorsLeft(Proposal merged, string revision)
     {
         var now = Target(revision);
@@ -211,7 +217,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         one.Subject == other.Subject && (one.Subject is not null || one.Location.Path == other.Location.Path);
 
     /// <summary>Updates the changes of a merged pull request to use the manifests from the actual merge commit.</summary>
-    /// <exception cref="IOException">The commit is missing, or the mirror is damaged.</exception>
+    /// <exception cref="IOException">The commit is missing, or the local Git mirror is damaged.</exception>
     public Proposal AsMerged(Proposal proposal, string mergeCommit)
     {
         var documents = At(mergeCommit);
@@ -227,8 +233,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     }
 
     /// <summary>
-    /// Returns an error for each cluster whose file would be empty, invalid or truncated after the merge. The operator would keep managing
-    /// these clusters.
+    /// Returns an error for each cluster whose manifest file would be empty, invalid or truncated after the merge. The operator would keep
+    /// managing these clusters.
     /// </summary>
     private IEnumerable<Finding> Lost(
         Dictionary<ClusterKey, string> places,

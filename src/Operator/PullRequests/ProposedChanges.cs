@@ -7,14 +7,15 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <summary>Lists the clusters that a merge adds, changes or removes.</summary>
 internal static class ProposedChanges
 {
-    /// <param name="places">The file of each cluster that the target defines.</param>
+    /// <param name="places">The manifest file of each cluster that the target branch defines.</param>
     public static ImmutableArray<ProposedChange> Between(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> places)
     {
         var were = before.Documents.ToDictionary(document => document.Key);
         var remaining = after.Documents.Select(document => document.Key).ToHashSet();
         var changed = after.Documents.Select(document => Change(were.GetValueOrDefault(document.Key), document, places));
 
-        // A manifest that becomes invalid does not count as removed. Its cluster is unchanged, and the findings report the error.
+        // A manifest that becomes invalid does not count as removed. The cluster keeps its previous manifest, and the review reports the
+        // validation error.
         var removed = places
             .Where(place => !remaining.Contains(place.Key) && after.IsWithdrawn(place.Key))
             .Select(place => new ProposedChange(place.Key, place.Value, DocumentChange.Removed, [], null));
@@ -37,7 +38,7 @@ internal static class ProposedChanges
         var isNew = !places.ContainsKey(key);
 
         // Share unchanged fields with the previous manifest to save memory. A Prometheus manifest holds the fields of all its monitors, and
-        // it is cached while the pull request is open.
+        // the manifest remains cached while the pull request is open.
         var document = was is null ? becomes : becomes.ShareFieldsWith(was);
         return new(key, becomes.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document) { Former = was };
     }

@@ -5,17 +5,21 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Fetches the head commits of pull requests into the mirror and compares them with the target branch.</summary>
+/// <summary>Fetches the head commits of pull requests into the local Git mirror and compares them with the target branch.</summary>
 internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals proposals)
 {
-    /// <returns>The proposal, or null if the head has changed in the meantime. The next pass retries.</returns>
-    /// <exception cref="IOException">The head cannot be fetched, or the mirror is damaged.</exception>
+    /// <returns>
+    /// The pull request's changes, or null if its head commit has changed in the meantime. After a null result, the next poll retries.
+    /// </returns>
+    /// <exception cref="IOException">The head cannot be fetched, or the local Git mirror is damaged.</exception>
     public Task<Proposal?> ReadAsync(PullRequest pull, PullRequestMemory known, string target, CancellationToken cancellationToken) =>
         ReadAsync(forge.HeadRef(pull.Number), $"{pull.Number}", pull.Head, known, target, cancellationToken);
 
-    /// <param name="name">The name under which the mirror stores the head.</param>
-    /// <returns>The proposal, or null if the ref was deleted or points to another commit. The next pass retries.</returns>
-    /// <exception cref="IOException">The head cannot be fetched, or the mirror is damaged.</exception>
+    /// <param name="name">The name under which the local Git mirror stores the head commit.</param>
+    /// <returns>
+    /// The proposed changes, or null if the ref was deleted or points to another commit. After a null result, the next poll retries.
+    /// </returns>
+    /// <exception cref="IOException">The head cannot be fetched, or the local Git mirror is damaged.</exception>
     public async Task<Proposal?> ReadAsync(
         string remoteRef,
         string name,

@@ -12,11 +12,12 @@ internal sealed class ProposedTruncations(GitMirror mirror, DocumentReader reade
         new(reader, path => mirror.ReadFileOfTree(tree, path) is { } merged ? mirror.ReadFileVersions(target, path).Prepend(merged) : []);
 
     /// <summary>
-    /// Adds to <c>places</c> the clusters whose manifests were cut off from a truncated file on the target branch. Only files that the pull
-    /// request changes are checked. The operator still manages these clusters, but it may stop managing them after the merge.
+    /// Finds clusters that lost their manifest when a file on the target branch was truncated, and adds those clusters to <c>places</c>.
+    /// Only files that the pull request changes are checked. The operator still manages these clusters, but it may stop managing them after
+    /// the merge.
     /// </summary>
     /// <param name="places">The file of each cluster that the target branch defines.</param>
-    /// <exception cref="IOException">The mirror is damaged.</exception>
+    /// <exception cref="IOException">The local Git mirror is damaged.</exception>
     public void AddKeptClusters(Dictionary<ClusterKey, string> places)
     {
         var before = new TruncatedFiles(reader, path => mirror.ReadFileVersions(target, path));

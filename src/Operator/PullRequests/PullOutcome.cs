@@ -7,7 +7,8 @@ using GitOpsOperator.Sync.Forges;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// Converts a pull request review into a commit status and into the plans that are stored for comparison after the merge.
+/// Converts a pull request review into a commit status. Also extracts the reviewed plans, which the operator compares with the actual plans
+/// after the merge.
 /// </summary>
 internal static class PullOutcome
 {

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// </summary>
 internal sealed class PullRequestMemory
 {
-    /// <summary>The head commit that was last fetched into the mirror.</summary>
+    /// <summary>The head commit that was last fetched into the local Git mirror.</summary>
     public string? Fetched { get; set; }
 
     public Proposal? Proposal { get; set; }
@@ -31,7 +31,7 @@ internal sealed class PullRequestMemory
     /// <summary>The published text of the review.</summary>
     public string? Reviewed { get; set; }
 
-    /// <summary>Whether the pull request has been searched for the operator's comment.</summary>
+    /// <summary>True if the operator has already searched the pull request for its own comment.</summary>
     public bool Searched { get; set; }
 
     public ForgeComment? Comment { get; set; }
@@ -64,7 +64,7 @@ internal sealed class PullRequestMemory
     /// </summary>
     public PullRequest? Merged { get; set; }
 
-    /// <summary>Whether <see cref="Proposal"/> contains the manifests from the merge commit.</summary>
+    /// <summary>True if <see cref="Proposal"/> contains the manifests from the merge commit.</summary>
     public bool IsAsMerged { get; set; }
 
     /// <summary>

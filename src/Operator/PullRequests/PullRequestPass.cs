@@ -9,9 +9,11 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
 /// Updates the comment and commit status of every open pull request in a repository. Also reports rollout progress on merged pull requests.
-/// A pull request that has not changed since its last review causes no API request.
+/// If a pull request has not changed after its last review, the operator sends no API request for it.
 /// </summary>
-/// <param name="conflict">Returns an error if an operator in another Kubernetes cluster uses the same ID, otherwise null.</param>
+/// <param name="conflict">
+/// Returns an error if an operator in another Kubernetes cluster uses the same operator ID. Returns null if there is no conflict.
+/// </param>
 internal sealed partial class PullRequestPass(
     PullRequestSettings settings,
     IForge forge,
@@ -211,8 +213,8 @@ internal sealed partial class PullRequestPass(
     }
 
     /// <summary>
-    /// Adds the target branch's changes that the bulk change limit still blocks to the pull request's changes. After the merge, both sets
-    /// of changes are either applied together or blocked together.
+    /// Extends the pull request's changes with any changes on the target branch that are still blocked by the bulk change limit. After the
+    /// merge, both sets of changes are either applied together or blocked together.
     /// </summary>
     private async Task<Proposal> IncludeHeldAsync(Proposal proposal, CancellationToken cancellationToken) =>
         proposal.Blocker is null && await clusters.FindHeldAtAsync(cancellationToken) is { } inForce && mirror.Has(inForce)

@@ -24,7 +24,7 @@ internal sealed record PullRequestSettings(string OperatorId, string Repository,
     public string StatusContext => $"gitops-operator/{OperatorId}/{Repository}";
 
     /// <summary>
-    /// Returns the reason why a pull request may not be planned against live state, or null if the pull request is trusted.
+    /// Returns the reason why a pull request must not be planned against the live clusters, or null if the pull request is trusted.
     /// </summary>
     public string? Distrust(PullRequest pull)
     {

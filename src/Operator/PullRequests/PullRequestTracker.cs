@@ -8,7 +8,7 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
 {
     private readonly Dictionary<int, PullRequestMemory> _pulls = [];
 
-    /// <summary>The estimated size of all cached proposals, in bytes.</summary>
+    /// <summary>The estimated size of the cached changes of all pull requests, in bytes.</summary>
     public long Bytes => _pulls.Values.Sum(known => known.Proposal?.Bytes ?? 0);
 
     public PullRequestMemory? Find(int number) => _pulls.GetValueOrDefault(number);

@@ -62,7 +62,7 @@ internal sealed partial class Reviewer(
         };
     }
 
-    /// <summary>Describes the checks that this shard cannot perform for clusters that other shards manage.</summary>
+    /// <summary>Describes the checks that are skipped because another shard manages the affected clusters.</summary>
     private ImmutableArray<string> DescribeOtherShards(Proposal proposal)
     {
         const int MaxNames = 3;
@@ -163,9 +163,9 @@ internal sealed partial class Reviewer(
     }
 
     /// <summary>
-    /// Returns the monitors, rules and other selected resources that the cluster could no longer load because of the change. The method
-    /// compares the plans with and without the change. The cluster's current report is not a reliable baseline, because the cluster may be
-    /// on an older commit or belong to another shard.
+    /// Returns the monitors, rules and other selected resources that the cluster would skip as a result of the change. The method compares
+    /// the plans with and without the change. The cluster's current report is not a reliable baseline, because the cluster may be on an
+    /// older commit or belong to another shard.
     /// </summary>
     private async Task<ImmutableArray<SkippedResource>> FindLeftOutAsync(
         ProposedChange change,

@@ -25,7 +25,7 @@ internal sealed class TargetRevisions(GitMirror mirror, DocumentReader reader, P
     private TargetRevision? _last;
 
     /// <summary>Reads a revision. An unreadable revision is treated as empty, so every cluster in a pull request is shown as new.</summary>
-    /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
+    /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
     public TargetRevision Read(string revision)
     {
         if (_last?.Revision == revision)

@@ -22,7 +22,7 @@ internal sealed partial class RepositoryRecords(
     ILogger<RepositoryRecords> logger
 )
 {
-    /// <summary>The interval after which an unchanged value is written again, in case the ConfigMap was deleted.</summary>
+    /// <summary>The interval after which a value is written again even if it has not changed, in case the ConfigMap was deleted.</summary>
     private static readonly TimeSpan Freshness = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<string, (string Text, long At)> _written = [];

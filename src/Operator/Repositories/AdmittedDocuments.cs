@@ -7,8 +7,8 @@ namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
 /// The baseline for the bulk change limit, which restricts how many clusters one commit may change. The baseline consists of the manifests
-/// of the last revision that passed the limit. It includes the manifests of all shards, so that every shard counts the same changes, even
-/// after a restart.
+/// of the last revision that passed the limit. The baseline includes the manifests of all shards, so that every shard counts the same
+/// changes, even after a restart.
 /// </summary>
 /// <param name="records">The ConfigMap that stores the revision, or null if the revision does not need to survive a restart.</param>
 internal sealed class AdmittedDocuments(string repository, RepositoryRecords? records)
@@ -17,7 +17,8 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords? re
     private ImmutableDictionary<ClusterKey, ClusterDocument>? _documents;
 
     /// <summary>
-    /// A revision that passed the bulk change limit but could not be written to the ConfigMap. Null if no write is pending.
+    /// A revision that passed the bulk change limit but could not be written to the repository records ConfigMap. Null if no write is
+    /// pending.
     /// </summary>
     private (string Revision, ImmutableDictionary<ClusterKey, ClusterDocument> Documents)? _unwritten;
 
@@ -38,8 +39,8 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords? re
     }
 
     /// <summary>
-    /// Makes a revision the new baseline for the bulk change limit. If the revision cannot be written to the ConfigMap, later commits are
-    /// still compared with the old baseline.
+    /// Makes a revision the new baseline for the bulk change limit. If the revision cannot be written to the repository records ConfigMap,
+    /// later commits are still compared with the old baseline.
     /// </summary>
     /// <param name="documents">The valid manifests of the revision.</param>
     /// <param name="gone">The clusters that no longer have a manifest.</param>
@@ -66,8 +67,8 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords? re
     }
 
     /// <summary>
-    /// Retries writing the baseline revision to the ConfigMap. The first write may have been skipped, for example because a user had
-    /// stopped the operator.
+    /// Retries writing the baseline revision to the repository records ConfigMap. The first write may have been skipped, for example
+    /// because a user had stopped the operator.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RetryAsync(CancellationToken cancellationToken)
@@ -80,8 +81,8 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords? re
     }
 
     /// <summary>
-    /// Discards the revision that could not be written to the ConfigMap. Call this method when the bulk change limit blocks a later
-    /// revision, because the clusters then remain unchanged.
+    /// Discards the revision that could not be written to the repository records ConfigMap. Call this method when the bulk change limit
+    /// blocks a newer revision. The blocked clusters do not change, so the baseline must not change either.
     /// </summary>
     public void DropUnwritten() => _unwritten = null;
 

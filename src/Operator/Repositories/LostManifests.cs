@@ -6,9 +6,10 @@ using GitOpsOperator.Sync.Files;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Finds clusters whose manifest may have been removed by accident, because the manifest's file still exists. Deleting a file makes the
-/// operator stop managing the file's clusters. In contrast, the operator keeps managing a cluster if the file is truncated, invalid or
-/// outside the configured folder. The same applies if the content was replaced by a pointer or template.
+/// Finds clusters whose manifest may have been removed by accident. A removal is suspicious if the file that contained the manifest still
+/// exists. If the file is deleted, the operator stops managing the file's clusters. If the file is truncated, invalid or outside the
+/// configured folder, the operator keeps managing them. The operator also keeps managing them if the file's content was replaced by a
+/// pointer or template.
 /// </summary>
 internal static class LostManifests
 {
@@ -17,9 +18,10 @@ internal static class LostManifests
     /// <param name="documents">The valid manifests in those files.</param>
     /// <param name="findings">The findings for those files. An invalid manifest still counts as defining its cluster.</param>
     /// <param name="exists">Returns whether a file exists in the revision, including outside the configured folder.</param>
-    /// <param name="isLetGo">Returns whether a cluster was already released before this revision.</param>
+    /// <param name="isLetGo">Returns true if the operator had already stopped managing a cluster before this revision.</param>
     /// <param name="originOf">
-    /// Returns how a cluster's last manifest was included, or null if the manifest was read directly or is unknown.
+    /// Returns the Kustomize, Flux or Argo CD source that included a cluster's last manifest. Returns null if the manifest was a plain file
+    /// or is unknown.
     /// </param>
     public static IEnumerable<Finding> Find(
         IReadOnlyDictionary<ClusterKey, string> before,
@@ -81,14 +83,14 @@ internal static class LostManifests
             return origin is null && !scope.Contains(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
         }
 
-        // For a managed cluster, any lost manifest of the same workload type counts. The names may differ, because a Kustomize overlay can
-        // override the name and namespace.
+        // Treat a managed cluster as affected if the truncated file lost any manifest of the same workload type. The names do not have to
+        // match, because a Kustomize overlay can override the name and namespace.
         bool IsCutOff(ClusterKey cluster, ImmutableHashSet<ClusterKey> lost) =>
             lost.Contains(cluster) || (lost.Any(other => other.Domain == cluster.Domain) && !isLetGo(cluster));
     }
 
     /// <summary>Finds clusters whose manifests may have moved to an unreadable file, for example during a rename.</summary>
-    /// <param name="clusters">The previously managed clusters whose manifests have not been read since startup.</param>
+    /// <param name="clusters">The previously managed clusters whose manifests this process has never read.</param>
     /// <param name="documents">The valid manifests of the revision.</param>
     /// <param name="findings">The findings for the revision.</param>
     public static IEnumerable<Finding> FindMoved(

@@ -18,7 +18,7 @@ internal sealed class LostSourceGuard(string repository, GitMirror mirror, Repos
     /// Loads the Flux, Argo CD and Kustomize sources of the revision that was applied before the restart. Only the first call has an
     /// effect.
     /// </summary>
-    /// <exception cref="IOException">The API server does not respond, or the mirror is damaged.</exception>
+    /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>
     public async Task RecallAsync(string newest, CancellationToken cancellationToken)
     {
         if (_applied is not null || records is null || mirror.Renderer is null)

@@ -9,7 +9,9 @@ internal static class ReadingDifference
 
     /// <param name="plain">The result of reading plain YAML, or null if that failed.</param>
     /// <param name="rendered">The result of rendering, or null if that failed.</param>
-    /// <returns>A sentence without a final period, or null if both modes produce the same manifests.</returns>
+    /// <returns>
+    /// A sentence that describes the difference, or null if both modes produce the same manifests. The text has no trailing period.
+    /// </returns>
     public static string? Describe(DesiredState? plain, DesiredState? rendered)
     {
         if (rendered is null)

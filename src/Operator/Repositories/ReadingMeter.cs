@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Repositories;
 /// <summary>
 /// Aborts a read operation that exceeds its memory or CPU time budget. Disposing of the meter releases its reserved memory.
 /// </summary>
-/// <param name="what">The name of the content being read, capitalized to start an error message.</param>
+/// <param name="what">The name of the content that is being read. The name must be capitalized, because it starts an error message.</param>
 internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadingMeter, IDisposable
 {
     private const int ThreadClock = 3;

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Detects attempts to rename a cluster. In such an attempt, the file of a running cluster now defines a cluster with a different name. The
-/// operator creates that cluster as a new cluster without data.
+/// Detects attempts to rename a cluster. A rename is detected if the manifest file of a running cluster now defines a cluster with a
+/// different name. The operator creates a new, empty cluster under the new name.
 /// </summary>
 internal static class RenamedClusters
 {
@@ -32,19 +32,19 @@ internal static class RenamedClusters
         return gone.Count == 0 ? null : gone.Min();
     }
 
-    /// <summary>Describes the effect of the attempted rename on the old and new clusters, as a sentence without a final period.</summary>
+    /// <summary>Describes the effect of the attempted rename on the old and new clusters. The text has no trailing period.</summary>
     public static string Explain(ClusterKey added, ClusterKey former) =>
         $"clusters cannot be renamed, so {added} will be a new, empty cluster. {former} keeps running with its data, but is no longer "
         + "managed. To migrate the data, see docs/git/removed-manifests.md#rename-a-cluster";
 
-    /// <summary>Returns the warning for the author of the change.</summary>
+    /// <summary>Returns a warning that explains the attempted rename to the author of the commit.</summary>
     public static Finding Warn(ClusterDocument added, ClusterKey former) =>
         new(FindingSeverity.Warning, added.Location, "metadata.name", Explain(added.Key, former), RepositoryRules.NotRenamed.Id, added.Key);
 
     /// <summary>
-    /// Returns true if two paths refer to the same file. Paths are compared by suffix, because a cluster records its full path in the
-    /// repository and a command may receive only a subfolder or a single file. Suffix matching is not suitable for Kustomize builds,
-    /// because every overlay has a file with the same name.
+    /// Returns true if two paths refer to the same file. A cluster records its manifest's full path in the repository, but a command may
+    /// receive only a subfolder or a single file. The paths are therefore compared by suffix. Suffix matching is not suitable for Kustomize
+    /// builds, because every overlay has a file with the same name.
     /// </summary>
     private static bool IsSameFile(string made, string path) =>
         made.Length > 0

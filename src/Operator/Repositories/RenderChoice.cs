@@ -42,7 +42,7 @@ internal sealed class RenderChoice(
     /// Kubernetes.
     /// </summary>
     /// <param name="revision">The newest revision.</param>
-    /// <exception cref="IOException">The API server does not respond, or the mirror is damaged.</exception>
+    /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>
     public async Task DecideAsync(string revision, CancellationToken cancellationToken)
     {
         if (_isDecided || mirror.Renderer is null)
@@ -62,8 +62,8 @@ internal sealed class RenderChoice(
     }
 
     /// <summary>
-    /// Stores the current render mode in the ConfigMap. If the mode has changed, call this method only after a revision was applied in the
-    /// new mode.
+    /// Stores the current render mode in the repository records ConfigMap. If the mode has changed, call this method only after a revision
+    /// was applied in the new mode.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RememberAsync(CancellationToken cancellationToken)
@@ -104,9 +104,9 @@ internal sealed class RenderChoice(
     }
 
     /// <summary>
-    /// If <c>render: auto</c> selected plain mode, returns a warning that describes how the result of Kustomize would differ.
+    /// If <c>render: auto</c> selected plain mode, returns a warning that describes how the manifests would differ with Kustomize.
     /// </summary>
-    /// <exception cref="IOException">The mirror is damaged.</exception>
+    /// <exception cref="IOException">The local Git mirror is damaged.</exception>
     public IEnumerable<Finding> Report(string revision, IReadingMeter? meter)
     {
         if (!_isPlainKept)
@@ -157,7 +157,7 @@ internal sealed class RenderChoice(
 
     /// <summary>
     /// Returns true if a cluster's path annotation points to a Kustomize, Flux or Argo CD source. The operator uses this check if the
-    /// render mode is missing from the ConfigMap.
+    /// render mode is missing from the repository records ConfigMap.
     /// </summary>
     private bool WasRendered(KeyValuePair<ClusterKey, ClusterOrigin> cluster, RevisionFiles rendered)
     {
@@ -174,8 +174,8 @@ internal sealed class RenderChoice(
         records is null ? null : await records.ReadAsync(key, cancellationToken);
 
     /// <summary>
-    /// Enforces the budget while reading manifests that are only compared and then discarded. The memory reservation of the applied
-    /// revision remains unchanged.
+    /// Enforces the memory and CPU time budget while manifests are read only for comparison. These manifests are discarded afterward, so
+    /// they do not replace the applied revision's memory reservation.
     /// </summary>
     private sealed class SpendOnlyMeter(IReadingMeter inner) : IReadingMeter
     {

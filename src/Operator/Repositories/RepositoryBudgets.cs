@@ -28,8 +28,8 @@ internal sealed class RepositoryBudgets
         var memory = memoryBytes > 0 ? memoryBytes : MemoryOfContainer();
         _disk = new("disk", "limits.diskBytes", long.MaxValue / 2, sharedPart: 0.5, repositories);
 
-        // The runtime limits the heap to 75% of the container's memory. Most of the budget is pooled, because one repository often has most
-        // of the clusters.
+        // The runtime limits the heap to 75% of the container's memory. Most of the memory budget is shared among all repositories, because
+        // one repository often has most of the clusters.
         Memory = new("memory", MemoryOption, Math.Max((memory / 4 * 3) - OwnBytes, memory / 4), sharedPart: 0.25, repositories);
 
         // Keep one eighth of the memory free, because a child process can grow between two measurements of its size.

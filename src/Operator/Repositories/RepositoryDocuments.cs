@@ -12,14 +12,15 @@ using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>The cluster manifests and findings of a repository at one revision.</summary>
+/// <summary>The cluster manifests of a repository at one revision, with their validation errors and warnings.</summary>
 internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documents, ImmutableArray<Finding> Findings)
 {
     /// <summary>The revision that was read, or null if the caller does not need it.</summary>
     public string? Revision { get; init; }
 
     /// <summary>
-    /// Removes the clusters that belong to other repositories, and adds a finding for each removed cluster that explains the conflict.
+    /// Removes the clusters that belong to other repositories. For each removed cluster, adds a validation message that explains the
+    /// ownership conflict.
     /// </summary>
     public RevisionDocuments Without(IReadOnlyDictionary<ClusterKey, string> others) =>
         new(
@@ -60,7 +61,7 @@ internal sealed class RepositoryDocuments(
     /// </summary>
     public bool AwaitsStatuses { get; private set; } = true;
 
-    /// <summary>The repository URL and settings to use for every cluster while no revision of the repository can be read.</summary>
+    /// <summary>The repository URL and settings that clusters use while the operator cannot read any revision of the repository.</summary>
     public DocumentSource Unread => new(mirror.Options.Url, "", mode) { Policy = reader.Policy };
 
     public async Task ReadStatusesAsync(CancellationToken cancellationToken)
@@ -106,7 +107,8 @@ internal sealed class RepositoryDocuments(
     }
 
     /// <summary>
-    /// Returns the repository, commit and recorded status that the reconcile loop receives together with a cluster's manifest.
+    /// Returns the repository, commit and recorded status for a cluster. The cluster's reconcile loop receives these values together with
+    /// the manifest.
     /// </summary>
     /// <param name="commit">The last commit that changed the manifest.</param>
     /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>

@@ -29,12 +29,15 @@ internal sealed partial class RepositoryFollower(
     RepositoryMemory? memory = null
 )
 {
-    /// <summary>The number of recent commit IDs to keep. Users normally query a commit soon after they push it.</summary>
+    /// <summary>
+    /// The number of recent commit IDs to keep for status queries. Users normally query a commit soon after they push it, so older IDs are
+    /// not needed.
+    /// </summary>
     private const int MaxCommits = 1000;
 
     /// <summary>
-    /// If reading a revision exceeds the budget, the operator waits before it retries. The delay is the duration of the failed read
-    /// multiplied by this factor.
+    /// If reading a revision exceeds the memory or CPU time budget, the operator waits before it retries. The delay is the duration of the
+    /// failed read multiplied by this factor.
     /// </summary>
     private const int PauseFactor = 10;
 
@@ -42,8 +45,8 @@ internal sealed partial class RepositoryFollower(
     private (string Revision, string Why, DateTimeOffset Until)? _refused;
 
     /// <summary>
-    /// True if the last accepted revision has been loaded from the ConfigMap. Until then, the local Git mirror may be outdated, because
-    /// another replica may have accepted newer commits.
+    /// True if the last accepted revision has been loaded from the repository records ConfigMap. Until then, the local Git mirror may be
+    /// outdated, because another replica may have accepted newer commits.
     /// </summary>
     private bool _isRecalled = accepted is null;
 
@@ -120,8 +123,8 @@ internal sealed partial class RepositoryFollower(
     }
 
     /// <summary>
-    /// Stores the state that the operator needs if Git is unreadable after a restart. If this process has not been able to read any
-    /// revision, the method instead loads that state and uses it to keep the clusters reconciled.
+    /// Stores the state that the operator needs if Git is unreadable after a restart. If this process has never read a revision, the method
+    /// loads the stored state instead. The operator uses that state to keep reconciling the clusters.
     /// </summary>
     private async Task RememberAsync(RepositorySnapshot after, string? error, CancellationToken cancellationToken)
     {

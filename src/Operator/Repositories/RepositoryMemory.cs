@@ -30,8 +30,8 @@ internal sealed class RepositoryMemory(
     private readonly BudgetClaim _earlierFiles = account.Claim();
 
     /// <summary>
-    /// The size in bytes of the manifests in the last revision that fit in the budget. The initial value is the maximum, so that the first
-    /// revision after startup is accepted if all of its clusters are already running.
+    /// The size in bytes of the manifests in the last revision that passed the memory check. The initial value is <c>long.MaxValue</c>. The
+    /// first revision after startup therefore passes if all of its clusters are already running.
     /// </summary>
     private long _documentBytes = long.MaxValue;
 
@@ -67,8 +67,8 @@ internal sealed class RepositoryMemory(
     }
 
     /// <summary>
-    /// Stores the size of the accepted manifests in the ConfigMap. The size is rounded down to whole mebibytes, so that most commits do not
-    /// cause a write.
+    /// Stores the size of the accepted manifests in the repository records ConfigMap. The size is rounded down to whole mebibytes, so that
+    /// most commits do not cause a write.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public Task RememberDocumentsAsync(CancellationToken cancellationToken) =>
@@ -113,8 +113,8 @@ internal sealed class RepositoryMemory(
     }
 
     /// <summary>
-    /// Reads the status branch within the memory budget. The memory for the result replaces the memory that was reserved for the previous
-    /// result.
+    /// Reads the status branch within the memory budget. The memory reservation for the new statuses replaces the reservation from the
+    /// previous read.
     /// </summary>
     /// <exception cref="OverBudgetException">The status branch exceeds the budget.</exception>
     public async Task<T> ReadStatusesAsync<T>(Func<Action<long>, Task<T>> read)
@@ -132,8 +132,8 @@ internal sealed class RepositoryMemory(
     /// <exception cref="OverBudgetException">The files exceed the budget.</exception>
     public async Task ReadEarlierFilesAsync(Func<Action<long>, Task> read)
     {
-        // Before the restart, these files were covered by the memory estimate for each cluster. Allow the extra memory, so that a restart
-        // does not need a larger budget.
+        // Before the restart, these files were covered by the memory estimate for each cluster. Allow extra memory for the files, so that a
+        // restart does not need a larger budget.
         using var meter = new ReadingMeter("The status branch", account) { Credit = _followed.Bytes / 4 };
         await read(meter.Spend);
         _earlierFiles.Set(Math.Max(0, meter.Spent - meter.Credit));

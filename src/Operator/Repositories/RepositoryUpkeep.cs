@@ -33,7 +33,8 @@ internal sealed partial class RepositoryUpkeep(string name, GitMirror mirror, St
         }
         catch (IOException error)
         {
-            // Only log the error. The next poll reports a damaged mirror, and a full disk may have free space on the next run.
+            // Only log the error. If the local Git mirror is damaged, the next poll reports the damage. If the disk is full, space may be
+            // available on the next run.
             LogNotPruned(name, what, error.Message);
         }
     }

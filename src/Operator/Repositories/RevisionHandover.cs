@@ -31,15 +31,16 @@ internal sealed class RevisionHandover(
     private readonly RepositoryScope _scope = new(repository, mirror.Options.Url, mirror.Options.Path, []);
     private readonly AdmittedDocuments _admitted = new(repository, records);
 
-    /// <summary>The clusters that the last revision defines but that this repository could not claim, each with the reason.</summary>
+    /// <summary>
+    /// The clusters that the last revision defines but that this repository was not allowed to own, each with the reason.
+    /// </summary>
     private IReadOnlyDictionary<ClusterKey, string> _notTaken = ImmutableDictionary<ClusterKey, string>.Empty;
 
     /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public RolloutReport? Rollout => rollout?.Report;
 
     /// <summary>
-    /// True if a conflict with another repository over a cluster has changed or been resolved. The last revision must then be applied
-    /// again.
+    /// True if an ownership conflict with another repository has changed or been resolved. If so, the last revision must be applied again.
     /// </summary>
     public bool HasUnreadClusters =>
         _notTaken.Count > 0 && clusters.Owners is var owners && _notTaken.Any(entry => WhyNot(owners, entry.Key) != entry.Value);
@@ -48,7 +49,7 @@ internal sealed class RevisionHandover(
     /// <param name="said">The manifests and findings from those files.</param>
     /// <param name="documents">The manifest reader of the same repository.</param>
     /// <param name="previousMode">
-    /// The mode in which the clusters were last read, or null if the <c>render</c> setting has not changed.
+    /// The render mode in which the clusters were last read, or null if the <c>render</c> setting has not changed.
     /// </param>
     /// <returns>The findings from validating and applying the revision.</returns>
     /// <exception cref="IOException">The rollout state cannot be persisted. No cluster starts the change.</exception>
@@ -71,8 +72,8 @@ internal sealed class RevisionHandover(
         findings = findings.AddRange(Lost(revision, read, said, managed, documents, findings));
 
         // An unreadable file may contain the manifest of any cluster, so the operator keeps managing all clusters while such a file exists.
-        // A symlink or submodule protects only the clusters that were defined at or below its path. Errors have already been reported for
-        // those clusters.
+        // A symlink or submodule has this effect only on clusters that were defined at or below its path. Errors have already been reported
+        // for those clusters.
         var isWhole = !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
         var named = desired.Select(document => document.Cluster).ToHashSet();
         var running = clusters.RunningFrom(repository).Select(entry => entry.Key).ToHashSet();
@@ -168,8 +169,8 @@ internal sealed class RevisionHandover(
     }
 
     /// <summary>
-    /// Retries writing the last applied revision to the ConfigMap. The first write may have been skipped, for example because a user had
-    /// stopped the operator.
+    /// Retries writing the last applied revision to the repository records ConfigMap. The first write may have been skipped, for example
+    /// because a user had stopped the operator.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public Task RememberAsync(CancellationToken cancellationToken) => _admitted.RetryAsync(cancellationToken);
@@ -227,8 +228,8 @@ internal sealed class RevisionHandover(
             ),
         ];
 
-        // Check only the clusters whose manifests this process has never read. The other clusters already remain managed while any file is
-        // unreadable.
+        // Check only the clusters whose manifests this process has never read. The other clusters need no check, because the operator keeps
+        // managing them while any file is unreadable.
         var unseen = places.Keys.Where(cluster => managed.GetValueOrDefault(cluster) is null && !IsLetGo(cluster));
         return lost.Concat(LostManifests.FindMoved(unseen, defined, findings.AddRange(lost)));
 
@@ -296,7 +297,7 @@ internal sealed class RevisionHandover(
         }
 
         // The status branch shows whether the cluster already received this manifest before the restart. Such a manifest is not a new
-        // change. It may still differ from the accepted manifest if a safety rule refused it.
+        // change. If a safety rule refused the manifest, the cluster's last accepted manifest may still be an older one.
         var isFollowed = document.Source.Known?.Revision == document.Source.Commit;
         return !isFollowed && clusters.IsChange(document.Document);
     }

@@ -22,11 +22,11 @@ internal sealed class RevisionPaths(RevisionFiles.Read read)
     public bool IsReadWhole(string file) => _whole.Contains(file);
 
     /// <summary>
-    /// Given the file that last contained a manifest, returns the files in this revision that may contain the manifest now.
+    /// Returns the files in this revision that may contain a manifest. The search starts at the file that last contained the manifest.
     /// </summary>
     /// <param name="searchesIncluded">
-    /// True to also return the files that the given file includes. After a restart, the operator knows only the top-level file, such as a
-    /// kustomization, from the cluster's annotation.
+    /// True to also return the files that the given file includes. After a restart, the operator knows only the file in the cluster's
+    /// annotation. That file is the top-level file, such as a kustomization.
     /// </param>
     public IReadOnlyCollection<string> FindSources(string file, bool searchesIncluded)
     {

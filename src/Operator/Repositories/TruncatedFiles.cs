@@ -12,8 +12,7 @@ namespace GitOpsOperator.Operator.Repositories;
 internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumerable<SourceFile>> readVersions)
 {
     /// <summary>
-    /// The maximum number of file versions to examine. Without a limit, the search would read the whole history of a file that only ever
-    /// grew at the end.
+    /// The maximum number of file versions to examine. Without a limit, the search would read the whole history of an append-only file.
     /// </summary>
     private const int MaxVersions = 20;
 
@@ -23,7 +22,7 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     /// <summary>
     /// Returns the clusters that were defined in the missing part of the file. The result is empty if the file is not truncated.
     /// </summary>
-    /// <exception cref="IOException">The mirror is damaged.</exception>
+    /// <exception cref="IOException">The local Git mirror is damaged.</exception>
     public ImmutableHashSet<ClusterKey> FindLostClusters(string path)
     {
         if (!_lost.TryGetValue(path, out var lost))
@@ -40,7 +39,7 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     /// Returns true if the file's most recent commit truncated it. This check is for files that include other files, such as a list of Flux
     /// Kustomizations.
     /// </summary>
-    /// <exception cref="IOException">The mirror is damaged.</exception>
+    /// <exception cref="IOException">The local Git mirror is damaged.</exception>
     public bool EndsAbruptly(string path)
     {
         if (!_abrupt.TryGetValue(path, out var isAbrupt))

@@ -18,8 +18,8 @@ internal sealed class PollRoutes(OnDemandPolls polls, OperatorState state, Viewe
 
     /// <summary>
     /// The query parameter that a client uses when it retries. The value is the time in milliseconds from the client's first request until
-    /// now. Any poll that started within that time satisfies the request, so a client can wait longer than <see cref="Patience"/> for a
-    /// slow Git server.
+    /// now. Any poll that started within that time satisfies the request. By retrying, a client can wait longer than <see cref="Patience"/>
+    /// for a slow Git server.
     /// </summary>
     public const string Waited = "waited";
 

@@ -63,8 +63,8 @@ internal sealed class RepositoryRollout(
     /// <param name="documents">The valid manifests of the revision.</param>
     /// <param name="unusable">The existing clusters whose manifests in the revision are invalid.</param>
     /// <param name="isLive">
-    /// Returns whether a cluster is running with a spec that differs from the manifest. It is used if no earlier revision is available for
-    /// comparison.
+    /// Returns whether a cluster is running with a spec that differs from the manifest. This function is used only if no earlier revision
+    /// is available for comparison.
     /// </param>
     /// <param name="isWhole">Whether every manifest in the revision can be applied.</param>
     /// <returns>The clusters that are held at an older revision.</returns>
@@ -138,7 +138,7 @@ internal sealed class RepositoryRollout(
         }
 
         // A typo in the name of a canary cluster creates a new cluster, which starts immediately. Later waves wait for the new cluster
-        // instead of the original canary. Once the new cluster is running, further changes to it wait for its wave as usual.
+        // instead of the original canary. Once the new cluster is running, it receives further changes with its wave as usual.
         RolloutCluster JudgeRenamed(ClusterDocument document, ClusterDocument former)
         {
             var (outcome, since) = document.IsSwitchedOff ? (ClusterOutcome.SwitchedOff, null) : OutcomeOf(document.Key);
@@ -196,7 +196,7 @@ internal sealed class RepositoryRollout(
         }
     }
 
-    /// <summary>Returns true if the change modifies a monitor, rule or AlertmanagerConfig that the cluster could not load.</summary>
+    /// <summary>Returns true if the change modifies a monitor, rule or AlertmanagerConfig that the cluster skipped.</summary>
     private bool LeavesOutChange(ClusterDocument former, ClusterDocument followed) =>
         known.Find(repository, followed.Key) is { LeftOut.IsEmpty: false } report
         && !SkippedByChange.FindEdited(FieldChange.Between(former.Fields, followed.Fields), report.LeftOut).IsEmpty;

@@ -20,8 +20,8 @@ internal sealed record Rollout
         ImmutableSortedDictionary<ClusterKey, RolloutStart>.Empty;
 
     /// <summary>
-    /// The digest of each cluster's spec before the last completed rollout. A cluster that rolls back to that spec does not wait for its
-    /// wave.
+    /// The digest of each cluster's spec from before the last completed rollout. A cluster that rolls back to that spec does not wait for
+    /// its wave.
     /// </summary>
     public ImmutableSortedDictionary<ClusterKey, string> Former { get; init; } = ImmutableSortedDictionary<ClusterKey, string>.Empty;
 
@@ -99,7 +99,7 @@ internal sealed record Rollout
 /// <param name="To">The spec that is being applied.</param>
 internal sealed record RolloutStart(string Revision, string From, string To, DateTimeOffset At)
 {
-    /// <summary>Whether the cluster has converged and remained healthy for its wave's soak time.</summary>
+    /// <summary>True if the cluster has converged and remained healthy for its wave's soak time.</summary>
     public bool IsDone { get; init; }
 
     /// <summary>True if the cluster failed and has not become healthy again. The flag remains set during a retry.</summary>

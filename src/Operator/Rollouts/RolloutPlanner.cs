@@ -24,8 +24,8 @@ internal sealed record RolloutCluster(
 )
 {
     /// <summary>
-    /// Whether the cluster's manifest is invalid. The desired spec is then unknown, so <see cref="Wanted"/> has no meaning and the
-    /// cluster's wave cannot complete.
+    /// True if the cluster's manifest is invalid. The desired spec of such a cluster is unknown, so <see cref="Wanted"/> has no meaning and
+    /// the cluster's wave cannot complete.
     /// </summary>
     public bool IsUnusable { get; init; }
 
@@ -199,7 +199,7 @@ internal static class RolloutPlanner
                 .ToImmutableSortedDictionary(group => group.Key, group => group.Last()),
         };
 
-    /// <summary>Returns the reason for waiting that clusters in later waves report until this wave completes.</summary>
+    /// <summary>Returns the blocker that clusters in later waves report while they wait for this wave.</summary>
     private static Blocker WaitsFor(string place, Wave wave, IEnumerable<Member> members)
     {
         if (members.FirstOrDefault(member => member.ProvesNothing) is not { } member)
@@ -243,7 +243,7 @@ internal static class RolloutPlanner
 
         public RolloutStart? Start => start;
 
-        /// <summary>Whether the cluster blocks later waves because its manifest is invalid.</summary>
+        /// <summary>True if the cluster blocks later waves because its manifest is invalid.</summary>
         public bool IsUnusable { get; } = cluster is { IsUnusable: true, Outcome: not ClusterOutcome.SwitchedOff };
 
         /// <summary>True if the spec in Git has changed and the cluster has not started to apply the new spec.</summary>
@@ -254,15 +254,15 @@ internal static class RolloutPlanner
             && inForce != cluster.Wanted;
 
         /// <summary>
-        /// True if the cluster's manifest or a changed selected resource, such as a rule, is invalid. Later waves wait until the error is
-        /// fixed.
+        /// True if the cluster's manifest is invalid, or if the commit changes a selected resource, such as a rule, that the cluster cannot
+        /// load. Later waves wait until the error is fixed.
         /// </summary>
         public bool ProvesNothing => IsUnusable || cluster is { LacksPart: true, Outcome: not ClusterOutcome.SwitchedOff };
 
         public bool HasFailed => !IsPending && HasFailedBefore;
 
         /// <summary>
-        /// Whether the cluster's last change failed. The failure counts until the cluster is healthy again, even across operator restarts.
+        /// True if the cluster's last change failed. The failure counts until the cluster is healthy again, even across operator restarts.
         /// </summary>
         private bool HasFailedBefore { get; } =
             start is not null

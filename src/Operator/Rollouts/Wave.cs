@@ -30,7 +30,7 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
 
     public int StopAfterFailures => stopAfterFailures;
 
-    /// <summary>Whether no waves are configured, in which case all clusters receive a commit at the same time.</summary>
+    /// <summary>True if no waves are configured. Without waves, all clusters receive a commit at the same time.</summary>
     public bool IsEmpty => All.Length == 1;
 
     /// <summary>Returns the index of the cluster's wave.</summary>
@@ -48,8 +48,9 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
     public int IndexOf(ClusterKey cluster) => All.IndexOf(All.First(wave => ClusterPatterns.Match(wave.Clusters, cluster)));
 
     /// <summary>
-    /// Describes the rollout for a reviewer, with one sentence per affected wave and one for the failure limit. The sentences have no final
-    /// period. The result is empty if no waves are configured or fewer than two clusters change.
+    /// Describes the rollout for a reviewer. The result has one sentence for each affected wave and one sentence about
+    /// <c>stopAfterFailures</c>. The sentences have no trailing period. The result is empty if no waves are configured or fewer than two
+    /// clusters change.
     /// </summary>
     /// <param name="changed">The existing clusters that the commit changes, each with its new and previous manifest.</param>
     public ImmutableArray<string> Describe(IReadOnlyCollection<(ClusterDocument Document, ClusterDocument? Former)> changed)

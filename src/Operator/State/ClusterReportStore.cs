@@ -21,10 +21,10 @@ internal sealed class ClusterReportStore
     /// </summary>
     private readonly Dictionary<string, (ImmutableArray<Finding> All, ILookup<ClusterKey, string> Texts)> _findings = [];
 
-    /// <summary>The clusters that have not been reconciled since their desired state was last set.</summary>
+    /// <summary>The clusters that have received a new desired state and have not been reconciled against it yet.</summary>
     private readonly HashSet<ClusterKey> _pending = [];
 
-    /// <summary>The repositories for which the operator knows every cluster that the repository defines.</summary>
+    /// <summary>The repositories for which the operator has the complete list of defined clusters.</summary>
     private readonly HashSet<string> _certain = [];
 
     /// <summary>
@@ -113,7 +113,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Returns true if the operator knows every cluster that the repository defines.</summary>
+    /// <summary>Returns true if the operator has the complete list of clusters that the repository defines.</summary>
     public bool IsCertain(string repository)
     {
         lock (_lock)
@@ -178,7 +178,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Replaces the findings of a repository.</summary>
+    /// <summary>Replaces the validation errors and warnings of a repository.</summary>
     public void SetFindings(string repository, ImmutableArray<Finding> findings)
     {
         List<ClusterKey> changed;
@@ -264,7 +264,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Updates the certificates in an orphan's report. Has no effect if the cluster is no longer an orphan.</summary>
+    /// <summary>Updates the certificates in an orphaned cluster's report. Has no effect if the cluster is no longer orphaned.</summary>
     public void Renewed(Orphan orphan, ImmutableArray<CertificateReport> certificates)
     {
         lock (_lock)

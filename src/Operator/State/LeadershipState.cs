@@ -17,7 +17,7 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     private volatile bool _hasHeld;
     private volatile Uri? _otherPage;
 
-    /// <summary>Returns the state of a replica that leads without an election.</summary>
+    /// <summary>Returns the state for an operator that has leader election disabled. That replica is always active.</summary>
     public static LeadershipState Unconditional(TimeProvider time) => new(null, TimeSpan.Zero, time);
 
     /// <summary>
@@ -38,7 +38,7 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     /// <summary>The identity of the last known active replica. Null if no leader has been seen or leader election is disabled.</summary>
     public string? Holder => IsLeader ? identity : _other;
 
-    /// <summary>Whether any replica, including this one, has ever been seen as active.</summary>
+    /// <summary>True if this replica has ever been active or has ever detected another active replica.</summary>
     public bool WasAnySeen => (identity is null || _hasHeld || _other is not null) && Beside is not { WasAnySeen: false };
 
     /// <summary>

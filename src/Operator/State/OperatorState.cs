@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>
-/// The operator's shared state. The components that track repositories, clusters, pull requests and the Lease write to it. The outputs
-/// (status branch, custom resources, web UI, metrics and comments) only read it.
+/// The operator's shared state. This state is written by the components that track repositories, clusters, pull requests and the Lease. The
+/// outputs (status branch, custom resources, web UI, metrics and comments) only read the state.
 /// </summary>
 internal sealed class OperatorState
 {
@@ -17,7 +17,8 @@ internal sealed class OperatorState
         Leadership = leadership;
         Repositories = repositories;
 
-        // Subscribe first. Other subscribers read the cluster reports, which must already include the new findings.
+        // Register this handler before any other. Other handlers read the cluster reports, which must already include the new validation
+        // messages.
         repositories.Polled += repository => Clusters.SetFindings(repository, repositories[repository].Report.Findings);
     }
 

@@ -5,7 +5,7 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>A cluster as it is shown to users, including the findings for its manifest.</summary>
+/// <summary>A cluster as it is shown to users, including the validation errors and warnings for its manifest.</summary>
 /// <param name="Repository">The name of the repository that defines or created the cluster.</param>
 /// <param name="Links">The links to the repository's web pages, or null if they are unknown.</param>
 public sealed record ReportedCluster(string Repository, ForgeLinks? Links, ClusterReport Report)

@@ -14,7 +14,10 @@ public sealed record RepositoryReport(string Repository, string? Revision, strin
     /// </summary>
     private const string RepeatedRule = "too-many-clusters-changed";
 
-    /// <summary>The findings to list for the whole repository, without duplicates.</summary>
+    /// <summary>
+    /// The errors and warnings to list for the whole repository. The bulk change limit's error appears only once, instead of once per
+    /// cluster.
+    /// </summary>
     public IEnumerable<Finding> ListedFindings =>
         Findings
             .Index()

@@ -6,8 +6,8 @@ using Quartz;
 namespace GitOpsOperator.Operator.Webhooks;
 
 /// <summary>
-/// Schedules an early poll of a repository and its pull requests. A request for an early poll, such as a webhook call, is called a hint and
-/// has no other effect.
+/// Schedules an early poll of a repository and its pull requests. A "hint" is a request for an early poll, such as a webhook call. A hint
+/// has no effect other than triggering the poll.
 /// </summary>
 /// <param name="time">The scheduler's clock.</param>
 internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)

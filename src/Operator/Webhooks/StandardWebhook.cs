@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Webhooks;
 
 /// <summary>
 /// Signs and verifies requests according to Standard Webhooks (github.com/standard-webhooks). The signature covers an ID and a timestamp,
-/// which prevents later replays.
+/// so an old request cannot be replayed.
 /// </summary>
 internal static class StandardWebhook
 {

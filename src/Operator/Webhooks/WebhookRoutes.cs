@@ -30,8 +30,8 @@ internal sealed partial class WebhookRoutes(
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The burst limit for requests per repository. The sustained limit is one tenth of this value per second. Unauthenticated requests are
-    /// limited separately per client address, so that they cannot lock out the Git provider.
+    /// The burst limit for requests per repository. The sustained limit, in requests per second, is one tenth of this value.
+    /// Unauthenticated requests are limited separately per client address, so that they cannot lock out the Git provider.
     /// </summary>
     public const int MaxCalls = 200;
 

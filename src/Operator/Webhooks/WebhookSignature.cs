@@ -21,7 +21,7 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
         new("bitbucket", "X-Hub-Signature", "sha256="),
     ];
 
-    /// <summary>The error message for a rejected request, as a sentence without a final period.</summary>
+    /// <summary>The error message for a rejected request. The text has no trailing period.</summary>
     public string Refusal =>
         Prefix is null
             ? $"missing or invalid {Header} or {StandardWebhook.SignatureHeader} header. Check the webhook secret for this repository. "

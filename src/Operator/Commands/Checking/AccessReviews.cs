@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Commands.Checking;
 /// <summary>Queries the API server for the permissions that an account lacks.</summary>
 /// <param name="account">The service account as <c>NAMESPACE/NAME</c>, or null for the current user.</param>
 /// <param name="isImpersonated">
-/// True to send the review while impersonating the account. This does not require permission to review other users.
+/// True to send the review while impersonating the account. Impersonation avoids the need for permission to review other users.
 /// </param>
 internal sealed class AccessReviews(IKubernetes client, string? account, bool isImpersonated = false)
 {
@@ -17,7 +17,10 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
 
     public string Who => account is null ? "the current user" : $"the service account {account}";
 
-    /// <summary>Returns true if the request for an access review failed, so the API server did not evaluate the permission.</summary>
+    /// <summary>
+    /// Returns true if the API server rejected the access review itself with 403 or 404. The permission under review was not evaluated in
+    /// that case.
+    /// </summary>
     public static bool IsUnanswered(HttpOperationException error) =>
         error.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound;
 

@@ -78,7 +78,7 @@ internal static class CheckCommand
         return command;
     }
 
-    /// <summary>Formats a result as one line that starts with the colored severity.</summary>
+    /// <summary>Formats a check result as one line. The line starts with the severity, in color.</summary>
     private static string Text(CheckResult result, TerminalColors colors) =>
         colors.Write(
             result.Word,

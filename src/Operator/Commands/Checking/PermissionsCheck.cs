@@ -76,8 +76,8 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
     }
 
     /// <summary>
-    /// Lists the permissions that an RBAC file grants. ClusterRole rules apply to the watched namespaces, and Role rules apply to the
-    /// operator's own namespace.
+    /// Lists the permissions in an RBAC file. ClusterRole rules apply to the watched namespaces, and Role rules apply to the operator's own
+    /// namespace.
     /// </summary>
     private IEnumerable<RbacPermission> ListPermissions(string file)
     {

@@ -11,8 +11,8 @@ using GitOpsOperator.Sync.Git.Signatures;
 namespace GitOpsOperator.Operator.Commands.Checking;
 
 /// <summary>
-/// Checks each repository by fetching it into a temporary directory with the operator's settings. It also checks access to the Git
-/// provider's API.
+/// Checks each repository by fetching it into a temporary directory with the operator's settings. Also checks access to the Git provider's
+/// API.
 /// </summary>
 internal static class RepositoryChecks
 {

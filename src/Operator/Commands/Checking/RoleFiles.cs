@@ -24,7 +24,7 @@ internal static class RoleFiles
 {
     public const string Common = "deploy/rbac.yaml";
 
-    /// <summary>Lists the RBAC files that the given workload types (etcd, Prometheus or Alertmanager) need.</summary>
+    /// <summary>Lists the RBAC files that are required for the given workload types (etcd, Prometheus or Alertmanager).</summary>
     public static List<string> List(IEnumerable<IDomainModule> modules) =>
         [
             .. modules
@@ -35,11 +35,11 @@ internal static class RoleFiles
                 .Where(file => typeof(RoleFiles).Assembly.GetManifestResourceInfo(file) is not null),
         ];
 
-    /// <summary>Returns the permissions that a file's ClusterRoles grant.</summary>
+    /// <summary>Returns the permissions from the ClusterRoles in an RBAC file.</summary>
     public static IEnumerable<RbacPermission> ReadClusterRoles(string file) =>
         Read(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules).SelectMany(ListPermissions);
 
-    /// <summary>Returns the permissions that a file's Roles grant.</summary>
+    /// <summary>Returns the permissions from the Roles in an RBAC file.</summary>
     public static IEnumerable<RbacPermission> ReadRoles(string file) =>
         Read(file).OfType<V1Role>().SelectMany(role => role.Rules).SelectMany(ListPermissions);
 

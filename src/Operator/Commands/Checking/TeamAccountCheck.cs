@@ -24,7 +24,7 @@ internal sealed class TeamAccountCheck(
     private readonly string _operatorSubject = operatorAccount?.Replace('/', ':') ?? $"{operatorNamespace}:gitops-operator";
     private readonly AccessReviews _operator = new(client, operatorAccount);
 
-    // The operator may not query the permissions of other accounts, so it impersonates the team's account for the access review.
+    // The operator is not allowed to query the permissions of other accounts, so it impersonates the team's account for the access review.
     private readonly AccessReviews _team = new(client, repository.Impersonate, isImpersonated: operatorAccount is null);
 
     public async Task<IReadOnlyList<CheckResult>> RunAsync(CancellationToken cancellationToken)
@@ -61,8 +61,8 @@ internal sealed class TeamAccountCheck(
     }
 
     /// <summary>
-    /// Reports a missing permission to impersonate. Without <c>--service-account</c>, this is only a warning, because the current user
-    /// might not be the operator.
+    /// Reports that the permission to impersonate the team's account is missing. Without <c>--service-account</c>, the result is only a
+    /// warning, because the current user might not be the operator.
     /// </summary>
     private CheckResult NotImpersonated() =>
         new(
@@ -75,8 +75,8 @@ internal sealed class TeamAccountCheck(
         );
 
     /// <summary>
-    /// Reports success and names the account that may impersonate the team. Without <c>--service-account</c>, the command checks the
-    /// current user. The current user is the operator only if the command runs in the operator's pod.
+    /// Reports success and names the account that is allowed to impersonate the team's service account. Without <c>--service-account</c>,
+    /// the command checks the current user. The current user is the operator only if the command runs in the operator's pod.
     /// </summary>
     private CheckResult AllIsGiven(List<string> namespaces) =>
         CheckResult.Ok(
@@ -85,8 +85,8 @@ internal sealed class TeamAccountCheck(
         );
 
     /// <summary>
-    /// Returns a warning for each of the team's namespaces that does not exist, followed by a warning if the service account does not
-    /// exist. The objects must be created in that order.
+    /// Returns a warning for each missing namespace of the team, and then a warning if the service account is missing. The warnings are in
+    /// the order in which the user must create the objects.
     /// </summary>
     private async Task<List<CheckResult>> FindMissingAsync(List<string> namespaces, CancellationToken cancellationToken)
     {
@@ -114,8 +114,8 @@ internal sealed class TeamAccountCheck(
     }
 
     /// <summary>
-    /// Returns true only if the API server reports that the object does not exist. Returns false if the request is forbidden, which is
-    /// expected because the operator may not read service accounts.
+    /// Returns true only if the API server reports that the object does not exist. Returns false if the request is forbidden. A forbidden
+    /// request is normal, because the operator has no permission to read service accounts.
     /// </summary>
     private static async Task<bool> IsMissingAsync(Task reading)
     {
@@ -166,8 +166,8 @@ internal sealed class TeamAccountCheck(
     }
 
     /// <summary>
-    /// Reports missing permissions. A permission that only one workload type needs, such as Prometheus, produces only a warning, because
-    /// the team might not use that workload type.
+    /// Reports missing permissions. If only one workload type, such as Prometheus, needs a permission, the result is a warning, because the
+    /// team might not use that workload type.
     /// </summary>
     private CheckResult Report(string space, string file, IEnumerable<RbacPermission> denied)
     {
@@ -221,7 +221,8 @@ internal sealed class TeamAccountCheck(
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            // The user may not list namespaces, so use the namespaces from the configuration. The result names each checked namespace.
+            // The user is not allowed to list namespaces, so use the namespaces from the configuration. The command's output names each
+            // namespace that was checked.
             return configuration.Namespaces.Append(_home);
         }
     }

@@ -2,7 +2,7 @@ using GitOpsOperator.Operator.Configuration;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>Checks that the external tools that validate server configurations, such as promtool and amtool, are installed.</summary>
+/// <summary>Checks that external validation tools, such as promtool and amtool, are installed.</summary>
 internal static class ToolCheck
 {
     public static IEnumerable<CheckResult> Run(OperatorConfiguration configuration) =>

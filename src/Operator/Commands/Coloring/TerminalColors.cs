@@ -6,8 +6,8 @@ internal sealed class TerminalColors(bool isEnabled)
     public static readonly TerminalColors Disabled = new(isEnabled: false);
 
     /// <summary>
-    /// Returns whether <c>--color auto</c> enables colors. This requires a terminal that supports colors and an empty or unset
-    /// <c>NO_COLOR</c> variable (https://no-color.org).
+    /// Returns whether <c>--color auto</c> enables colors. The terminal must support colors, and the <c>NO_COLOR</c> variable must be empty
+    /// or unset (https://no-color.org).
     /// </summary>
     /// <param name="variable">Returns the value of an environment variable.</param>
     public static bool AreWanted(bool isTerminal, Func<string, string?> variable) =>

@@ -7,8 +7,8 @@ using k8s.Exceptions;
 namespace GitOpsOperator.Operator.Commands.Completing;
 
 /// <summary>
-/// Implements <c>__complete WORD…</c>, which prints the completions for the last word. That word may be empty. The shell runs this command
-/// each time the user presses Tab.
+/// Implements <c>__complete WORD…</c>, which prints the completions for the last word. The last word may be empty. The shell runs this
+/// command each time the user presses Tab.
 /// </summary>
 internal static class Completion
 {

@@ -32,13 +32,17 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
             .. from entry in folder.Documents
             let owner = FindOwner(entry.Cluster)
             where owner is not null && defined.Contains((entry.Cluster.ToString(), owner))
-            // Skip the cluster if its owner is another entry for this Git repository. The same commit may remove the owner's manifest.
+            // Do not report a conflict if the owner is another configuration entry for this Git repository. When the user commits the
+            // folder, that commit could also remove the owner's manifest and so resolve the conflict.
             where !place.Repositories.Any(repository => repository.Name == owner)
             select RepositoryRules.CreateOwnershipConflict(entry.Document, ClusterOwners.BelongsTo(entry.Cluster, owner)),
         ];
     }
 
-    /// <summary>Returns the checks that the operator would run on this folder but that the command skipped, each with the reason.</summary>
+    /// <summary>
+    /// Returns the checks that the command skipped, each with the reason. The operator would run these checks after the folder is
+    /// committed.
+    /// </summary>
     /// <param name="limit">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
     public IEnumerable<string> ListNotChecked(FolderDocuments folder, int limit)
     {

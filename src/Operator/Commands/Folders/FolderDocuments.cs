@@ -47,7 +47,8 @@ internal sealed record FolderDocuments(
         var place = FolderLocation.Find(folder.Path, configuration.Repositories, defined, known);
         if (place is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
         {
-            // Retry without Kustomize. A build can rename clusters, so its names may not match clusters that were created from plain files.
+            // Retry without Kustomize. A Kustomize build can rename clusters, so the built names may not match running clusters that were
+            // created from plain files.
             var plain = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain).Read().Interpret(new(kinds)).Documents;
             place = FolderLocation.Find(folder.Path, configuration.Repositories, plain, known);
         }

@@ -22,8 +22,8 @@ internal sealed class FolderLocation
     public ImmutableArray<RepositoryConfiguration> Repositories => _repositories;
 
     /// <summary>
-    /// True if the repository was guessed because the checkout matches no configured URL. The guess is the repository of a running cluster
-    /// whose manifest is in the folder.
+    /// True if the repository was guessed because the checkout matches no configured URL. To guess, the command finds a running cluster
+    /// whose manifest is in the folder and uses that cluster's repository.
     /// </summary>
     public bool IsGuessed { get; private init; }
 

@@ -96,8 +96,8 @@ internal static class FolderPlan
     }
 
     /// <summary>
-    /// Resolves <c>render: auto</c> to <c>plain</c> for each repository that the running operator reads without Kustomize. Only the
-    /// operator knows which render mode it selected.
+    /// Replaces <c>render: auto</c> with <c>plain</c> for each repository that the running operator reads without Kustomize. Only the
+    /// running operator knows which render mode it selected for <c>auto</c>.
     /// </summary>
     private static void AdoptPlainReadings(OperatorConfiguration configuration, IEnumerable<OperatorStatusDto> statuses)
     {

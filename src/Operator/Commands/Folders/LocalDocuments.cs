@@ -6,13 +6,13 @@ using GitOpsOperator.Sync.Git;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// The manifest files in a local folder, including uncommitted changes. They are read with the operator's own logic, so local results match
-/// the operator's results after a commit.
+/// The manifest files in a local folder, including uncommitted changes. The files are read with the operator's own logic, so local results
+/// match the operator's results after a commit.
 /// </summary>
 /// <param name="Findings">Errors and warnings for entries that are not manifest files, such as symbolic links.</param>
 internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings)
 {
-    /// <summary>Returns the desired state that the manifests define, including all findings for the manifests and their files.</summary>
+    /// <summary>Returns the desired state that the manifests define, including all validation errors and warnings.</summary>
     public DesiredState Interpret(DocumentReader reader)
     {
         var state = reader.Read(Files);
@@ -23,7 +23,8 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
     /// Works like <see cref="Interpret(DocumentReader)"/>, but also checks each file against the restrictions of its configured repository.
     /// </summary>
     /// <param name="place">
-    /// The folder's location in the repository. If the location is unknown (null), the repository that produces the fewest errors is used.
+    /// The folder's location in the repository. If the location is unknown (null), the method uses the configured repository whose
+    /// restrictions produce the fewest errors.
     /// </param>
     public DesiredState Interpret(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration, FolderLocation? place)
     {

@@ -28,8 +28,8 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     public LocalDocuments Read() => ReadOwn(RenderMode.Kustomize);
 
     /// <summary>
-    /// Reads the path with the settings from the operator's configuration. This folder may be a Kustomize base that the repository's
-    /// configured folder includes. In that case, the result contains the final manifests that the operator builds from the base.
+    /// Reads the path with the settings from the operator's configuration. The path may be a Kustomize base for an overlay in the
+    /// repository's configured folder. In that case, the result contains the final manifests that the operator builds from the base.
     /// </summary>
     /// <param name="place">The folder's location, or null if the folder is not in a configured repository.</param>
     /// <exception cref="IOException">The path does not exist or cannot be read.</exception>
@@ -46,7 +46,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             return ReadOwn(isPlain ? RenderMode.Plain : RenderMode.Kustomize);
         }
 
-        // Also list the files that no configured repository uses, so that the command can warn that the operator ignores them.
+        // Also list the files that no configured repository uses. The command warns that the operator ignores these files.
         var rest = ToDocuments(Render(RenderMode.Plain, RepositoryIdentity.Unknown, followed: null));
         return new(
             [
@@ -78,7 +78,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     /// <summary>
     /// Reads a single file. If the file is a Kustomize patch, it is skipped with a warning, because a patch can be validated only as part
-    /// of a build. This case occurs when a pre-commit hook passes every changed file.
+    /// of a build. A pre-commit hook can pass a patch, because the hook passes every changed file to the command.
     /// </summary>
     private LocalDocuments ReadFile(RenderMode chosen)
     {

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>A temporary directory for one command. Disposing it deletes the directory.</summary>
+/// <summary>A temporary directory for one command. The directory is deleted when this object is disposed.</summary>
 internal sealed class ScratchFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("gitops-operator-").FullName;

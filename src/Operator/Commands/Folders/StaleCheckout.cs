@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// Detects a local checkout that is behind the commit that the operator has applied. A plan of that checkout appears to undo the missing
-/// commits, although merging the branch would keep them.
+/// Detects a local checkout that lacks commits that the operator has already applied. A plan for such a checkout appears to undo the
+/// missing commits, although a merge would keep those commits.
 /// </summary>
 internal static class StaleCheckout
 {

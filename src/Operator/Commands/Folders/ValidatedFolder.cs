@@ -7,7 +7,8 @@ namespace GitOpsOperator.Operator.Commands;
 /// <summary>The result of validating a folder against the <c>allow</c> section and limits of the configured repositories.</summary>
 /// <param name="Repositories">The names of the repositories whose restrictions were applied. Empty if no repository is configured.</param>
 /// <param name="IsGuessed">
-/// True if the folder's repository is unknown, so the configured repository that produces the fewest errors was used.
+/// True if the folder's repository is unknown. In that case, the command used the configured repository whose restrictions produce the
+/// fewest errors.
 /// </param>
 internal sealed record ValidatedFolder(DesiredState State, ImmutableArray<string> Repositories, bool IsGuessed)
 {
@@ -30,7 +31,9 @@ internal sealed record ValidatedFolder(DesiredState State, ImmutableArray<string
         return new(state, fitting is null ? [] : [fitting.Name], IsGuessed: configuration.Repositories.Count > 1);
     }
 
-    /// <summary>Returns an output line that names the repositories, or null if the list is empty.</summary>
+    /// <summary>
+    /// Returns an output line that names the repositories whose restrictions were applied. Returns null if <c>Repositories</c> is empty.
+    /// </summary>
     public string? Describe() =>
         Repositories switch
         {

@@ -47,8 +47,8 @@ internal sealed class WorkingCopy(string root)
             : [];
 
     /// <summary>
-    /// The path of the checkout's Git configuration file. A linked worktree uses the configuration of the main worktree, whose location is
-    /// stored in the <c>commondir</c> file.
+    /// The path of the checkout's Git configuration file. A linked worktree uses the configuration of the main worktree. The
+    /// <c>commondir</c> file points to the main worktree's Git directory.
     /// </summary>
     private string Configuration
     {

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Operator.Commands.Help;
 
 /// <summary>The short help for one command.</summary>
 /// <param name="Group">The heading under which the main help lists the command.</param>
-/// <param name="Summary">The command's line in the main help. With the name, it must fit in 80 columns.</param>
+/// <param name="Summary">The command's line in the main help. The name and the summary together must fit in 80 columns.</param>
 /// <param name="Example">A typical command line, which is shown in the command's own help and in docs/cli.md.</param>
 internal sealed record CatalogEntry(string Group, string Name, string Summary, string Example);
 
@@ -16,7 +16,7 @@ internal static class CommandCatalog
     private const string Manage = "Manage clusters";
     private const string Control = "Run and control the operator";
 
-    /// <summary>The group for commands that have no entry, such as the commands of a new workload type.</summary>
+    /// <summary>The help heading for commands that have no catalog entry, such as the commands of a new workload type.</summary>
     public const string Other = "Other commands";
 
     public static ImmutableArray<CatalogEntry> Entries { get; } =

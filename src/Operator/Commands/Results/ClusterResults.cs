@@ -26,7 +26,8 @@ internal sealed record ClusterResults(IReadOnlyCollection<CommandResponse> Answe
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
     /// <summary>
-    /// The checks that the operator performs but the command had to skip, each with the reason. They do not change the exit code.
+    /// The checks that the command had to skip, each with the reason. The operator does perform these checks. Skipped checks do not change
+    /// the exit code.
     /// </summary>
     public ImmutableArray<string> NotChecked { get; init; } = [];
 

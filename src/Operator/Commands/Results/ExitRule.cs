@@ -12,7 +12,7 @@ namespace GitOpsOperator.Operator.Commands;
 /// </summary>
 internal static class ExitRule
 {
-    /// <summary>The exit codes in order of precedence. If several codes apply, the command returns the first.</summary>
+    /// <summary>The exit codes in order of precedence. If several codes apply, the command returns the code that is listed first.</summary>
     private static readonly ImmutableArray<ExitCode> ByWeight =
     [
         ExitCode.Error,
@@ -42,8 +42,8 @@ internal static class ExitRule
         };
 
     /// <summary>
-    /// Returns the exit code for a cluster's report. If the operator may not change the cluster, the cluster counts as blocked, because it
-    /// might not match Git.
+    /// Returns the exit code for a cluster's report. If the operator is not allowed to change the cluster, the cluster might not match Git
+    /// and therefore counts as blocked.
     /// </summary>
     public static ExitCode CodeFor(ClusterReport report) =>
         report.Phase switch

@@ -46,8 +46,8 @@ internal static class ResultOutput
     }
 
     /// <summary>
-    /// Appends the skipped checks and a summary of other problems to the text. Standard error is not enough for these notes, because a CI
-    /// job may post only standard output as a comment.
+    /// Appends the skipped checks and a summary of other problems to the text. These notes must appear in standard output, because a CI job
+    /// may omit standard error when it posts a pull request comment.
     /// </summary>
     private static string WithCaveat(string text, ClusterResults all)
     {

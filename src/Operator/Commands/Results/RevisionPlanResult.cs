@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.Commands;
 /// <param name="Ignored">Warnings for changed manifests that the operator ignores.</param>
 internal sealed record RevisionPlanResult(Review Review, ImmutableArray<Finding> Ignored)
 {
-    /// <summary>Whether the text output includes the details of the fault analysis.</summary>
+    /// <summary>True if the text output includes the details of the plan's fault analysis.</summary>
     public bool IsVerbose { get; init; }
 
     /// <summary>The maximum length of the Markdown output. Text of this length fits in a comment on every major Git provider.</summary>
@@ -97,7 +97,7 @@ internal sealed record RevisionPlanResult(Review Review, ImmutableArray<Finding>
         return cluster.Plan is { } plan ? PlanJson.Write(plan) : WriteFields(cluster);
     }
 
-    /// <summary>Writes a cluster's changed manifest fields as JSON, for use when no plan was requested.</summary>
+    /// <summary>Writes a cluster's changed manifest fields as JSON. This output is used if the user did not request a plan.</summary>
     private static string WriteFields(ClusterReview cluster) =>
         JsonSerializer.Serialize(
             new

@@ -6,10 +6,15 @@ internal static class ColumnWidths
     /// <summary>The number of spaces between two columns.</summary>
     public const int Gap = 3;
 
-    /// <summary>Optional columns are hidden before any column is truncated below this width.</summary>
+    /// <summary>
+    /// The preferred minimum width of a column. If the table does not fit with columns of this width, optional columns are hidden.
+    /// </summary>
     private const int Comfortable = 16;
 
-    /// <summary>The first column is truncated before any other column is truncated below this width. Every phase name fits.</summary>
+    /// <summary>
+    /// The minimum readable width of a column, which fits every cluster phase name. The first column is truncated only after all other
+    /// columns have shrunk to this width.
+    /// </summary>
     private const int Readable = 11;
 
     /// <summary>

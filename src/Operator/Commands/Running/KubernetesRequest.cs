@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 internal static class KubernetesRequest
 {
     /// <param name="what">A verb phrase that completes the message "Kubernetes refused to ...".</param>
-    /// <exception cref="CommandException">The API server rejected the request. The message includes its reason.</exception>
+    /// <exception cref="CommandException">The API server rejected the request. The message includes the API server's reason.</exception>
     public static async Task<T> QueryAsync<T>(string what, Func<Task<T>> ask)
     {
         try

@@ -13,7 +13,7 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>
-/// Prints the status that the operator last wrote to its custom resources. This is the fallback when the operator does not respond.
+/// Prints the status that the operator last wrote to its custom resources. Commands use this status if the operator does not respond.
 /// </summary>
 internal static class LastStatus
 {

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>
 /// Finds the operator that manages a live cluster. The owner label on the cluster's StatefulSets or DaemonSets contains only a hash of the
-/// operator ID. To find the matching ID, this class lists the ConfigMaps in which operators record their revisions, because those names
-/// contain the IDs.
+/// operator ID. To find the matching ID, this class lists the ConfigMaps in which operators record their accepted Git revisions. The name
+/// of each ConfigMap contains an operator ID.
 /// </summary>
 internal static partial class ObjectOwners
 {

@@ -28,8 +28,8 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// The namespace and name of the operator's Lease, or null if they must be derived from the operator's name. They are set from a
-    /// configuration file or from the Lease that all shards share.
+    /// The namespace and name of the operator's Lease, or null if they must be derived from the operator's name. The value comes from a
+    /// configuration file or is derived from the Lease that all shards share.
     /// </summary>
     private (string Namespace, string Name)? _leaseAt;
 
@@ -40,8 +40,8 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     public string Name => named;
 
     /// <summary>
-    /// True if the operator is discovered through its Lease. False if the user specified the operator's URL. In that case, the kubeconfig
-    /// may point to a Kubernetes cluster in which the operator does not run.
+    /// True if the operator is discovered through its Lease. False if the user specified the operator's URL. With a URL, the operator may
+    /// run in a different Kubernetes cluster than the one in the kubeconfig.
     /// </summary>
     public bool IsFoundByLease => server is null;
 
@@ -69,7 +69,7 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
             ? (@namespace, id)
             : throw new CommandException($"--operator: invalid value '{named}'. Use NAMESPACE/ID, such as gitops-operator-system/default");
 
-    /// <summary>Creates a client for the operator that a configuration describes.</summary>
+    /// <summary>Creates a client for the operator that runs with the given configuration.</summary>
     public static OperatorClient FromConfiguration(OperatorConfiguration configuration) =>
         new(
             (configuration.LeaderElection.Namespace is { Length: > 0 } said ? said : OperatorOptions.Namespace)
@@ -105,7 +105,7 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
 
     /// <summary>
     /// Returns the ConfigMap through which the operator receives requests. The ConfigMap's name is taken from the operator's status. If the
-    /// status is unavailable, the name of the Lease is used.
+    /// status is unavailable, the ConfigMap is assumed to have the same name as the Lease.
     /// </summary>
     public OperatorConfigMap ConfigMapOf(OperatorStatusDto? status) =>
         status?.Operator?.ConfigMap?.Split('/') is [var @namespace, var name]
@@ -116,7 +116,7 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// Polls the operator's status until a condition is met. Polling continues while the operator starts or another replica takes over.
     /// </summary>
     /// <param name="revision">
-    /// An optional commit ID. If it is set, the status shows for each repository whether the applied history contains that commit.
+    /// An optional commit ID. If the ID is set, the status shows whether each repository has applied that commit or a descendant.
     /// </param>
     /// <param name="whenUnanswered">A callback that runs each time the operator does not respond.</param>
     /// <returns>False if the condition was not met before the timeout.</returns>
@@ -168,9 +168,9 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     }
 
     /// <param name="revision">
-    /// An optional commit ID. If it is set, the status shows for each repository whether the applied history contains that commit.
+    /// An optional commit ID. If the ID is set, the status shows whether each repository has applied that commit or a descendant.
     /// </param>
-    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
     public async Task<OperatorStatusDto> ReadAsync(CancellationToken cancellationToken, string? revision = null)
     {
         var path = revision is null
@@ -196,14 +196,14 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// <summary>
     /// Returns the operator's explanation of a cluster's state, or null if the operator has not observed the cluster successfully.
     /// </summary>
-    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
     public Task<string?> ExplainAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
         QueryAsync(CommandRoutes.PathOf(cluster, CommandRoutes.Explanation), cancellationToken);
 
     /// <summary>
     /// Returns the operator settings that affect plans, as YAML. Returns null if the operator's version does not support this query.
     /// </summary>
-    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
     public Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) => QueryAsync(CommandRoutes.Settings, cancellationToken);
 
     /// <summary>
@@ -211,7 +211,7 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// to support the query.
     /// </summary>
     /// <param name="question"><see cref="CommandRoutes.Plan"/> or <see cref="CommandRoutes.Drift"/>.</param>
-    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
     public async Task<CommandResponse?> QueryAsync(ClusterKey cluster, string question, CancellationToken cancellationToken) =>
         await QueryAsync(CommandRoutes.PathOf(cluster, question), cancellationToken) is { } answer
             ? JsonSerializer.Deserialize<CommandResponse>(answer, OperatorStatusDto.Json)
@@ -243,12 +243,12 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
 
     /// <summary>Requests an immediate poll of all repositories, so that the operator sees a commit that was just pushed.</summary>
     /// <returns>False if the poll did not finish within a few seconds, or if the operator is too old to support the request.</returns>
-    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
     public async Task<bool> PollAsync(CancellationToken cancellationToken) =>
         await RequestPollAsync(waited: TimeSpan.Zero, cancellationToken) == HttpStatusCode.OK;
 
-    /// <summary>Requests an immediate poll of all repositories and waits for it to finish, even if the Git server is slow.</summary>
-    /// <param name="whenUnfinished">A callback that runs after each check that finds the poll unfinished.</param>
+    /// <summary>Requests an immediate poll of all repositories and waits for the poll to finish, even if the Git server is slow.</summary>
+    /// <param name="whenUnfinished">A callback that runs each time the operator reports that the poll is still in progress.</param>
     /// <returns>
     /// False if the poll did not finish before the timeout. If the operator is too old to support the request, returns true without
     /// waiting.

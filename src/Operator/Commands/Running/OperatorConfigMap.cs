@@ -16,7 +16,7 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
 
     /// <summary>Updates an annotation with optimistic concurrency, so that concurrent updates by other commands are not lost.</summary>
     /// <param name="change">Computes the new value from the current value. The current value is null if the annotation is absent.</param>
-    /// <exception cref="CommandException">The API server rejected the request. The message includes its reason.</exception>
+    /// <exception cref="CommandException">The API server rejected the request. The message includes the API server's reason.</exception>
     public async Task ChangeAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken)
     {
         try
@@ -34,7 +34,7 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
     }
 
     /// <summary>Sets an annotation, creating the ConfigMap if necessary. A null value removes the annotation.</summary>
-    /// <exception cref="CommandException">The API server rejected the request. The message includes its reason.</exception>
+    /// <exception cref="CommandException">The API server rejected the request. The message includes the API server's reason.</exception>
     public async Task AnnotateAsync(string annotation, string? value, CancellationToken cancellationToken)
     {
         var annotations = new Dictionary<string, string?> { [annotation] = value };

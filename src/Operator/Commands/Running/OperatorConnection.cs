@@ -31,7 +31,7 @@ internal sealed class OperatorConnection(
     public Uri? Address { get; private set; }
 
     /// <exception cref="OperatorUnresponsiveException">
-    /// The operator does not respond. The message includes its last known state.
+    /// The operator does not respond. The message includes the operator's last known state.
     /// </exception>
     /// <exception cref="CommandException">The operator does not exist or requires a token.</exception>
     public async Task<T> SendAsync<T>(
@@ -68,7 +68,7 @@ internal sealed class OperatorConnection(
     }
 
     /// <summary>
-    /// Returns the pod name from a Lease's holder identity. The identity is the pod name followed by a suffix that is unique to the
+    /// Returns the pod name from a Lease's holder identity. The identity consists of the pod name and a suffix that is unique to the
     /// process.
     /// </summary>
     public static string PodOf(string holder) => holder[..Math.Max(0, holder.LastIndexOf('_'))];

@@ -31,7 +31,7 @@ internal sealed class OperatorLease(
     public string Name => _found ?? names[0];
 
     /// <summary>
-    /// A sentence that describes the Lease's last renewal, with a leading space. It is empty until the Lease has been read.
+    /// A sentence that describes the Lease's last renewal. The text starts with a space, and it is empty until the Lease has been read.
     /// </summary>
     public string LastRenewal { get; private set; } = "";
 
@@ -102,8 +102,8 @@ internal sealed class OperatorLease(
     }
 
     /// <summary>
-    /// Returns text that lists the other operators in the namespace, to append to an error message. The text is empty if no operators are
-    /// found or the API server rejects the request.
+    /// Returns a suffix for an error message. The suffix lists the other operators in the namespace. The suffix is empty if no operators
+    /// are found or the API server rejects the request.
     /// </summary>
     private async Task<string> ListOthersAsync(CancellationToken cancellationToken)
     {

@@ -21,7 +21,7 @@ internal static partial class OperatorQueries
 
     /// <summary>
     /// Makes the operator poll Git and then queries the operator, so that the results include a commit that was just pushed. If the poll
-    /// takes too long, the results show when Git was last read.
+    /// takes too long, the results state the time of the last completed poll.
     /// </summary>
     /// <param name="question"><see cref="CommandRoutes.Plan"/> or <see cref="CommandRoutes.Drift"/>.</param>
     /// <exception cref="CommandException">
@@ -191,7 +191,7 @@ internal static partial class OperatorQueries
 
         if (answer is null)
         {
-            // An orphan has no manifest to compare with, and a rejected manifest is already reported as a validation error.
+            // An orphaned cluster has no manifest to compare with. A rejected manifest is already reported as a validation error.
             var isRefused = report?.Phase == ClusterPhase.Refused || report?.Blocker?.Rule == ReconcileBlockers.DocumentUnusable.Id;
             return isRefused || report?.Phase == ClusterPhase.Orphaned ? null : "the operator has not reconciled the cluster yet";
         }

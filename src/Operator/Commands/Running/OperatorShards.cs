@@ -21,12 +21,12 @@ internal sealed class OperatorShards(OperatorClient named) : IDisposable
     /// Returns the operator settings that affect plans, as YAML. All shards have the same settings. Returns null if the operator's version
     /// does not support this query.
     /// </summary>
-    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
+    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
     public async Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) =>
         await (await FindAllAsync(cancellationToken))[0].ReadSettingsAsync(cancellationToken);
 
     /// <summary>Returns the status of each shard.</summary>
-    /// <exception cref="CommandException">A shard does not respond. The message includes its last known state.</exception>
+    /// <exception cref="CommandException">A shard does not respond. The message includes the shard's last known state.</exception>
     public async Task<IReadOnlyList<(OperatorClient Operator, OperatorStatusDto Status)>> ReadAsync(CancellationToken cancellationToken)
     {
         var known = new List<(OperatorClient, OperatorStatusDto)>();
@@ -54,13 +54,13 @@ internal sealed class OperatorShards(OperatorClient named) : IDisposable
         }
         catch (CommandException)
         {
-            // The failure was already reported when the command requested the settings.
+            // Do not report the failure again. The command already reported it when the request for the operator's settings failed.
             return [];
         }
     }
 
     /// <summary>Returns the merged status of all shards.</summary>
-    /// <exception cref="CommandException">A shard does not respond. The message includes its last known state.</exception>
+    /// <exception cref="CommandException">A shard does not respond. The message includes the shard's last known state.</exception>
     public async Task<OperatorStatusDto> ReadTogetherAsync(CancellationToken cancellationToken)
     {
         var all = (await ReadAsync(cancellationToken)).Select(one => one.Status).ToList();

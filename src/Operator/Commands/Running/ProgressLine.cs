@@ -4,7 +4,8 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>
-/// Displays the progress of a waiting command. On a terminal, it updates a single line. Otherwise, it prints a new line for each change.
+/// Displays the progress of a waiting command. On a terminal, a single line is updated in place. Otherwise, each change is printed on a new
+/// line.
 /// </summary>
 /// <param name="width">The width of the terminal, or null if the output is not a terminal.</param>
 internal sealed class ProgressLine(TextWriter output, int? width, TimeProvider time)

@@ -16,7 +16,7 @@ internal static class ReconcileCommand
     /// <summary>The name of the argument. Shell completion suggests repository and cluster names for any argument with this name.</summary>
     public const string Target = "target";
 
-    /// <summary>How long to wait for the result. This exceeds the operator's own 30-second limit for a request.</summary>
+    /// <summary>How long to wait for the result. This timeout exceeds the operator's own 30-second limit for a reconcile request.</summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(45);
 
     /// <summary>How long to wait for the operator to observe the clusters after it has polled Git.</summary>

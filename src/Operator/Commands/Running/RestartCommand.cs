@@ -62,8 +62,8 @@ internal static class RestartCommand
         Console.WriteLine($"{cluster}: pods created before {RestartTime.Write(now)} will be restarted one at a time");
         var code = await ReconcileCommand.RunAsync(running, $"{cluster}", cancellationToken);
 
-        // Manifest errors are printed but do not prevent the restart. Report success, because a CI job might retry after a failure and
-        // restart the pods twice.
+        // Manifest errors are printed but do not prevent the restart, so report success. After a failure, a CI job might retry the command
+        // and restart the pods twice.
         return code == ExitCode.Blocked ? ExitCode.Success : code;
     }
 }

@@ -19,8 +19,7 @@ internal static class StatusFindings
         (repository.Findings ?? []).Select(finding => Prefix(status, repository) + finding);
 
     /// <summary>
-    /// Returns the errors of the monitors, rules and other selected resources that the repository's clusters could not load. Duplicates are
-    /// removed.
+    /// Returns an error for each monitor, rule or other selected resource that the repository's clusters skipped. Duplicates are removed.
     /// </summary>
     public static List<string> ListLeftOut(
         OperatorStatusDto status,
@@ -30,8 +29,8 @@ internal static class StatusFindings
         [
             .. clusters
                 .Where(cluster => (cluster.Repository ?? repository.Name) == repository.Name)
-                // Skip clusters whose repository is unreadable. Their selected resources keep their previous versions, so only the
-                // repository's error is relevant.
+                // Skip clusters whose repository is unreadable. Those clusters keep the previous versions of their monitors and rules, so
+                // only the repository's error is relevant.
                 .Where(cluster => cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id)
                 .SelectMany(cluster => cluster.LeftOut ?? [])
                 .Distinct()
@@ -45,7 +44,9 @@ internal static class StatusFindings
     public static List<string> ListWarnings(OperatorStatusDto status) =>
         [.. (status.Repositories ?? []).SelectMany(repository => ListFindings(status, repository)).Where(finding => !IsError(finding))];
 
-    /// <summary>Divides a cluster's findings by severity. A skipped resource counts as an error.</summary>
+    /// <summary>
+    /// Splits a cluster's validation messages into errors and warnings. A skipped resource, such as an invalid monitor, counts as an error.
+    /// </summary>
     public static (List<string> Errors, List<string> Warnings) SplitBySeverity(ClusterReport report)
     {
         var errors = report.Findings.Where(IsError).Concat(report.LeftOut.Select(resource => resource.Message)).Distinct().ToList();

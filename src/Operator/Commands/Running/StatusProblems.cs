@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>Lists the errors and blockers that <c>status</c> prints above the table. These lines are never truncated.</summary>
 internal static class StatusProblems
 {
-    /// <summary>The maximum number of clusters to name for a blocker that affects several clusters.</summary>
+    /// <summary>The maximum number of cluster names to print if several clusters have the same blocker.</summary>
     private const int MaxNames = 3;
 
     /// <summary>Lists problems with the operator and its repositories, then blocked clusters, and then manifest errors.</summary>
@@ -56,7 +56,10 @@ internal static class StatusProblems
         }
     }
 
-    /// <summary>Excludes clusters whose repository is unreadable, because their blocker only repeats the repository's error.</summary>
+    /// <summary>
+    /// Returns true if the cluster's blocker should be listed. Returns false if the cluster's repository is unreadable, because that
+    /// blocker only repeats the repository's error.
+    /// </summary>
     private static bool IsBlocked(ClusterReport report) =>
         report is { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker }
         && blocker.Rule != ReconcileBlockers.DocumentUnread.Id;

@@ -14,7 +14,7 @@ internal static class StatusText
 
     private static readonly TextCell Warning = new("Warning", TextColor.Yellow);
 
-    /// <summary>The row label for each status condition that describes the data that a cluster retains.</summary>
+    /// <summary>Maps status conditions to row labels. These conditions describe the data that a cluster retains.</summary>
     private static readonly Dictionary<string, string> KeptData = new()
     {
         ["SnapshotKept"] = "snapshots",
@@ -23,8 +23,8 @@ internal static class StatusText
     };
 
     /// <summary>
-    /// Formats the errors and blockers, followed by a table with one row per cluster, the progress of rollouts and the warnings. The table
-    /// starts with the clusters that need attention.
+    /// Formats the status of all clusters in four parts: errors and blockers, the cluster table, rollout progress and warnings. The table
+    /// has one row per cluster and starts with the clusters that need attention.
     /// </summary>
     /// <param name="width">The maximum width of the table, or null for no limit.</param>
     /// <param name="showWarnings">True to print each warning. False to print only their number.</param>

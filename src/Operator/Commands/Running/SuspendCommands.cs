@@ -77,7 +77,8 @@ internal static class SuspendCommands
         await ApiServerProbe.PrintApiAddressAsync(all[0].Client);
         var asking = all.Select(one => QueryAsync(one, cancellationToken)).ToList();
 
-        // Only the resume command must know the previous state first. The suspend command must not wait for an unresponsive shard.
+        // The resume command reports whether the operator was suspended, so it must read the status first. The suspend command must not
+        // wait for an unresponsive shard.
         if (reason is null)
         {
             await Task.WhenAll(asking);
@@ -98,8 +99,8 @@ internal static class SuspendCommands
     }
 
     /// <summary>
-    /// Updates the stop annotation on the ConfigMap that all shards watch, including shards that are added later. Returns an empty array on
-    /// success, or the error on failure.
+    /// Updates the stop annotation on the ConfigMap that all shards watch. The annotation also applies to shards that are added later.
+    /// Returns an empty array on success, or the error on failure.
     /// </summary>
     private static async Task<(ExitCode Code, string Text)[]> SetCommonAsync(
         OperatorShards running,

@@ -18,7 +18,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     /// <summary>Blockers that only a new commit can resolve. Blockers that need an approval are checked separately.</summary>
     private static readonly BlockerRule[] EndedByCommit = [ReconcileBlockers.DocumentUnusable, AdmissionBlockers.TooManyChanged];
 
-    /// <summary>The monitors, rules and other selected resources that the cluster could not load, each with its error.</summary>
+    /// <summary>The error of each monitor, rule or other selected resource that the cluster skipped.</summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
     /// <summary>The progress to show until the operator responds for the first time.</summary>
@@ -29,8 +29,8 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         new(false, ExitCode.Progressing, $"{cluster}: the operator is still polling its repositories");
 
     /// <summary>
-    /// Returns true if the status shows for certain whether the cluster exists. That is the case if the status lists the cluster or if the
-    /// operator has read every repository successfully.
+    /// Returns true if the status proves that the cluster exists or does not exist. The cluster exists if the status lists it. An unlisted
+    /// cluster is known not to exist only after the operator has read every repository successfully.
     /// </summary>
     public static bool IsCertain(OperatorStatusDto status, ClusterKey cluster) =>
         IsKnown(status, cluster)
@@ -41,8 +41,8 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         (status.Clusters ?? []).Exists(one => one.Cluster == cluster.ToString());
 
     /// <summary>
-    /// Returns true if the operator has already applied a descendant of the given commit. The caller should then poll again, because the
-    /// branch may have been reset to the given commit.
+    /// Returns true if the operator has already applied a descendant of the given commit. If the result is true, the caller should request
+    /// another Git poll, because the branch may have been reset to the given commit.
     /// </summary>
     public static bool IsPast(OperatorStatusDto status, string revision) =>
         (status.Repositories ?? []).Exists(repository =>
@@ -63,8 +63,8 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
             );
         }
 
-        // If a force push reset the branch to the requested commit, the operator rejects the rewritten history. The applied history still
-        // contains that commit, so the check above misses this case.
+        // If a force push reset the branch to the requested commit, the operator rejects the rewritten history. The requested commit is
+        // still an ancestor of the applied commit, so the check above misses this case.
         if (FindUnread(status.Repositories ?? [], written) is { } unread && (revision is null || IsRewritten(unread)))
         {
             return new(false, ExitCode.Progressing, $"{cluster}: cannot read repository {unread.Name}: {unread.Error}");
@@ -85,8 +85,8 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
 
     /// <summary>
     /// Returns the repositories that have not applied the requested commit yet. Normally, only the cluster's own repository is checked. If
-    /// the cluster's repository is unknown, the method checks every configured repository that shares a URL with one that contains the
-    /// commit.
+    /// the cluster's repository is unknown, the method finds the Git URLs that are known to have the commit. It then checks every
+    /// configured repository with one of those URLs.
     /// </summary>
     private static List<RepositoryStatusDto> FindBehind(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster)
     {

@@ -11,7 +11,7 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
     /// <inheritdoc cref="PlanForecast.NeedsCommit"/>
     public bool NeedsCommit { get; init; }
 
-    /// <summary>Whether the cluster is unmanaged because no manifest defines it anymore.</summary>
+    /// <summary>True if the operator no longer manages the cluster because the cluster's manifest was removed.</summary>
     public bool IsUnmanaged { get; init; }
 
     /// <summary>The text with the details of the fault analysis. Null if the plan has no fault analysis.</summary>

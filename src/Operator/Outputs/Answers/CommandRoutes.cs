@@ -20,7 +20,7 @@ namespace GitOpsOperator.Operator.Outputs.Answers;
 /// </summary>
 /// <param name="settings">
 /// Renders the settings as YAML. The first argument selects the repositories that the viewer may see. The second argument lists the
-/// namespaces of their clusters, or is null for all namespaces.
+/// namespaces of the clusters in those repositories, or is null for all namespaces.
 /// </param>
 internal sealed class CommandRoutes(
     OperatorState state,
@@ -99,7 +99,7 @@ internal sealed class CommandRoutes(
         IsSeen(ViewerFilter.GetViewer(context), cluster) ? domains.FirstOrDefault(domain => domain.Domain == cluster.Domain) : null;
 
     /// <summary>
-    /// Returns whether the viewer may see the cluster. An unknown cluster is hidden from viewers who are limited to some repositories.
+    /// Returns true if the viewer may see the cluster. If the viewer is restricted to specific repositories, an unknown cluster is hidden.
     /// </summary>
     private bool IsSeen(Viewer viewer, ClusterKey cluster) =>
         viewer.SeesAll || (state.Clusters.Find(cluster) is var (repository, _) && viewer.Sees(repository));

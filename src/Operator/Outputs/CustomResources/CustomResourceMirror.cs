@@ -225,7 +225,7 @@ internal sealed partial class CustomResourceMirror
     }
 
     /// <summary>
-    /// Sets the status of a custom resource that a user created, to explain that the operator ignores the resource. The status is written
+    /// Writes a status to a user-created custom resource. The status explains that the operator ignores the resource. The status is written
     /// only once per <c>metadata.generation</c>. Otherwise, two operators with different repositories would keep overwriting each other's
     /// message.
     /// </summary>
@@ -243,7 +243,8 @@ internal sealed partial class CustomResourceMirror
     }
 
     /// <summary>
-    /// Returns true if the operator knows all clusters that the given repositories define. Returns false if no repositories are given.
+    /// Returns true if the operator has the complete list of clusters for each of the given repositories. Returns false if no repositories
+    /// are given.
     /// </summary>
     private bool AreCertain(IReadOnlyCollection<RepositorySnapshot> repositories) =>
         repositories.Count > 0 && repositories.All(repository => _state.Clusters.IsCertain(repository.Name));
@@ -251,7 +252,7 @@ internal sealed partial class CustomResourceMirror
     private ClusterKey ClusterOf(CustomObject item) => new(_kind.Domain, item.Metadata.NamespaceProperty, item.Metadata.Name);
 
     /// <summary>
-    /// Returns true if this operator owns the custom resource and the resource's cluster no longer exists in Git or in Kubernetes.
+    /// Returns true if this operator owns the custom resource and the resource's cluster has been removed from both Git and Kubernetes.
     /// </summary>
     private bool IsForgotten(CustomObject live) =>
         Ownership.IsOurs(live.Metadata, _owner)

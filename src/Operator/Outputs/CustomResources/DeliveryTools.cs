@@ -2,7 +2,9 @@ using GitOpsOperator.Drift.Cache;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
-/// <summary>Recognizes objects that Flux or Argo CD applies, usually from the same manifest that the operator reads from Git.</summary>
+/// <summary>
+/// Recognizes objects that are applied by Flux or Argo CD. Those tools usually apply the same manifest that the operator reads from Git.
+/// </summary>
 internal static class DeliveryTools
 {
     /// <summary>The field managers of Flux and Argo CD. A change by any other field manager counts as a manual edit.</summary>

@@ -77,8 +77,8 @@ internal sealed class MirroredObject(
             return live;
         }
 
-        // Applying without a spec removes the spec fields that only the operator owns. The UID prevents this request from recreating a
-        // resource that was pruned.
+        // A server-side apply without a spec removes the spec fields that have no other field manager. The UID prevents this request from
+        // recreating a resource that Flux or Argo CD has pruned.
         desired.Spec = null;
         desired.Metadata.Uid = live.Metadata.Uid;
         try
@@ -87,8 +87,8 @@ internal sealed class MirroredObject(
         }
         catch (HttpOperationException error) when (error.Response.StatusCode == HttpStatusCode.UnprocessableEntity)
         {
-            // The API server rejected the removal of a required field that only the operator owns. Flux or Argo CD takes over the field on
-            // its next apply, and the operator then retries.
+            // The API server rejected the removal of a required field that has no other field manager. Flux or Argo CD takes over the field
+            // on its next apply, and the operator then retries.
             return live;
         }
     }
@@ -102,8 +102,8 @@ internal sealed class MirroredObject(
     {
         var text = desired.Spec!.ToJsonString();
 
-        // If a user created the resource before the manifest existed in Git, the operator adopts the resource. Its differences from Git are
-        // not reported as manual edits.
+        // If a user created the resource before the manifest existed in Git, the operator adopts the resource. The resource's differences
+        // from Git are not reported as manual edits.
         var isHandMade = live is not null && UserCreatedObjects.IsHandMade(live, owner);
         var ours = isHandMade ? null : live;
         var facts = ours is null ? [] : _ledger.Take(CustomResourceRenderer.HandEdits(desired, ours, _spec?.AsKept));

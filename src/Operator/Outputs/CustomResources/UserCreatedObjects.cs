@@ -15,8 +15,8 @@ internal sealed class UserCreatedObjects(DocumentKind kind, ImmutableArray<(stri
     private static readonly FieldPath Spec = FieldPath.Root.Below("spec");
 
     /// <summary>
-    /// Returns true if a user, Flux or Argo CD wrote the spec, and no other operator owns the resource. The owner label does not prove that
-    /// this operator created the resource, because users copy labels along with the rest of an object.
+    /// Returns true if the spec was written by a user, Flux or Argo CD. Returns false if another operator owns the resource. The owner
+    /// label does not prove that this operator created the resource, because users copy labels along with the rest of an object.
     /// </summary>
     public static bool IsHandMade(CustomObject live, OwnerId owner) =>
         (live.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label

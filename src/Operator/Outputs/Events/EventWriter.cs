@@ -11,10 +11,10 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Outputs.Events;
 
 /// <summary>
-/// Publishes a Kubernetes Event when the operator runs a step, refuses a change, finishes a change or needs manual action for a cluster. An
-/// Event refers to the cluster's custom resource, so that <c>kubectl describe</c> shows the Event. If that resource does not exist, the
-/// Event refers to the manifest's kind and name. Delivery is best effort: an Event that cannot be written is dropped and never blocks
-/// reconciliation.
+/// Publishes a Kubernetes Event when the operator runs a step, refuses a change or finishes a change. An Event is also published when a
+/// cluster needs manual action. An Event refers to the cluster's custom resource, so that <c>kubectl describe</c> shows the Event. If that
+/// resource does not exist, the Event refers to the manifest's kind and name. Delivery is best effort: an Event that cannot be written is
+/// dropped and never blocks reconciliation.
 /// </summary>
 /// <param name="show">Finds a cluster's custom resource. Returns null if the resource does not exist.</param>
 internal sealed partial class EventWriter(

@@ -10,13 +10,13 @@ namespace GitOpsOperator.Operator.Outputs.Http;
 /// <param name="ListenHealth">The listen address for the probes, or null to disable HTTP.</param>
 /// <param name="HasPage">Whether the web UI is served in addition to the metrics.</param>
 /// <param name="PageAt">
-/// Maps the bound address to the address at which other replicas reach the web UI and webhooks. Returns null if they cannot reach this
-/// replica.
+/// Maps the bound address to the address at which other replicas reach the web UI and webhooks. Returns null if other replicas cannot reach
+/// this replica.
 /// </param>
 /// <param name="Viewers">The viewers who may read the web UI. If the list is empty, no authentication is required.</param>
 /// <param name="Settings">
-/// Renders as YAML the settings that commands need for planning. The arguments are a filter for the names of visible repositories, and the
-/// namespaces of their clusters (null for all namespaces).
+/// Returns the planning settings for CLI commands, as YAML. The first argument selects the repositories that the viewer may see. The second
+/// argument lists the namespaces of the clusters in those repositories, or is null for all namespaces.
 /// </param>
 /// <param name="Meters">The names of additional meters to export.</param>
 internal sealed record HttpOptions(
@@ -32,7 +32,7 @@ internal sealed record HttpOptions(
 )
 {
     /// <summary>
-    /// The operator ID without a shard suffix, which is the same for all shards. In contrast, <see cref="OperatorId"/> includes the shard
+    /// The operator ID without a shard suffix. This ID is the same for all shards. In contrast, <see cref="OperatorId"/> includes the shard
     /// suffix.
     /// </summary>
     public string CommonId { get; init; } = "default";

@@ -16,7 +16,7 @@ internal sealed class LiveStateCheck(OperatorState state) : IHealthCheck
 
 /// <summary>
 /// Reports whether this replica is active or on standby. Both roles count as ready, because a standby can take over when needed. The check
-/// fails until an active replica has been seen, so that a Deployment rollout cannot finish without a leader.
+/// fails until this replica is active or has detected another active replica, so that a Deployment rollout cannot finish without a leader.
 /// </summary>
 internal sealed class LeadershipCheck(OperatorState state) : IHealthCheck
 {

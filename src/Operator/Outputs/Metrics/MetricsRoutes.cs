@@ -11,14 +11,16 @@ namespace GitOpsOperator.Operator.Outputs.Metrics;
 
 /// <summary>
 /// Serves <c>/metrics</c> for Prometheus. The exporter preallocates memory for its maximum number of series and drops any series beyond
-/// that limit. This class therefore creates a larger exporter when the number of clusters exceeds the current capacity. Counters then reset
-/// to 0, as they do after a restart.
+/// that limit. This class therefore creates a larger exporter when the number of clusters exceeds the current capacity. Replacing the
+/// exporter resets counters to 0, in the same way as a restart.
 /// </summary>
-/// <param name="furtherMeters">The names of additional meters, from the domains and the Kubernetes client.</param>
+/// <param name="furtherMeters">
+/// The names of additional meters, from the workload modules (etcd, Prometheus and Alertmanager) and the Kubernetes client.
+/// </param>
 /// <param name="clusters">Returns the current number of clusters.</param>
 internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int> clusters) : IDisposable
 {
-    /// <summary>The initial capacity in clusters, which uses about 4 MB.</summary>
+    /// <summary>The number of clusters that the first exporter can hold. An exporter of this size uses about 4 MB.</summary>
     private const int AtFirst = 1_000;
 
     private static readonly double[] Seconds = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
@@ -74,7 +76,7 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int>
         }
     }
 
-    /// <summary>Disposes of an old exporter after its last scrape in progress has finished.</summary>
+    /// <summary>Disposes of a replaced exporter after all scrapes that use it have finished.</summary>
     private void DisposeUnused(Exporter exporter)
     {
         if (exporter != _current && exporter.Scrapes == 0)

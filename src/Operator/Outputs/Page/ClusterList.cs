@@ -51,7 +51,9 @@ public sealed record ClusterList(
         );
     }
 
-    /// <summary>Returns the grouping key, which contains every value in a row except the name, timestamps and commit.</summary>
+    /// <summary>
+    /// Returns the key for grouping clusters into one row. The key contains every column except the name, timestamps and commit.
+    /// </summary>
     private static (string, ClusterPhase, string, string, string, int, int) Likeness(ReportedCluster cluster) =>
         (
             cluster.Report.Cluster.Domain,

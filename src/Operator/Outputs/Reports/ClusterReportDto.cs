@@ -7,8 +7,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Outputs.Reports;
 
 /// <summary>
-/// The serialized form of a cluster report. It is written as YAML to the status branch and as JSON to API clients. Commands read this
-/// format, and so does the operator after a restart.
+/// The serialized form of a cluster report. It is written as YAML to the status branch and as JSON to API clients. CLI commands read this
+/// format. The operator also reads it after a restart.
 /// </summary>
 /// <remarks>
 /// <c>headline</c> and <c>refusal</c> (with <c>wayOut</c>) are aliases of <c>summary</c> and <c>blocked</c>. Both sets of names are always

@@ -69,7 +69,7 @@ internal sealed class OperatorReplicaDto
 /// <summary>The result of a request to reconcile immediately.</summary>
 internal sealed class ReconcileRequestDto
 {
-    /// <summary>The value of the annotation that made the request.</summary>
+    /// <summary>The value of the annotation that triggered the reconcile request.</summary>
     public string? Value { get; set; }
 
     /// <summary>The names of the repositories that were polled.</summary>
@@ -91,8 +91,8 @@ internal sealed class RepositoryStatusDto
     public string? Revision { get; set; }
 
     /// <summary>
-    /// True if the commit from the request is among the latest 1,000 commits in the applied history. Null if the request did not specify a
-    /// commit.
+    /// True if the commit in the <c>revision</c> query parameter has been applied. Only the applied revision's latest 1,000 commits are
+    /// searched. Null if the request did not specify a commit.
     /// </summary>
     public bool? HasRevision { get; set; }
 

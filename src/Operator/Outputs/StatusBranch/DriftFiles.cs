@@ -43,8 +43,8 @@ internal static class DriftFiles
     public static string PathOf(string file, string extension) => $"drift/{file}.{extension}";
 
     /// <summary>
-    /// Returns the text about a cluster's drift to append to a commit subject. Differences that result from a change in Git are not
-    /// counted, because the cluster's summary already describes them.
+    /// Returns a suffix for the subject of a status commit. The suffix describes the cluster's drift. Differences that result from a change
+    /// in Git are not counted, because the cluster's summary already describes them.
     /// </summary>
     public static string Suffix(ClusterReport report) =>
         report.Drifts.Count(entry => IsOpen(entry) && entry.Fact.Class != DriftClass.Intent) switch

@@ -8,8 +8,8 @@ using YamlDotNet.Serialization.NamingConventions;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// Records when each drift was first seen, and preserves these times across operator restarts. After a restart, the times are read from the
-/// drift reports on the status branch. Unreadable reports are ignored. The times are only displayed and never affect a decision.
+/// Records when each drift entry was first seen, and preserves these times across operator restarts. After a restart, the times are read
+/// from the drift reports on the status branch. Unreadable reports are ignored. The times are only displayed and never affect a decision.
 /// </summary>
 internal sealed class FirstSeen
 {
@@ -34,7 +34,8 @@ internal sealed class FirstSeen
     }
 
     /// <summary>
-    /// Returns the report with the earliest known time for each drift. Discards the stored times of drift that no longer exists.
+    /// Returns a copy of the report in which each drift entry has its earliest known <c>FirstSeen</c> time. Discards the stored times of
+    /// entries that no longer exist.
     /// </summary>
     public ClusterReport Apply(ClusterReport report)
     {
@@ -42,7 +43,9 @@ internal sealed class FirstSeen
         return report with { Drifts = [.. report.Drifts.Select(entry => Earliest(report, entry))] };
     }
 
-    /// <summary>Discards the times of drift that has disappeared. Drift that recurs after it was corrected counts as new.</summary>
+    /// <summary>
+    /// Discards the stored times of drift entries that are no longer in the report. If corrected drift recurs, it counts as a new entry.
+    /// </summary>
     private void Forget(ClusterReport report)
     {
         var open = report.Drifts.Where(entry => entry.CuredAt is null).Select(entry => Difference.FromDrift(report, entry)).ToHashSet();
@@ -89,7 +92,8 @@ internal sealed class FirstSeen
         }
         catch (YamlException)
         {
-            // The file is unreadable because a user edited it or another operator version wrote it. Its drift is treated as newly seen.
+            // The file is unreadable because a user edited it or another operator version wrote it. The drift entries in the file are
+            // treated as new.
         }
     }
 

@@ -6,9 +6,9 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// Reads the status files to recover the fields that the operator needs after a restart. Values that cannot be parsed are ignored.
-/// <c>uid</c> distinguishes the cluster from other clusters that had the same name. If all of a cluster's Kubernetes objects are deleted,
-/// only <c>uid</c> shows that the cluster is lost rather than new. <c>nextMember</c> shows which member names have been used.
+/// Reads the files on the status branch to recover the fields that the operator needs after a restart. Values that cannot be parsed are
+/// ignored. <c>uid</c> distinguishes the cluster from other clusters that had the same name. If all of a cluster's Kubernetes objects are
+/// deleted, only <c>uid</c> shows that the cluster is lost rather than new. <c>nextMember</c> shows which member names have been used.
 /// <c>revision</c> identifies the accepted manifest, and <c>phase</c> shows whether that manifest suspended the cluster.
 /// </summary>
 internal static class RecordedStatusReader

@@ -6,7 +6,8 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// Renders the status files that show whether a cluster has loaded each resource that it selects, such as a ServiceMonitor.
+/// Renders the status file that lists a cluster's selected resources, such as ServiceMonitors. The file shows whether the cluster has
+/// loaded each resource.
 /// </summary>
 internal static class SelectedResourceFiles
 {
@@ -26,7 +27,9 @@ internal static class SelectedResourceFiles
         return report.Parts.IsEmpty ? none : none.Add(PathOf(file), Markdown(report));
     }
 
-    /// <summary>Renders the table with inactive resources first, so that truncation drops active resources before inactive ones.</summary>
+    /// <summary>
+    /// Renders the table of selected resources. Inactive resources are listed first, so that they remain visible if the table is truncated.
+    /// </summary>
     private static string Markdown(ClusterReport report)
     {
         var atWork = report.Parts.Count(part => part.IsAtWork);

@@ -125,8 +125,8 @@ internal sealed partial class StatusBranchWriter
             return;
         }
 
-        // Do not write until the existing statuses have been read. The write would erase the UID of a cluster whose Kubernetes objects were
-        // deleted, and the operator would then treat that cluster as new.
+        // Do not write until the existing statuses have been read. If a cluster's Kubernetes objects were deleted, an early write would
+        // erase the cluster's recorded UID. The operator would then treat that cluster as new.
         if (repository.AwaitsStatuses)
         {
             return;
@@ -165,15 +165,15 @@ internal sealed partial class StatusBranchWriter
     }
 
     /// <summary>
-    /// Adds a banner to <c>status/README.md</c> that explains why the operator has not been able to read the repository since it started.
-    /// The other status files are not modified, because they contain data that this process has not loaded.
+    /// Adds an error banner to <c>status/README.md</c> if this process has never been able to read the repository. The other status files
+    /// are not modified, because they contain data that this process has not loaded.
     /// </summary>
     private async Task WriteBannerAsync(string error, CancellationToken cancellationToken)
     {
         if (_tree.EarlierSummary is not { } summary)
         {
-            // Skip the write, because without a summary there is no outdated status to correct. A push to an empty repository would also
-            // make the status branch the default branch.
+            // Skip the write. The branch has no status/README.md, so there is no outdated status that needs a banner. A push to an empty
+            // repository would also make the status branch the default branch.
             ClearError();
             return;
         }
@@ -222,7 +222,8 @@ internal sealed partial class StatusBranchWriter
 
     /// <summary>Loads the existing files from the status branch. Only the first call reads the branch.</summary>
     /// <returns>
-    /// The time when each drift was first seen. Null if the branch cannot be read, in which case the caller must not write the branch.
+    /// The time when each drift entry was first seen. Null if the branch cannot be read, in which case the caller must not write the
+    /// branch.
     /// </returns>
     private async Task<FirstSeen?> FirstSeenAsync(CancellationToken cancellationToken)
     {

@@ -21,8 +21,8 @@ public static class StatusFiles
     private const string Banner = "**Cannot sync the repository:** ";
 
     /// <summary>
-    /// The maximum number of rejected monitors, rules and other selected resources that the summary lists. Git providers do not render
-    /// longer lists. Each cluster's own status file has the full list for that cluster.
+    /// The maximum number of skipped resources, such as invalid monitors and rules, to list in <c>status/README.md</c>. Git providers do
+    /// not render longer lists. Each cluster's own status file has the full list for that cluster.
     /// </summary>
     private const int MaxLeftOut = 1000;
 
@@ -70,7 +70,8 @@ public static class StatusFiles
     /// <summary>
     /// Returns the base path of a cluster's status files, without the top-level folder and extension. The path of an etcd cluster normally
     /// has no <c>etcd</c> prefix, because users and scripts depend on that format. If the path collides with another cluster's path (see
-    /// <see cref="Namesake"/>), an alternative path is used. The alternative path contains a dot, which is not valid in a cluster name.
+    /// <see cref="Namesake"/>), an alternative path is used. The alternative path cannot collide, because it contains a dot and cluster
+    /// names cannot contain dots.
     /// </summary>
     internal static string FileOf(ClusterKey cluster, bool hasNamesake = false) =>
         (cluster.Domain, hasNamesake) switch
@@ -81,8 +82,9 @@ public static class StatusFiles
         };
 
     /// <summary>
-    /// Returns the cluster of another workload type that would have the same status file names as this cluster. Returns null if no
-    /// collision is possible. For example, the Prometheus <c>main</c> collides with the etcd cluster <c>prometheus-main</c>.
+    /// Returns the key of a cluster whose status file names would collide with those of the given cluster. The two clusters have different
+    /// workload types. Returns null if no collision is possible. For example, the Prometheus <c>main</c> collides with the etcd cluster
+    /// <c>prometheus-main</c>.
     /// </summary>
     internal static ClusterKey? Namesake(ClusterKey cluster)
     {
@@ -108,8 +110,10 @@ public static class StatusFiles
             _ => $"status: {changed.Count} clusters, {changed.Count(report => report.Phase == ClusterPhase.Converged)} converged",
         };
 
-    /// <summary>Renders <c>status/README.md</c>, which contains a row for each cluster and the repository's errors and findings.</summary>
-    /// <param name="leftOut">The selected resources that were excluded, each with its cluster and validation error.</param>
+    /// <summary>
+    /// Renders <c>status/README.md</c>, which contains a row for each cluster and the repository's sync error and validation messages.
+    /// </summary>
+    /// <param name="leftOut">The skipped resources, such as invalid monitors, each with its cluster and validation error.</param>
     public static string Summary(IReadOnlyCollection<string> rows, RepositoryReport repository, IReadOnlyCollection<string> leftOut)
     {
         var text = new StringBuilder(
@@ -160,7 +164,7 @@ public static class StatusFiles
         const int TitleAndIntroduction = 2;
         const string Outdated = "**The status below may be out of date.** It was written before the operator last restarted.";
 
-        // Older releases wrote the same two paragraphs with this wording.
+        // Older releases wrote the banner's two paragraphs with the following wording.
         const string FormerBanner = "**The repository cannot be followed:** ";
         const string FormerOutdated = "**What follows may be out of date:** it was written before the operator was last started.";
         var paragraphs = summary.Split("\n\n").ToList();

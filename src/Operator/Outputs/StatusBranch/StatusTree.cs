@@ -64,7 +64,7 @@ internal sealed class StatusTree(string repository, ClusterReportStore known, Fu
 
     /// <summary>
     /// Returns true if the cluster has no report yet but may still be defined in the repository. If the repository could not be read
-    /// completely, any cluster may be defined in the unread part.
+    /// completely, the unread files could define any cluster.
     /// </summary>
     private bool IsUnseen(ClusterKey cluster) =>
         !_rendered.ContainsKey(cluster) && (known.RepositoryOf(cluster) == repository || !known.IsCertain(repository));

@@ -82,8 +82,8 @@ internal sealed class FigureHistory
     }
 
     /// <summary>
-    /// Returns a cluster's measurements. Each measurement is the highest value among the cluster's members, because that member is the
-    /// first to reach a limit or the last to catch up.
+    /// Returns a cluster's measurements. Each measurement is the highest value among the cluster's members, because the member with that
+    /// value is the first to reach a limit or the last to catch up.
     /// </summary>
     private static IEnumerable<Figure> Figures(ClusterReport report) =>
         report
