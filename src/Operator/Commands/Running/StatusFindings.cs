@@ -21,8 +21,7 @@ internal static class StatusFindings
         (repository.Findings ?? []).Select(finding => Prefix(status, repository) + finding);
 
     /// <summary>
-    /// Returns the errors of the monitors, rules and other selected resources that the repository's clusters could not load. Duplicates are
-    /// removed.
+    /// Returns an error for each monitor, rule or other selected resource that the repository's clusters skipped. Duplicates are removed.
     /// </summary>
     public static List<string> ListLeftOut(
         OperatorStatusDto status,
@@ -32,8 +31,8 @@ internal static class StatusFindings
         [
             .. clusters
                 .Where(cluster => (cluster.Repository ?? repository.Name) == repository.Name)
-                // Skip clusters whose repository is unreadable. Their selected resources keep their previous versions, so only the
-                // repository's error is relevant.
+                // Skip clusters whose repository is unreadable. Those clusters keep the previous versions of their monitors and rules, so
+                // only the repository's error is relevant.
                 .Where(cluster => cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id)
                 .SelectMany(cluster => cluster.LeftOut ?? [])
                 .Distinct()
