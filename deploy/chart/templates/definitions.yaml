@@ -52,7 +52,7 @@ spec:
                 version: {type: string, description: "etcd version to run, such as 3.6.17. Upgrade one minor version at a time."}
                 image:
                   type: object
-                  description: "Container image of the members. If omitted, the operator uses the official etcd image for spec.version."
+                  description: "Container image for the members. If omitted, the operator uses the official etcd image for spec.version."
                   properties:
                     repository: {type: string, description: "Image repository, including the registry but without a tag or digest. Default: gcr.io/etcd-development/etcd."}
                     tag: {x-kubernetes-int-or-string: true, description: "Image tag. Set it if your tags differ from the official etcd tags. A version number in the tag must match spec.version. Default: spec.version with the prefix v."}
@@ -60,17 +60,17 @@ spec:
                     path: {type: string, description: "Directory in the image that contains etcd, etcdctl and etcdutl. Default: /usr/local/bin."}
                 storage:
                   type: object
-                  description: "Storage for the data of each member. Set either size or ephemeral."
+                  description: "Storage for each member's data. Set either size or ephemeral."
                   properties:
                     size: {x-kubernetes-int-or-string: true, description: "Size of each member's PVC, such as 8Gi. The minimum is 128Mi. Required unless ephemeral is true."}
-                    storageClassName: {type: string, description: "StorageClass of the members' PVCs. Default: the default StorageClass of the Kubernetes cluster."}
+                    storageClassName: {type: string, description: "StorageClass for the members' PVCs. Default: the Kubernetes cluster's default StorageClass."}
                     ephemeral: {type: boolean, description: "If true, each member stores its data in an emptyDir volume and loses the data when its pod is deleted. Cannot be combined with size, storageClassName, spec.backup, spec.restore or spec.hibernate. Default: false."}
                 resources:
                   type: object
-                  description: "Resource requests and limits of the etcd container."
+                  description: "Resource requests and limits for the etcd container."
                   properties:
-                    requests: {type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true}, description: "Resource requests of the etcd container, such as {cpu: 500m, memory: 512Mi}."}
-                    limits: {type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true}, description: "Resource limits of the etcd container, such as {memory: 2Gi}."}
+                    requests: {type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true}, description: "Resource requests for the etcd container, such as {cpu: 500m, memory: 512Mi}."}
+                    limits: {type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true}, description: "Resource limits for the etcd container, such as {memory: 2Gi}."}
                 options:
                   type: object
                   description: "etcd server settings, such as the storage quota, compaction and timeouts."
@@ -87,11 +87,11 @@ spec:
                     electionTimeout: {type: integer, minimum: 5, maximum: 50000, description: "Time that a follower waits for a heartbeat before it starts an election, in milliseconds. Must be at least five times heartbeatInterval. Default: 1000."}
                     extraFlags: {type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true}, description: "Additional etcd flags and their values, such as {metrics: extensive}. Omit the leading dashes. Flags that the operator manages are rejected."}
                 nodeSelector: {type: object, additionalProperties: {type: string}, description: "Node labels that a node must have to run a member pod."}
-                affinity: {type: object, x-kubernetes-preserve-unknown-fields: true, description: "Affinity rules of the member pods, in the format of a PodSpec. Unless you set podAntiAffinity, the scheduler prefers to place the members on different nodes."}
-                tolerations: {type: array, description: "Tolerations of the member pods, in the format of a PodSpec.", items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
-                topologySpreadConstraints: {type: array, description: "Constraints that spread the member pods across zones or nodes, in the format of a PodSpec.", items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
-                priorityClassName: {type: string, description: "Name of the PriorityClass of the member pods."}
-                imagePullSecrets: {type: array, description: "Secrets with the registry credentials for pulling the images of the member pods.", items: {type: object, properties: {name: {type: string}}}}
+                affinity: {type: object, x-kubernetes-preserve-unknown-fields: true, description: "Affinity rules for the member pods, as in a PodSpec. Unless you set podAntiAffinity, the scheduler prefers to place the members on different nodes."}
+                tolerations: {type: array, description: "Tolerations for the member pods, as in a PodSpec.", items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+                topologySpreadConstraints: {type: array, description: "Constraints that spread the member pods across zones or nodes, as in a PodSpec.", items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+                priorityClassName: {type: string, description: "Name of the PriorityClass for the member pods."}
+                imagePullSecrets: {type: array, description: "Secrets with registry credentials for pulling the member pods' images.", items: {type: object, properties: {name: {type: string}}}}
                 podLabels: {type: object, additionalProperties: {type: string}, description: "Additional labels for the member pods."}
                 podAnnotations: {type: object, additionalProperties: {type: string}, description: "Additional annotations for the member pods."}
                 podTemplate:
@@ -101,13 +101,13 @@ spec:
                     spec: {type: object, x-kubernetes-preserve-unknown-fields: true, description: "Partial PodSpec that the operator applies to the member pods as a strategic merge patch. Fields that the operator manages, such as the image and arguments of the etcd container, are rejected."}
                 clientService:
                   type: object
-                  description: "Settings of the Service that clients connect to. The Service is named NAME-client."
+                  description: "Settings for the Service that clients connect to. The Service is named NAME-client."
                   properties:
                     type: {type: string, enum: [ClusterIP, NodePort, LoadBalancer], description: "Type of the client Service. Default: ClusterIP."}
                     annotations: {type: object, additionalProperties: {type: string}, description: "Annotations for the client Service, for example to configure a cloud load balancer."}
                 networkPolicy:
                   type: object
-                  description: "Settings of the cluster's NetworkPolicy. The operator creates the policy only if etcd.networkPolicies is true in its configuration."
+                  description: "Settings for the cluster's NetworkPolicy. The operator creates the policy only if etcd.networkPolicies is true in its configuration."
                   properties:
                     clients: {type: array, items: {type: object, x-kubernetes-preserve-unknown-fields: true}, description: "Sources that may connect to the client port, as a list of NetworkPolicy peers. The operator and the members can always connect. If omitted, all sources can connect."}
                 tls:
@@ -138,7 +138,7 @@ spec:
                     duration: {type: string, description: "Lifetime of the certificates that the operator issues, from 1h to 3650d. The operator renews a certificate after two thirds of its lifetime. Default: 90d."}
                     subjectAltNames: {type: array, items: {type: string}, description: "Additional DNS names and IP addresses for the member certificates, such as the name of a load balancer. The limit is 32 entries."}
                     rotate: {x-kubernetes-int-or-string: true, description: "Trigger for a CA rotation. Whenever this value changes, the operator creates a new CA and replaces all certificates. Use any text, such as the current date. Cannot be combined with issuer or certificates."}
-                    overlap: {type: string, description: "Time for which members still accept certificates from the previous CA after the CA changes, from 0s to 3650d. Default: the value of tls.duration."}
+                    overlap: {type: string, description: "How long members still accept certificates from the previous CA after the CA changes, from 0s to 3650d. Default: the value of tls.duration."}
                     clusterDomain: {type: string, description: "DNS domain of the Kubernetes cluster, which the operator uses for the names in member certificates. Default: cluster.local."}
                 auth:
                   type: object
@@ -152,7 +152,7 @@ spec:
                         required: [name]
                         properties:
                           name: {type: string, description: "Name of the user, with at most 63 lowercase letters, digits and hyphens. The name root is reserved for the operator."}
-                          roles: {type: array, items: {type: string}, description: "Roles of the user. Each entry is the name of a role in spec.auth.roles, or root for full access."}
+                          roles: {type: array, items: {type: string}, description: "Roles assigned to the user. Each entry is the name of a role in spec.auth.roles, or root for full access."}
                     roles:
                       type: array
                       description: "etcd roles, at most 256. A role grants access to a set of keys."
@@ -225,7 +225,7 @@ spec:
                   properties:
                     endpoint: {type: string, description: "Client URL of a member or Service of the source cluster, such as http://old-client.shop.svc:2379. Required if importFrom is set."}
                     clientSecret: {type: string, description: "Name of a Secret with tls.crt, tls.key and ca.crt for connecting to the source cluster over TLS. If omitted, the connection uses plaintext."}
-                grace: {type: string, description: "Time for which a member may be unresponsive before the operator replaces it, from 10s to 24h. Default: timing.grace in the operator's configuration."}
+                grace: {type: string, description: "How long a member may be unresponsive before the operator replaces it, from 10s to 24h. Default: timing.grace in the operator's configuration."}
                 suspend: {type: boolean, description: "If true, the operator stops changing the cluster. It still reports the status and renews certificates. Default: false."}
                 hibernate: {type: boolean, description: "If true, the operator takes a snapshot and stops all members, but keeps their PVCs. Set it to false to start the members again with their data. Default: false."}
                 mode: {type: string, enum: [correct, report], description: "Drift handling for this cluster. In correct mode, the operator reverts changes that were made outside Git. In report mode, it only reports them. Default: the repository's mode in the operator's configuration."}
