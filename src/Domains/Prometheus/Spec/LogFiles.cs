@@ -1,3 +1,4 @@
+using System.Text;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -16,6 +17,7 @@ internal static class LogFiles
     /// <summary>The name of the volume that is mounted at the log folder.</summary>
     public const string Volume = "query-log-file";
 
+    private const int MaxFileNameBytes = 255;
     private const string DataFolder = "/prometheus";
     private const string QueryLogField = "queryLogFile";
 
@@ -52,6 +54,15 @@ internal static class LogFiles
 
     public static void Check(Fields spec, SpecNode read)
     {
+        var segments = read[QueryLogField].NonEmptyText?.Split('/') ?? [];
+        if (segments.Any(name => Encoding.UTF8.GetByteCount(name) > MaxFileNameBytes))
+        {
+            var message =
+                $"the file name is longer than {MaxFileNameBytes} bytes, so Prometheus cannot create the file. Use a shorter name";
+            spec.Error(QueryLogField, message, PrometheusRules.RefusedByPrometheus);
+            return;
+        }
+
         if (ContainerOf(read)["securityContext"]["readOnlyRootFilesystem"].Boolean == false)
         {
             return;

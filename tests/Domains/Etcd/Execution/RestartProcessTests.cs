@@ -48,9 +48,9 @@ public sealed class RestartProcessTests
                 var executor = new EtcdExecutor(world.Client, world.View, world.Endpoints, options, time);
                 var live = await SeenAsFollowerAsync(world);
 
-                await Assert.ThrowsAsync<StaleObservationException>(() =>
-                    executor.ExecuteAsync(world.Desired(1), live, time.GetTimestamp(), Restart, Token)
-                );
+                var outcome = await executor.ExecuteAsync(world.Desired(1), live, time.GetTimestamp(), Restart, Token);
+
+                Assert.Contains("too old", Assert.IsType<StepOutcome.NotYet>(outcome).Reason, StringComparison.Ordinal);
                 Assert.Null((await PodAsync(world)).Metadata.DeletionTimestamp);
             }
         );

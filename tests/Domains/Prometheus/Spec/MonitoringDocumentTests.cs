@@ -218,6 +218,7 @@ public sealed class MonitoringDocumentTests
 
     [Theory]
     [InlineData("query: {maxConcurrency: 0}", "spec.query.maxConcurrency", "default of 20")]
+    [InlineData("web: {maxConnections: 9223372036854775807}", "spec.web.maxConnections", "too large")]
     [InlineData("web: {maxConnections: 0}", "spec.web.maxConnections", "default of 512")]
     [InlineData("additionalArgs: [{name: query.max-concurrency, value: '0'}]", "spec.additionalArgs[0].value", "at least 1")]
     [InlineData("query: {lookbackDelta: 5 min}", "spec.query.lookbackDelta", "a duration")]
@@ -232,6 +233,10 @@ public sealed class MonitoringDocumentTests
         Assert.Equal((FindingSeverity.Error, path), (finding.Severity, finding.Field));
         Assert.Contains(remedy, finding.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Query_log_name_beyond_the_file_system_limit_is_an_error() =>
+        Unusable_value_is_an_error_that_includes_a_fix($"queryLogFile: {new string('a', 256)}", "spec.queryLogFile", "255 bytes");
 
     [Theory]
     [InlineData("  sampleLimit: 5000", "  sampleLimt: 5000", "spec.sampleLimt", "unknown-field", "mean \"sampleLimit\"?")]

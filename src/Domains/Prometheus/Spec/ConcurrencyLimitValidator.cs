@@ -1,0 +1,54 @@
+using System.Globalization;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Domains.Prometheus.Spec;
+
+/// <summary>
+/// Validates the limits on concurrent queries and connections. Prometheus does not treat 0 as unlimited and would block all requests. A
+/// value near the largest 64-bit integer overflows in its flag parser, and Prometheus panics at startup.
+/// </summary>
+internal static class ConcurrencyLimitValidator
+{
+    private const long Largest = long.MaxValue / 2;
+
+    private static readonly (string Part, string Field, string Flag, string Waiting, int Default)[] Limits =
+    [
+        ("query", "maxConcurrency", "query.max-concurrency", "every query", 20),
+        ("web", "maxConnections", "web.max-connections", "every connection, including the kubelet's probes", 512),
+    ];
+
+    public static void Check(Fields spec)
+    {
+        var arguments = (spec.Mapping["additionalArgs"] as YamlSequence)?.Items ?? [];
+        foreach (var (part, field, flag, waiting, usual) in Limits)
+        {
+            Check((spec.Mapping[part] as YamlMapping)?[field], $"spec.{part}.{field}");
+            foreach (var (index, item) in arguments.Index())
+            {
+                if (item is YamlMapping argument && Text(argument["name"]) == flag)
+                {
+                    Check(argument["value"], $"spec.additionalArgs[{index}].value");
+                }
+            }
+
+            void Check(YamlNode? limit, string path)
+            {
+                var problem = Text(limit) switch
+                {
+                    "0" => $"a limit of 0 blocks {waiting}. Specify at least 1",
+                    var text when long.TryParse(text, CultureInfo.InvariantCulture, out var value) && value > Largest =>
+                        "the limit is too large, and Prometheus would fail to start. Specify a smaller value",
+                    _ => null,
+                };
+                if (problem is not null)
+                {
+                    var message = $"{problem}, or remove the setting to use the default of {usual}";
+                    spec.Findings.Error(limit!.Location, path, message, PrometheusRules.RefusedByPrometheus);
+                }
+            }
+        }
+    }
+
+    private static string? Text(YamlNode? node) => (node as YamlScalar)?.Text;
+}
