@@ -20,7 +20,7 @@ internal static partial class PrometheusValidator
     {
         CheckVersion(spec, read);
         AdditionalArgsValidator.Check(spec, read, isAgent);
-        ConcurrencyLimitValidator.Check(spec);
+        LimitFlagValidator.Check(spec);
         FlagFieldValidator.Check(spec, read);
         ServerTlsValidator.CheckWeb(spec, TlsProgram(read["version"].Text));
         if (ZoneShards.FindError(read) is { } fault)

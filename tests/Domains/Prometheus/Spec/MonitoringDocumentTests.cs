@@ -219,6 +219,7 @@ public sealed class MonitoringDocumentTests
     [Theory]
     [InlineData("query: {maxConcurrency: 0}", "spec.query.maxConcurrency", "default of 20")]
     [InlineData("web: {maxConnections: 9223372036854775807}", "spec.web.maxConnections", "too large")]
+    [InlineData("query: {maxSamples: 9223372036854775807}", "spec.query.maxSamples", "too large")]
     [InlineData("web: {maxConnections: 0}", "spec.web.maxConnections", "default of 512")]
     [InlineData("additionalArgs: [{name: query.max-concurrency, value: '0'}]", "spec.additionalArgs[0].value", "at least 1")]
     [InlineData("query: {lookbackDelta: 5 min}", "spec.query.lookbackDelta", "a duration")]

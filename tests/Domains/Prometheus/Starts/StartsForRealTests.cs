@@ -175,7 +175,8 @@ public sealed class StartsForRealTests
         await Eventually.SucceedsAsync(
             async () =>
             {
-                if (prometheus.HasEnded)
+                // In both cases the sample can never appear, and the assertions below report the cause.
+                if (prometheus.HasEnded || prometheus.Log.Contains("Evaluating rule failed", StringComparison.Ordinal))
                 {
                     return;
                 }

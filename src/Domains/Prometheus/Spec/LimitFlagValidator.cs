@@ -5,16 +5,17 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// Validates the limits on concurrent queries and connections. Prometheus does not treat 0 as unlimited and would block all requests. A
-/// value near the largest 64-bit integer overflows in its flag parser, and Prometheus panics at startup.
+/// Validates the limits on queries and connections. Prometheus does not treat a concurrency limit of 0 as unlimited and would block all
+/// requests. A value near the largest 64-bit integer overflows in its flag parser and becomes a negative limit.
 /// </summary>
-internal static class ConcurrencyLimitValidator
+internal static class LimitFlagValidator
 {
     private const long Largest = long.MaxValue / 2;
 
-    private static readonly (string Part, string Field, string Flag, string Waiting, int Default)[] Limits =
+    private static readonly (string Part, string Field, string Flag, string? Waiting, int Default)[] Limits =
     [
         ("query", "maxConcurrency", "query.max-concurrency", "every query", 20),
+        ("query", "maxSamples", "query.max-samples", null, 50_000_000),
         ("web", "maxConnections", "web.max-connections", "every connection, including the kubelet's probes", 512),
     ];
 
@@ -36,9 +37,9 @@ internal static class ConcurrencyLimitValidator
             {
                 var problem = Text(limit) switch
                 {
-                    "0" => $"a limit of 0 blocks {waiting}. Specify at least 1",
+                    "0" when waiting is not null => $"a limit of 0 blocks {waiting}. Specify at least 1",
                     var text when long.TryParse(text, CultureInfo.InvariantCulture, out var value) && value > Largest =>
-                        "the limit is too large, and Prometheus would fail to start. Specify a smaller value",
+                        "the limit is too large, and Prometheus would read it as a negative number. Specify a smaller value",
                     _ => null,
                 };
                 if (problem is not null)
