@@ -113,6 +113,20 @@ internal sealed class ServerExplorer(ServerWish beginning, ServerMoves moves, Fu
     {
         var world = _worlds[at];
         var after = moves.Carried(world, step);
+
+        // A world's key omits the details of each suspect, because they would multiply the states beyond the limit. A step that changes
+        // only those details would look like a cycle, so the following step decides. If that step also changes no key, the cycle is real.
+        if (step is ServerStep.Suspect && after.Key() == world.Key())
+        {
+            if (next(after.Wish, after.Live) is not Decision<ServerStep>.Act following)
+            {
+                return;
+            }
+
+            (world, step) = (after, following.Step);
+            after = moves.Carried(world, step);
+        }
+
         _worlds.Follows(at, _worlds.Visit(after, at, $"operator: {step}"));
         foreach (var property in ServerProperties.BrokenBy(world, step, after).Concat(BrokenByStep(world, step)))
         {
