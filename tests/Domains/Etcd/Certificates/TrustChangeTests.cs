@@ -195,12 +195,18 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         {
             // No client is cut off from one moment to the next.
             cluster.Commit((before ?? tls!) with { Clients = TlsMode.Allowed });
-            cluster.UntilAtRest();
+
+            // While TLS is enabled, a lost or damaged CA is still reported after the change is complete.
+            var quiet = 0;
+            cluster.Until("plain clients to be allowed", () => (quiet = IsSettled(cluster) ? quiet + 1 : 0) >= 3);
         }
 
         cluster.Commit(tls);
         return tls;
     }
+
+    private static bool IsSettled(TrustedCluster cluster) =>
+        cluster.Run.IsAsDesired || cluster.Run.Last?.Blocker?.Rule == "authority-unusable";
 
     private string Next() => $"rotation {++_rotations}";
 }
