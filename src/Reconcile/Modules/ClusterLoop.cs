@@ -194,6 +194,11 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
                 // An error must not terminate the reconcile loop of this cluster or of any other cluster.
                 Fail(target, error);
             }
+            catch (Exception error) when (error is not OperationCanceledException)
+            {
+                // The pass failed while the loop was stopping. Callers expect a stopped loop to end with a cancellation.
+                throw new OperationCanceledException($"{_cluster}: the reconcile loop was stopped", error, cancellationToken);
+            }
             finally
             {
                 requested?.TrySetResult();
