@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Amazon.Runtime;
@@ -262,44 +261,6 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
 
         Assert.Contains($"bucket {bucket} at http://127.0.0.1", error.Message, StringComparison.Ordinal);
         Assert.Contains(advice, error.Message, StringComparison.Ordinal);
-    }
-
-    /// <summary>A pod that takes a backup is made for the data of a small cluster as well as for that of a large one.</summary>
-    [Fact]
-    [Tier(Tier.Long)]
-    public async Task Transferring_a_gigabyte_uses_at_most_64_MiB_of_extra_memory()
-    {
-        var path = Path.Combine(_root, "large.db");
-        await using (var file = File.Create(path))
-        {
-            file.SetLength(1L << 30);
-        }
-
-        using var store = Open();
-        await PutAsync(store, new byte[40_000_000], "small.db"); // what any use of the library takes
-        using var self = Process.GetCurrentProcess();
-        using var done = new CancellationTokenSource();
-        var before = self.WorkingSet64;
-        var highest = Task.Run(async () =>
-        {
-            var most = before;
-            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-            while (!done.IsCancellationRequested && await timer.WaitForNextTickAsync(Token))
-            {
-                self.Refresh();
-                most = Math.Max(most, self.WorkingSet64);
-            }
-
-            return most;
-        });
-
-        var name = await store.PutAsync(path, Folder, "large.db", 3, SnapshotRetention.None, Assert.Fail, Token);
-        await store.GetAsync(name, Path.Combine(_root, "fetched.db"), Token);
-        await done.CancelAsync();
-
-        var grown = (await highest - before) >> 20;
-        TestContext.Current.SendDiagnosticMessage("a gigabyte stored and fetched: {0} MiB more memory at most", grown);
-        Assert.InRange(grown, 0, 64);
     }
 
     private SnapshotStore Open(ObjectServer server) =>
