@@ -42,7 +42,7 @@ public sealed class Holds
 
     /// <summary>Removes and returns the hold that matches a write, or returns null if no hold matches.</summary>
     /// <param name="account">The service account that sent the write, or null for the administrator.</param>
-    internal Hold? Take(string method, string path, string? account)
+    internal Hold? Take(HoldPoint point, string method, string path, string? account)
     {
         if (method is not ("PUT" or "PATCH" or "DELETE"))
         {
@@ -52,10 +52,13 @@ public sealed class Holds
         lock (_lock)
         {
             var hold = _waiting.Find(hold =>
-                hold.Resource.StartsWith(OfAccount, StringComparison.Ordinal)
-                    ? hold.Resource[OfAccount.Length..] == account
-                        && !AtAnyTime.Any(group => path.StartsWith(group, StringComparison.Ordinal))
-                    : path.EndsWith($"/{hold.Resource}", StringComparison.Ordinal)
+                hold.Point == point
+                && (
+                    hold.Resource.StartsWith(OfAccount, StringComparison.Ordinal)
+                        ? hold.Resource[OfAccount.Length..] == account
+                            && !AtAnyTime.Any(group => path.StartsWith(group, StringComparison.Ordinal))
+                        : path.EndsWith($"/{hold.Resource}", StringComparison.Ordinal)
+                )
             );
             return hold is not null && _waiting.Remove(hold) ? hold : null;
         }

@@ -8,28 +8,29 @@ internal static class HeldWrites
 {
     public static async Task HandleAsync(Holds holds, HttpContext context, Func<HttpContext, Task> handle)
     {
-        var hold = holds.Take(context.Request.Method, context.Request.Path.Value ?? "", AccessGate.AccountOf(context)?.ToString());
-        if (hold is not null)
+        if (Take(HoldPoint.Before) is { } before && !await StandAsync(before, context))
         {
-            // Buffer the body, because it is read a second time to compute its digest.
-            context.Request.EnableBuffering();
+            return;
         }
 
-        switch (hold?.Point)
-        {
-            case null:
-                await handle(context);
-                break;
-            case HoldPoint.Before:
-                if (await StandAsync(hold, context))
-                {
-                    await handle(context);
-                }
+        // A test can register this hold while the same write is paused above.
+        await (Take(HoldPoint.After) is { } after ? HandleThenStandAsync(after, context, handle) : handle(context));
 
-                break;
-            default:
-                await HandleThenStandAsync(hold, context, handle);
-                break;
+        Holds.Hold? Take(HoldPoint point)
+        {
+            var hold = holds.Take(
+                point,
+                context.Request.Method,
+                context.Request.Path.Value ?? "",
+                AccessGate.AccountOf(context)?.ToString()
+            );
+            if (hold is not null)
+            {
+                // Buffer the body, because it is read a second time to compute its digest.
+                context.Request.EnableBuffering();
+            }
+
+            return hold;
         }
     }
 

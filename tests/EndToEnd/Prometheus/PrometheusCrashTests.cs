@@ -123,8 +123,6 @@ public sealed class PrometheusCrashTests
                 ),
             Token
         );
-        TestContext.Current.TestOutputHelper?.WriteLine($"{walk.Writes} writes, killed {walk.Kills} times");
-        Assert.True(walk.Writes > 0 && walk.Kills == 2 * walk.Writes);
         await isDone(run);
         if (samePods)
         {

@@ -45,6 +45,21 @@ public sealed class HoldTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Write_that_is_held_before_it_takes_effect_can_be_held_again_afterwards()
+    {
+        using var before = _server.Holds.Next(HoldPoint.Before, Held);
+        var writing = WriteAsync("new", Ct);
+        var write = await before.Held.WaitAsync(Ct);
+
+        using var after = _server.Holds.Next(HoldPoint.After, Held);
+        before.Dispose();
+
+        Assert.Same(after.Held, await Task.WhenAny(after.Held, writing));
+        Assert.Equal(write, await after.Held);
+        Assert.Equal("new", await ReadAsync());
+    }
+
+    [Fact]
     public async Task Hold_applies_only_to_the_first_write_to_the_named_object()
     {
         using var hold = _server.Holds.Next(HoldPoint.After, Held);

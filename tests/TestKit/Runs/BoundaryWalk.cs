@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Launch;
@@ -5,25 +6,25 @@ using GitOpsOperator.Sandbox.Launch;
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>
-/// Kills the operator with SIGKILL twice at every write of a change: before the write takes effect, and after it has taken effect but
-/// before the operator receives the response. A restarted step repeats its earlier writes, and the walk lets these pass.
+/// Kills the operator with SIGKILL at every write of a change, after the write has taken effect but before the operator receives the
+/// response. If the operator has completed another step since the previous kill, such as a call to etcd, the walk also kills it before the
+/// write. Otherwise, the previous kill has already covered that state. A restarted step repeats its earlier writes, and the walk lets these
+/// pass.
 /// </summary>
-internal sealed class BoundaryWalk : IDisposable
+internal sealed partial class BoundaryWalk : IDisposable
 {
     private static readonly string Any = $"{Holds.OfAccount}system:serviceaccount:{OperatorAccess.Namespace}:{OperatorAccess.Account}";
 
-    private readonly SandboxEnvironment _environment;
-    private readonly RunWatchdog _watchdog;
+    private readonly SandboxRun _sandbox;
     private readonly HashSet<string> _crossed = [];
     private HeldWrite _hold;
 
-    private BoundaryWalk(SandboxRun sandbox, HeldWrite hold) =>
-        (_environment, _watchdog, _hold) = (sandbox.Environment, sandbox.Watchdog, hold);
+    /// <summary>The length of the recording at the previous kill, or null before the first kill.</summary>
+    private long? _recordedAtKill;
 
-    /// <summary>The number of writes so far. A write that is repeated after a kill counts once.</summary>
-    public int Writes { get; private set; }
+    private BoundaryWalk(SandboxRun sandbox, HeldWrite hold) => (_sandbox, _hold) = (sandbox, hold);
 
-    public int Kills { get; private set; }
+    private SandboxEnvironment Environment => _sandbox.Environment;
 
     /// <summary>Starts to hold writes in the API server. Call this before you trigger the change.</summary>
     public static async Task<BoundaryWalk> BeginAsync(SandboxRun sandbox, CancellationToken cancellationToken)
@@ -32,7 +33,7 @@ internal sealed class BoundaryWalk : IDisposable
         return new(sandbox, await sandbox.Environment.HoldAsync(HoldPoint.Before, Any, cancellationToken));
     }
 
-    /// <summary>Continues until the change is complete.</summary>
+    /// <summary>Continues until the change is complete. Fails if the change ends without any write.</summary>
     /// <param name="over">Waits for the end of the change. It is called again after each write.</param>
     public async Task<T> UntilAsync<T>(Func<CancellationToken, Task<T>> over, CancellationToken cancellationToken)
     {
@@ -48,39 +49,61 @@ internal sealed class BoundaryWalk : IDisposable
             await (first == held ? ended : (Task)held).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (first == ended)
             {
-                return await ended;
+                var result = await ended;
+                Assert.NotEmpty(_crossed);
+                return result;
             }
 
             var write = await held;
-            if (!_crossed.Add(write))
-            {
-                await ArmAsync(HoldPoint.Before, cancellationToken);
-                continue;
-            }
-
-            await KillTwiceAsync(write, cancellationToken);
-            Writes++;
+            await (_crossed.Add(write) ? CrossAsync(write, cancellationToken) : ArmAsync(HoldPoint.Before, cancellationToken));
         }
     }
 
     public void Dispose() => _hold.Dispose();
 
-    private async Task KillTwiceAsync(string before, CancellationToken cancellationToken)
+    [GeneratedRegex("\"Decision\":\"[^\": ]+: step: ")]
+    private static partial Regex StepDecision { get; }
+
+    /// <summary>Lets a new write take effect, with one or two kills.</summary>
+    private async Task CrossAsync(string write, CancellationToken cancellationToken)
     {
-        await RestartOperatorAsync(HoldPoint.After, cancellationToken);
-        var after = await _watchdog.GuardAsync("the restarted operator's next write", _hold.UntilHeldAsync, cancellationToken);
-        while (after != before && !_crossed.Add(after))
+        if (await HasCompletedStepSinceKillAsync(cancellationToken))
+        {
+            TestContext.Current.TestOutputHelper?.WriteLine($"killed before {write}");
+            await RestartOperatorAsync(HoldPoint.After, cancellationToken);
+        }
+        else
+        {
+            await ArmAsync(HoldPoint.After, cancellationToken);
+        }
+
+        var after = await NextWriteAsync(cancellationToken);
+        while (after != write && !_crossed.Add(after))
         {
             // The operator repeated an earlier write on its way to the dropped write.
             await ArmAsync(HoldPoint.After, cancellationToken);
-            after = await _watchdog.GuardAsync("the restarted operator's next write", _hold.UntilHeldAsync, cancellationToken);
+            after = await NextWriteAsync(cancellationToken);
         }
 
-        TestContext.Current.TestOutputHelper?.WriteLine(
-            $"write {Writes}: killed before {before}{(after == before ? ", and after it" : $", and after {after}")}"
-        );
+        TestContext.Current.TestOutputHelper?.WriteLine($"killed after {after}");
         await RestartOperatorAsync(HoldPoint.Before, cancellationToken);
-        Kills += 2;
+    }
+
+    private Task<string> NextWriteAsync(CancellationToken cancellationToken) =>
+        _sandbox.Watchdog.GuardAsync("the operator's next write", _hold.UntilHeldAsync, cancellationToken);
+
+    /// <summary>The operator records a step before it runs the step, so the last recorded step is the one whose write is held.</summary>
+    private async Task<bool> HasCompletedStepSinceKillAsync(CancellationToken cancellationToken)
+    {
+        if (_recordedAtKill is not { } offset)
+        {
+            return true;
+        }
+
+        await using var recording = new FileStream(_sandbox.Recording, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        recording.Position = offset;
+        using var reader = new StreamReader(recording);
+        return StepDecision.Count(await reader.ReadToEndAsync(cancellationToken)) > 1;
     }
 
     /// <summary>
@@ -89,9 +112,10 @@ internal sealed class BoundaryWalk : IDisposable
     /// </summary>
     private async Task RestartOperatorAsync(HoldPoint next, CancellationToken cancellationToken)
     {
-        await _environment.KillOperatorAsync();
+        await Environment.KillOperatorAsync();
+        _recordedAtKill = new FileInfo(_sandbox.Recording).Length;
         await ArmAsync(next, cancellationToken);
-        await _environment.KubectlAsync(
+        await Environment.KubectlAsync(
             [
                 "patch",
                 "lease/gitops-operator-default",
@@ -101,13 +125,13 @@ internal sealed class BoundaryWalk : IDisposable
             ],
             cancellationToken
         );
-        _environment.StartOperator();
+        Environment.StartOperator();
     }
 
     /// <summary>Registers the next hold before it releases the previous hold, so that no write is missed.</summary>
     private async Task ArmAsync(HoldPoint point, CancellationToken cancellationToken)
     {
-        var next = await _environment.HoldAsync(point, Any, cancellationToken);
+        var next = await Environment.HoldAsync(point, Any, cancellationToken);
         _hold.Dispose();
         _hold = next;
     }

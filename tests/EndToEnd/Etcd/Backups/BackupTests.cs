@@ -65,8 +65,6 @@ public sealed partial class BackupTests
         await run.CommitAsync(1, version, Token, "  backup: {schedule: \"0 3 * * *\"}");
         await walk.UntilAsync(token => run.UntilAsync("a backup", status => Said(status) is { Status: "True" }, token), Token);
 
-        TestContext.Current.TestOutputHelper?.WriteLine($"backup: {walk.Writes} writes, killed {walk.Kills} times");
-        Assert.Equal(2 * walk.Writes, walk.Kills);
         Assert.True(await run.RevisionOfSnapshotAsync("snapshot-1.db", version, Token) > 1, "the backup holds nothing");
         await run.KeptItsPlansAsync(Token);
     }

@@ -83,8 +83,6 @@ public sealed partial class RestoreTests
         var commit = await run.CommitAsync(1, Version, Token, Restore, Approval(asked));
         await walk.UntilAsync(token => run.ConvergedAsync(commit, 1, token), Token);
 
-        TestContext.Current.TestOutputHelper?.WriteLine($"restore: {walk.Writes} writes, killed {walk.Kills} times");
-        Assert.Equal(2 * walk.Writes, walk.Kills);
         Assert.Equal("the snapshot", await ValueAsync(run, "before"));
         Assert.Equal(["orders-1"], (await run.MembersAsync(Token)).Select(member => member.Name));
         await run.KeptItsPlansAsync(Token);
@@ -105,8 +103,6 @@ public sealed partial class RestoreTests
         var commit = await run.CommitAsync(1, Version, Token, annotation: Approval(lost));
         await walk.UntilAsync(token => run.ConvergedAsync(commit, 1, token), Token);
 
-        TestContext.Current.TestOutputHelper?.WriteLine($"recovery: {walk.Writes} writes, killed {walk.Kills} times");
-        Assert.Equal(2 * walk.Writes, walk.Kills);
         Assert.Equal("the loss", await ValueAsync(run, "before"));
         Assert.Single(await run.MembersAsync(Token));
         await run.KeptItsPlansAsync(Token);

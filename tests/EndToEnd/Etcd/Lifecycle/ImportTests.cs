@@ -49,8 +49,6 @@ public sealed class ImportTests
         var commit = await run.CommitAsync(1, Version, Token, From);
         await walk.UntilAsync(token => run.ConvergedAsync(commit, 1, token), Token);
 
-        TestContext.Current.TestOutputHelper?.WriteLine($"import: {walk.Writes} writes, killed {walk.Kills} times");
-        Assert.Equal(2 * walk.Writes, walk.Kills);
         await IsTakenOverAsync(run, ["orders-0"]);
     }
 
