@@ -15,7 +15,9 @@ internal static class NoProcesses
     private const long AllThreads = 1;
     private const int NotPermitted = 1;
 
-    /// <summary>For fixtures that would start something for tests that are not run.</summary>
+    /// <summary>
+    /// Whether processes are forbidden. Fixtures check this so that they do not start a process for tests that will not run.
+    /// </summary>
     internal static bool Demanded => Environment.GetEnvironmentVariable("TEST_NO_PROCESSES") == "1";
 
     [ModuleInitializer]
@@ -41,7 +43,7 @@ internal static class NoProcesses
 
     private static void Filter()
     {
-        // seccomp, execve and execveat, as the kernel numbers them.
+        // The kernel's system call numbers for seccomp, execve and execveat.
         var (seccomp, start, startAt) = RuntimeInformation.ProcessArchitecture switch
         {
             Architecture.X64 => (317L, 59u, 322u),

@@ -8,13 +8,14 @@ using Xunit.v3;
 namespace GitOpsOperator.Tests;
 
 /// <summary>
-/// A test that hangs is cancelled, so that it fails by itself, with the place where it waits, and the others go on. It has to hear of the
-/// token of its context, as all do that wait; the runner ends a project in which one does not. TEST_TIME_LIMIT gives the seconds.
+/// Cancels a test that hangs. The test then fails with the stack trace of its wait, and the other tests continue. Every wait must observe
+/// the cancellation token of the test context. If a test ignores the token, the runner terminates the whole test project. TEST_TIME_LIMIT
+/// sets the limit in seconds.
 /// </summary>
 [AttributeUsage(AttributeTargets.Assembly)]
 internal sealed class TestTimeLimitAttribute : BeforeAfterTestAttribute
 {
-    /// <summary>Several times what the slowest test of <c>make test</c> takes.</summary>
+    /// <summary>The default limit in seconds. It is several times the duration of the slowest test in <c>make test</c>.</summary>
     private const int Usual = 600;
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(
@@ -27,7 +28,7 @@ internal sealed class TestTimeLimitAttribute : BeforeAfterTestAttribute
     {
         var context = TestContext.Current;
 
-        // Read by Patience of tests/TestKit.
+        // The Patience class in tests/TestKit reads this deadline.
         context.KeyValueStorage[$"end of {test.UniqueID}"] = TimeProvider.System.GetUtcNow() + Limit;
         _running[test.UniqueID] = TimeProvider.System.CreateTimer(
             _ =>

@@ -16,7 +16,9 @@ internal sealed class WaitingTestsFirst : ITestCollectionOrderer
         where TCollection : ITestCollection =>
         [.. testCollections.OrderBy(collection => ClassOf(collection)?.GetCustomAttribute<TierAttribute>() is null)];
 
-    /// <summary>The collection of one class is called by it: <c>Test collection for NAMESPACE.CLASS (id: …)</c>.</summary>
+    /// <summary>
+    /// Finds the test class in the collection's display name, which has the format <c>Test collection for NAMESPACE.CLASS (id: …)</c>.
+    /// </summary>
     private static Type? ClassOf<TCollection>(TCollection collection)
         where TCollection : ITestCollection =>
         collection

@@ -5,7 +5,8 @@ using GitOpsOperator.Sandbox.Launch;
 namespace GitOpsOperator.TestKit;
 
 /// <summary>
-/// The versions that <c>scripts/binaries.sh</c> has fetched, or that GITOPS_ETCD_RELEASES names, by role: Debian's newest moves.
+/// Locates the programs that <c>scripts/binaries.sh</c> has fetched or that GITOPS_ETCD_RELEASES provides. Tests select a version by role,
+/// such as <c>Newest</c>, because the newest version in Debian changes over time.
 /// </summary>
 public static class Binaries
 {
@@ -13,19 +14,19 @@ public static class Binaries
     public const string Newer = "newer";
     public const string Newest = "newest";
 
-    // The very folder that the sandbox under test takes its programs from.
+    // The sandbox under test loads its programs from the same folder.
     public static string Folder => SandboxBinaries.Folder();
 
-    /// <exception cref="InvalidOperationException">Nothing was fetched: <c>make binaries</c> does it.</exception>
+    /// <exception cref="InvalidOperationException">The binaries are missing. Run <c>make binaries</c> to fetch them.</exception>
     public static string Etcd(string role) => Of("etcd", role);
 
-    /// <exception cref="InvalidOperationException">Nothing was fetched: <c>make binaries</c> does it.</exception>
+    /// <exception cref="InvalidOperationException">The binaries are missing. Run <c>make binaries</c> to fetch them.</exception>
     public static string Prometheus(string role) => Of("prometheus", role);
 
-    /// <exception cref="InvalidOperationException">Nothing was fetched: <c>make binaries</c> does it.</exception>
+    /// <exception cref="InvalidOperationException">The binaries are missing. Run <c>make binaries</c> to fetch them.</exception>
     public static string Alertmanager(string role) => Of("alertmanager", role, least: 2);
 
-    /// <summary>Returns the newest release of a minor of etcd; null where there is none of it.</summary>
+    /// <summary>Returns the newest etcd release of a minor version, or null if no such release is available.</summary>
     public static string? EtcdOfMinor(int minor) =>
         EtcdRoles
             .Chain(Directory.EnumerateDirectories(Path.Combine(Folder, "etcd")).Select(path => Path.GetFileName(path)))
@@ -51,15 +52,15 @@ public static class Binaries
         };
     }
 
-    /// <summary>Oldest first; of etcd the last three, each of which can be reached from the one before.</summary>
+    /// <summary>Sorts versions from oldest to newest. For etcd, returns the last three releases of the upgrade path.</summary>
     private static IReadOnlyList<string> Ordered(string product, IEnumerable<string> versions) =>
         product == "etcd"
             ? [.. EtcdRoles.Chain(versions).TakeLast(3)]
             : [.. versions.Where(name => Version.TryParse(name, out _)).OrderBy(name => Version.Parse(name))];
 
     /// <summary>
-    /// Makes a folder with all programs in which one more version of etcd is really another: its image says one thing and holds another,
-    /// as after a wrong push.
+    /// Creates a folder with all programs and an extra etcd version whose binaries belong to a different release. This simulates an image
+    /// that was pushed with the wrong tag.
     /// </summary>
     public static string Mislabelled(string folder, string version, string really)
     {
@@ -87,7 +88,7 @@ public static class Binaries
     /// <summary>Appends the fetched tools, such as kustomize, to the PATH of this process and its children.</summary>
     public static void AddToolsToPath() => ProgramPath.AddTools(Folder);
 
-    /// <summary>What reads snapshots: etcdutl, where the version has it.</summary>
+    /// <summary>Returns the path of the tool that reads snapshots: etcdutl if the version includes it, otherwise etcdctl.</summary>
     public static string SnapshotTool(string version) =>
         Path.Combine(Folder, "etcd", version, "etcdutl") is var etcdutl && File.Exists(etcdutl) ? etcdutl : Etcdctl(version);
 

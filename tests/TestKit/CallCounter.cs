@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace GitOpsOperator.TestKit;
 
 /// <summary>
-/// Records the calls to an API server by name, such as <c>GET /api/v1/pods</c>, so that a failed comparison shows which one was too many.
-/// Watches and the server's own health are apart from them: those are asked for again in their own time, whatever a test does.
+/// Records each API server call as text, such as <c>GET /api/v1/pods</c>, so that a failed assertion shows the unexpected call. Watches and
+/// health checks do not count as calls, because the client repeats them on its own schedule.
 /// </summary>
 public sealed class CallCounter : DelegatingHandler
 {

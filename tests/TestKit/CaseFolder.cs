@@ -1,11 +1,13 @@
 namespace GitOpsOperator.TestKit;
 
-/// <summary>Cases that belong to no repository: <c>shared/NAME</c> beside or above the checkout, unless a variable names another
-/// folder.</summary>
+/// <summary>
+/// Locates test cases that are stored outside the repository, in <c>shared/NAME</c> next to or above the checkout. An environment variable
+/// can override the location.
+/// </summary>
 public static class CaseFolder
 {
-    /// <summary>Null where there is none.</summary>
-    /// <exception cref="InvalidOperationException">The variable names what is no folder.</exception>
+    /// <summary>Returns the path of the folder, or null if the folder does not exist.</summary>
+    /// <exception cref="InvalidOperationException">The environment variable is set to a path that is not a folder.</exception>
     public static string? Find(string name, string variable)
     {
         if (Environment.GetEnvironmentVariable(variable) is { Length: > 0 } given)

@@ -1,15 +1,16 @@
 namespace GitOpsOperator.TestKit;
 
-/// <summary>Where the repository stands on disk. The compiler's own idea of a source path is of no use: deterministic builds rewrite
-/// it.</summary>
+/// <summary>
+/// Locates the repository on disk. The compiler's source paths cannot be used, because deterministic builds rewrite them.
+/// </summary>
 public static class Checkout
 {
     public static string Root { get; } = Find();
 
-    /// <summary>What makes the operator's pods and rights.</summary>
+    /// <summary>The folder with the manifests for the operator's pods and permissions.</summary>
     public static string Deploy => File("deploy");
 
-    /// <summary>A repository that users take as it is.</summary>
+    /// <summary>The example repository, which users can use without changes.</summary>
     public static string Example => File("examples", "repo");
 
     public static string File(params string[] path) => Path.Combine([Root, .. path]);

@@ -5,7 +5,7 @@ using System.Xml.Linq;
 
 namespace GitOpsOperator.TestKit;
 
-/// <summary>Doc comments of the code, as Markdown in one line: what documentation is written from.</summary>
+/// <summary>Converts XML doc comments to single-line Markdown for the generated documentation.</summary>
 public sealed partial class DocComments(IEnumerable<Assembly> assemblies)
 {
     private readonly Dictionary<string, XElement> _members = assemblies
@@ -14,10 +14,10 @@ public sealed partial class DocComments(IEnumerable<Assembly> assemblies)
         .DistinctBy(member => member.Attribute("name")!.Value)
         .ToDictionary(member => member.Attribute("name")!.Value);
 
-    /// <returns>Empty where there is none.</returns>
+    /// <returns>The summary, or an empty string if the member has no summary.</returns>
     public string Summary(MemberInfo member) => Words(member, "summary");
 
-    /// <returns>Empty where there are none.</returns>
+    /// <returns>The remarks, or an empty string if the member has no remarks.</returns>
     public string Remarks(MemberInfo member) => Words(member, "remarks");
 
     private string Words(MemberInfo member, string part)

@@ -42,8 +42,8 @@ public static class Eventually
             cancellationToken
         );
 
-    /// <summary>Queries until the answer is as desired. An exception from <paramref name="ask"/> ends the wait.</summary>
-    /// <param name="shown">Formats an answer for the failure message.</param>
+    /// <summary>Polls until the result satisfies a condition. An exception from <paramref name="ask"/> aborts the wait.</summary>
+    /// <param name="shown">Formats a result for the failure message.</param>
     public static async Task<T> AnswersAsync<T>(
         Func<Task<T>> ask,
         Func<T, bool> desired,

@@ -1,13 +1,13 @@
 namespace GitOpsOperator.TestKit;
 
-/// <summary>Documentation that is written from the code. UPDATE_DOCS=1 writes it; without, a test compares.</summary>
+/// <summary>Compares a documentation page with text that is generated from the code. Set UPDATE_DOCS=1 to update the page.</summary>
 public static class GeneratedPage
 {
     private const string Begin = "<!-- from the code: -->\n";
     private const string End = "<!-- :from the code -->\n";
 
-    /// <summary>The part of a page that stands between two marks; people write the rest.</summary>
-    /// <param name="path">Below the checkout's root.</param>
+    /// <summary>Compares only the generated section between the two markers of a page.</summary>
+    /// <param name="path">The path of the page, relative to the repository root.</param>
     public static void PartMatches(string text, params string[] path)
     {
         var page = File.ReadAllText(Checkout.File(path));
@@ -16,7 +16,7 @@ public static class GeneratedPage
         Matches($"{page[..begin]}{text}{page[end..]}", path);
     }
 
-    /// <param name="path">Below the checkout's root.</param>
+    /// <param name="path">The path of the page, relative to the repository root.</param>
     public static void Matches(string text, params string[] path)
     {
         var page = Checkout.File(path);

@@ -1,13 +1,13 @@
 namespace GitOpsOperator.TestKit;
 
 /// <summary>
-/// Moves a fake clock only while the code under test waits for nothing else, so how long an answer takes by real time is no part of the
-/// result. It is the handler next to the network, beneath those that make faults: a call that a test swallows is not waited for, and an
-/// open watch is none.
+/// Advances a fake clock only while the code under test has no requests in flight, so that real response times cannot affect the result.
+/// Install this handler closest to the network, below any fault-injecting handlers. Requests that those handlers drop then do not count as
+/// in flight. Open watches do not count either.
 /// </summary>
 public sealed class Idle : DelegatingHandler
 {
-    /// <summary>Ends with what the current thread runs without a wait. Null outside of this class.</summary>
+    /// <summary>Completes when the code on the current thread reaches its next wait. Null unless this class is running that code.</summary>
     [ThreadStatic]
     private static Task? _run;
 
@@ -18,7 +18,8 @@ public sealed class Idle : DelegatingHandler
     public Idle() => _reached.SetResult();
 
     /// <summary>
-    /// Starts code under test. The context that a test may have would delay its steps, and between two of them it would look idle.
+    /// Starts the code under test on the thread pool. The test's synchronization context would delay continuations, and the code would
+    /// appear idle during these delays.
     /// </summary>
     public static T Run<T>(Func<T> start)
     {
@@ -27,7 +28,7 @@ public sealed class Idle : DelegatingHandler
         return started!;
     }
 
-    /// <summary>Waits until every request was answered and whoever sent it has gone on to its next wait.</summary>
+    /// <summary>Waits until every request has received a response and every caller has reached its next wait.</summary>
     public Task WaitAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -37,17 +38,19 @@ public sealed class Idle : DelegatingHandler
         }
     }
 
-    /// <summary>Moves a clock once nothing is under way.</summary>
-    /// <param name="advance">What it wakes goes on at once, up to its next request or wait.</param>
+    /// <summary>Waits until no request is in flight, and then advances the clock.</summary>
+    /// <param name="advance">Advances the clock. Any code that this wakes runs synchronously until its next request or wait.</param>
     public async Task MoveAsync(Action advance, CancellationToken cancellationToken)
     {
         await WaitAsync(cancellationToken);
 
-        // Not on the test's own thread, for the reason that Run has.
+        // Avoid the test's synchronization context, as explained on Run.
         await Task.Run(() => RunThrough(advance), cancellationToken);
     }
 
-    /// <summary>Moves a clock unless something is under way, for a test that may have to answer it first.</summary>
+    /// <summary>
+    /// Advances the clock only if no request is in flight. Use this method if the test itself may have to respond to a request first.
+    /// </summary>
     /// <inheritdoc cref="MoveAsync"/>
     public Task TryMoveAsync(Action advance, CancellationToken cancellationToken)
     {
@@ -64,15 +67,18 @@ public sealed class Idle : DelegatingHandler
 
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        // Completed while the request still counts, and its continuations run at once. So the sender has read the answer and waits
-        // again, for another answer or for the clock, before the request is over.
+        // This task completes while the request still counts as in flight, and its continuations run synchronously. The caller has
+        // therefore processed the response and reached its next wait before the handler becomes idle.
         var answer = new TaskCompletionSource<HttpResponseMessage>();
         Begin();
         _ = CarryAsync(request, answer, _run ?? Task.CompletedTask, cancellationToken);
         return answer.Task;
     }
 
-    /// <summary>Runs code up to its next wait, and lets no request be answered before that: who waits for it would go on later.</summary>
+    /// <summary>
+    /// Runs code until its next wait, and holds back the responses to its requests until then. If a response arrived before the code
+    /// awaited it, the code would continue after the handler had become idle.
+    /// </summary>
     private static void RunThrough(Action code)
     {
         var before = _run;
@@ -89,7 +95,7 @@ public sealed class Idle : DelegatingHandler
         }
     }
 
-    /// <param name="sender">Ends once the sender waits for the answer.</param>
+    /// <param name="sender">Completes when the caller is waiting for the response.</param>
     private async Task CarryAsync(
         HttpRequestMessage request,
         TaskCompletionSource<HttpResponseMessage> answer,

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.TestKit;
 
-/// <summary>Keeps what was logged, for tests of what people are told there.</summary>
+/// <summary>A logger that stores its entries so that tests can check the messages.</summary>
 public sealed class KeptLog<T> : ILogger<T>
 {
     private readonly ConcurrentQueue<KeptLine> _lines = [];
@@ -26,7 +26,6 @@ public sealed class KeptLog<T> : ILogger<T>
     ) => _lines.Enqueue(new(logLevel, formatter(state, exception), exception));
 }
 
-/// <summary>One thing that was logged.</summary>
 public sealed record KeptLine(LogLevel Level, string Text, Exception? Exception)
 {
     public override string ToString() => $"{Level}: {Text} {Exception}".TrimEnd();

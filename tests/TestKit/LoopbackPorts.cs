@@ -3,12 +3,12 @@ using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.TestKit;
 
-/// <summary>Ports that belong to this test process until it ends, also while no server listens on them.</summary>
+/// <summary>Reserves loopback ports until the test process exits, even while no server is listening on them.</summary>
 public static class LoopbackPorts
 {
     private static readonly ConcurrentBag<ReservedPort> Reserved = [];
 
-    /// <summary>Address of a server that refuses connections.</summary>
+    /// <summary>A URL at which connections are refused.</summary>
     public static string RefusingUrl { get; } = $"http://127.0.0.1:{Free()}";
 
     public static int Free()

@@ -8,16 +8,16 @@ namespace GitOpsOperator.TestKit;
 /// </summary>
 public static class Patience
 {
-    /// <summary>Time in which a failed wait says what it waited for, before its test is cancelled.</summary>
+    /// <summary>The time that is reserved for a failed wait to report its error before the test is canceled.</summary>
     private static readonly TimeSpan Message = TimeSpan.FromSeconds(10);
 
-    /// <summary>For fixtures, which start before a test and end after it.</summary>
+    /// <summary>The limit for waits in fixtures, which run outside any test.</summary>
     private static readonly TimeSpan OutsideTests = TimeSpan.FromMinutes(5);
 
-    /// <summary>The same as an argument of <c>kubectl wait</c> and other commands that wait.</summary>
+    /// <summary>The remaining time as a <c>--timeout</c> argument for commands such as <c>kubectl wait</c>.</summary>
     public static string Argument => string.Create(CultureInfo.InvariantCulture, $"--timeout={Left.TotalSeconds:0}s");
 
-    /// <summary>The time that is left to the current test, less what a message needs.</summary>
+    /// <summary>The remaining time of the current test, minus the time that is reserved for reporting a failure.</summary>
     public static TimeSpan Left
     {
         get

@@ -17,8 +17,8 @@ public sealed class StallTimer(TimeSpan limit, TimeProvider time)
     private TimeSpan _stalledFor;
 
     /// <summary>
-    /// Three minutes, or <c>TEST_STALL_LIMIT</c> seconds. The longest regular silence is two minutes, which the operator gives
-    /// applications to load a new certificate.
+    /// The default limit, which is three minutes unless <c>TEST_STALL_LIMIT</c> sets a number of seconds. The longest expected pause is two
+    /// minutes, while the operator waits for applications to load a new certificate.
     /// </summary>
     public static TimeSpan DefaultLimit { get; } =
         TimeSpan.FromSeconds(

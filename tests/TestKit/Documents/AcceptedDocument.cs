@@ -3,12 +3,12 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.TestKit.Documents;
 
-/// <summary>A document that the reader took without an error.</summary>
-/// <param name="Yaml">As a repository would have it, with the documents beside it.</param>
-/// <param name="State">What was read.</param>
-/// <param name="Root">What it was made from; null where it was written by hand.</param>
+/// <summary>A manifest that passed validation.</summary>
+/// <param name="Yaml">The text as it would appear in a repository, including any accompanying manifests.</param>
+/// <param name="State">The desired state that was parsed from the text.</param>
+/// <param name="Root">The JSON from which the text was generated, or null if the manifest was supplied as text.</param>
 public sealed record AcceptedDocument(string Yaml, DesiredState State, JsonObject? Root)
 {
-    /// <summary>The cluster that it defines or is a part of.</summary>
+    /// <summary>The cluster that the manifest defines or belongs to.</summary>
     public ClusterDocument Cluster => State.Documents.MinBy(document => document.Location.Line)!;
 }

@@ -4,9 +4,9 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.TestKit.Documents;
 
-/// <summary>The fields that documents of one kind may have, from whichever description the kind has of them.</summary>
-/// <param name="structures">By the name of the structure.</param>
-/// <param name="spec">The structure of <c>spec</c>.</param>
+/// <summary>The fields that manifests of one kind can have, read from a field table or a JSON schema.</summary>
+/// <param name="structures">The fields of each structure, keyed by the structure's name.</param>
+/// <param name="spec">The name of the structure that describes <c>spec</c>.</param>
 public sealed class DocumentFields(IReadOnlyDictionary<string, ImmutableArray<FieldDefinition>> structures, string spec)
 {
     private static readonly FieldType Text = new FieldType.Text([]);
@@ -15,13 +15,13 @@ public sealed class DocumentFields(IReadOnlyDictionary<string, ImmutableArray<Fi
 
     public ImmutableArray<FieldDefinition> Flatten(string structure) => structures[structure];
 
-    /// <param name="spec">The type in the table that <c>spec</c> has.</param>
+    /// <param name="spec">The name of the table's type for <c>spec</c>.</param>
     public static DocumentFields FromTable(FieldTable table, string spec) => new(Structures(table), spec);
 
-    /// <summary>Reads a JSON schema of a whole document.</summary>
+    /// <summary>Reads the fields from the JSON schema of a complete manifest.</summary>
     /// <param name="typesOfKubernetes">
-    /// What the schema leaves open since Kubernetes defines it: types of <see cref="FieldTable.Kubernetes"/> by path, such as
-    /// <c>spec.affinity</c>.
+    /// Maps paths such as <c>spec.affinity</c> to types in <see cref="FieldTable.Kubernetes"/>. The schema does not describe these fields,
+    /// because Kubernetes defines them.
     /// </param>
     public static DocumentFields FromSchema(JsonNode schema, IReadOnlyDictionary<string, string> typesOfKubernetes)
     {

@@ -7,11 +7,11 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.TestKit.Documents;
 
 /// <summary>
-/// Makes valid documents of one kind that nobody has thought of: a usual one with some fields changed at random, each to one of its
-/// <see cref="Forms"/>. The same seed always gives the same document. For one test at a time.
+/// Generates random valid manifests of one kind. The generator starts from a base manifest and sets random fields to values from
+/// <see cref="Forms"/>. The same seed always produces the same manifest. Concurrent tests must not share an instance.
 /// </summary>
-/// <param name="kinds">What documents are read as.</param>
-/// <param name="usual">Short valid documents of the kind, as YAML; each generated one begins as one of them.</param>
+/// <param name="kinds">The kinds that the manifest reader recognizes.</param>
+/// <param name="usual">The base manifests, as YAML. Each must be a short, valid manifest of the kind.</param>
 public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentFields fields, params IEnumerable<string> usual)
 {
     private const int MostChanges = 8;
@@ -32,24 +32,31 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
     private readonly Dictionary<string, int> _refused = new(StringComparer.Ordinal);
     private int _changes;
 
-    /// <summary>A document with many fields. A structure that is added is taken from it, with the fields that it needs.</summary>
+    /// <summary>
+    /// A manifest with many fields. The generator copies new structures from this manifest, so that they have their required fields. If
+    /// null, the generator builds minimal structures.
+    /// </summary>
     public JsonNode? Example { get; init; }
 
-    /// <summary>Documents that are there as well and stay as they are, as YAML; such as the Prometheus that a monitor is for.</summary>
+    /// <summary>
+    /// Accompanying manifests that the generator does not change, as YAML. An example is the Prometheus that selects a generated monitor.
+    /// </summary>
     public string Company { get; init; } = "";
 
-    /// <summary>As in the documents' <c>kind</c>.</summary>
+    /// <summary>The <c>kind</c> of the generated manifests.</summary>
     public string Kind => (string)_usual[0]["kind"]!;
 
-    /// <summary>How often the reader refused a change, by the rule that it named.</summary>
+    /// <summary>The number of changes that failed validation, keyed by rule ID.</summary>
     public IReadOnlyDictionary<string, int> Refused => _refused;
 
-    /// <summary>Whether more than half of the changes were refused: then the documents are hardly more than the usual ones.</summary>
+    /// <summary>
+    /// Whether more than half of the changes failed validation. If so, the generated manifests barely differ from the base manifests.
+    /// </summary>
     public bool IsMostlyRefused => _refused.Values.Sum() * 2 > _changes;
 
     public AcceptedDocument Create(int seed) => _created.TryGetValue(seed, out var document) ? document : _created[seed] = CreateAnew(seed);
 
-    /// <summary>Reads a document as one of a repository; null where it has an error.</summary>
+    /// <summary>Validates a manifest as if it came from a repository. Returns null if the manifest has a validation error.</summary>
     public AcceptedDocument? Accept(JsonObject root) => Read(root).Accepted;
 
     /// <inheritdoc cref="Accept(JsonObject)"/>
@@ -57,7 +64,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
 
     private AcceptedDocument CreateAnew(int seed)
     {
-        // Neighbouring seeds of the framework's generator begin alike.
+        // System.Random produces similar first values for consecutive seeds, so the seed is scrambled.
         var random = new Random(unchecked((int)((uint)seed * 2_654_435_761u)));
         var root = Pick(_usual, random).AsObject();
         var accepted = Accept(root) ?? throw new InvalidOperationException($"This usual document is not valid:\n{root.ToYaml()}");
@@ -109,7 +116,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
         Change(root[part]!.AsObject(), structure, Example?[part], random);
     }
 
-    /// <summary>Changes one field of a structure, or of one that is further inside.</summary>
+    /// <summary>Changes one field of a structure or of a nested structure.</summary>
     private void Change(JsonObject at, ImmutableArray<FieldDefinition> structure, JsonNode? example, Random random)
     {
         var field = structure[random.Next(structure.Length)];
@@ -126,7 +133,9 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
         Change(Enter(name, at[name]!, type, random), fields.Flatten(inner), First(exampleOfField, type), random);
     }
 
-    /// <summary>The structure that a field holds, or holds several of; null where it holds single values.</summary>
+    /// <summary>
+    /// Returns the name of the structure in a field, looking inside lists and maps. Returns null if the field contains scalars.
+    /// </summary>
     private static string? Inner(FieldType type) =>
         type switch
         {
@@ -144,7 +153,9 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
             _ => example,
         };
 
-    /// <summary>A structure that stands in the field, or one that is added where there is none.</summary>
+    /// <summary>
+    /// Picks a structure from a field's value. If the value is a list or a map, this method may add a new structure first.
+    /// </summary>
     private JsonObject Enter(string name, JsonNode node, FieldType type, Random random)
     {
         switch (type)
@@ -188,7 +199,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
         };
     }
 
-    /// <summary>The usual value with no more than it needs.</summary>
+    /// <summary>Returns a typical value that has only the required fields.</summary>
     private JsonNode Smallest(string name, FieldType type) =>
         type switch
         {
@@ -203,7 +214,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
             _ => Forms.Of(name, type)[0].DeepClone(),
         };
 
-    /// <summary>None to three.</summary>
+    /// <summary>Returns a sequence of zero to three items.</summary>
     private static IEnumerable<int> Some(Random random) => Enumerable.Range(0, random.Next(4));
 
     private static T Pick<T>(IReadOnlyList<T> some, Random random) => some[random.Next(some.Count)];

@@ -7,7 +7,7 @@ using YamlDotNet.Serialization;
 
 namespace GitOpsOperator.TestKit.Documents;
 
-/// <summary>Documents as YAML, with a line for each field, and as JSON that can be changed.</summary>
+/// <summary>Converts manifests between mutable JSON and YAML with one field on each line.</summary>
 public static partial class DocumentText
 {
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -42,7 +42,7 @@ public static partial class DocumentText
         }
     }
 
-    /// <summary>Lists and single values; JSON is YAML, too.</summary>
+    /// <summary>Formats a list or a scalar as JSON, which is also valid YAML.</summary>
     private static string Json(JsonNode? value) => value?.ToJsonString(Readable) ?? "null";
 
     [GeneratedRegex(@"\A[a-zA-Z][-a-zA-Z0-9_./]*\z")]

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.TestKit.Documents;
 
-/// <summary>A document with every field that its kind has.</summary>
+/// <summary>An <c>EtcdCluster</c> manifest that sets every field.</summary>
 public static class EtcdDocumentWithEverything
 {
     public const string Text = """

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.TestKit.Documents;
 
-/// <summary>Generated documents of kind <c>EtcdCluster</c>, from the schema that editors are given.</summary>
+/// <summary>Generates <c>EtcdCluster</c> manifests from the JSON schema that is published for editors.</summary>
 public static class EtcdDocuments
 {
     private const string Usual = """

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.TestKit.Documents;
 
 /// <summary>
-/// Valid ways of writing a value that people use and authors of tests do not. The first of each row is the usual one. A defect that some
-/// spelling has caused is one more entry here, and so tried in every field of its kind.
+/// Value formats that users write but that test authors tend to overlook. The first entry of each list is the typical format. If a format
+/// causes a bug, add it here so that the generator tries it in every field of that type.
 /// </summary>
 public static class Forms
 {
@@ -89,7 +89,9 @@ public static class Forms
 
     private static readonly JsonNode[] LabelValues = Row("orders", "", "Orders", "true", "0123", "1e3", "a.b_c-d", Label63);
 
-    /// <summary>By the name of a field, where its type does not say what it holds; the name of a list is that of its items.</summary>
+    /// <summary>
+    /// Values keyed by field name, for fields whose type does not determine the format. List items use the name of their list.
+    /// </summary>
     private static readonly Dictionary<string, JsonNode[]> ByName = new(StringComparer.Ordinal)
     {
         ["labels"] = LabelValues,
@@ -149,7 +151,7 @@ public static class Forms
         ["size"] = Quantities,
     };
 
-    /// <summary>By the name that a table of fields gives a kind of text.</summary>
+    /// <summary>Values keyed by the name of a string format in a field table.</summary>
     private static readonly Dictionary<string, JsonNode[]> ByFormat = new(StringComparer.Ordinal)
     {
         ["duration"] = Row(["30s", .. Durations]),
@@ -157,8 +159,8 @@ public static class Forms
         ["size"] = Row("10MB", "10MiB", "1.5GiB", "1024KB", "0", "1e3", "8EB"),
     };
 
-    /// <summary>The forms of a single value; a fixed list of texts is what a field takes.</summary>
-    /// <param name="name">Of the field, or of the list or map that the value stands in.</param>
+    /// <summary>Returns the candidate values for a scalar field. For an enum field, returns the allowed values.</summary>
+    /// <param name="name">The name of the field, or of the list or map that contains the value.</param>
     public static IReadOnlyList<JsonNode> Of(string name, FieldType type) =>
         type switch
         {
@@ -174,7 +176,7 @@ public static class Forms
             _ => throw new ArgumentException($"{type} is no single value", nameof(type)),
         };
 
-    /// <summary>Keys of a map, two of which differ in case alone.</summary>
+    /// <summary>Returns candidate keys for a map. Some keys deliberately differ only in case.</summary>
     public static IReadOnlyList<string> KeysOf(string name) =>
         name is "requests" or "limits"
             ? ["memory", "cpu", "ephemeral-storage"]

@@ -2,7 +2,10 @@ using System.Text.Json;
 
 namespace GitOpsOperator.TestKit.Documents;
 
-/// <summary>Definitions of prometheus-operator's kinds that let anything in: what its own would refuse is refused here, too.</summary>
+/// <summary>
+/// Builds CRDs for the prometheus-operator kinds. These CRDs accept any spec, so our operator must reject the objects that the upstream
+/// CRDs would reject.
+/// </summary>
 public static class MonitoringDefinitions
 {
     public static JsonElement Of(string kind, string? plural = null, string version = "v1") =>

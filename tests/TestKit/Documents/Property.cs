@@ -4,19 +4,24 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.TestKit.Documents;
 
 /// <summary>
-/// What holds for every valid document. Documents that have broken something once are tried first; they are kept in the folder
-/// <c>Found</c> beside this file.
+/// Runs property-based tests on valid manifests. Manifests that have exposed a bug are stored in the <c>Found</c> folder next to this file
+/// and are tested first.
 /// </summary>
 public static class Property
 {
-    /// <summary>Documents that are read to make a failing one smaller.</summary>
+    /// <summary>The maximum number of candidates to try while shrinking a failing manifest.</summary>
     private const int MostAttempts = 5_000;
 
     private const int LongestLine = 400;
 
-    /// <summary>Holds a property against found documents and new ones, and reports the smallest document that breaks it.</summary>
-    /// <param name="count">New documents.</param>
-    /// <param name="broken">Returns what is wrong with a document, null where nothing is. An exception counts as wrong.</param>
+    /// <summary>
+    /// Checks a property against stored and newly generated manifests. A generated manifest that violates the property is shrunk before it
+    /// is reported.
+    /// </summary>
+    /// <param name="count">The number of manifests to generate.</param>
+    /// <param name="broken">
+    /// Returns a description of the violation, or null if the property holds. An exception counts as a violation.
+    /// </param>
     public static void Holds(
         DocumentGenerator generator,
         int count,
@@ -51,7 +56,7 @@ public static class Property
         Assert.False(generator.IsMostlyRefused, $"More than half of the changes were refused, so hardly anything was tried: {refused}");
     }
 
-    /// <summary>The kept documents that are valid and have the generator's kind.</summary>
+    /// <summary>Returns the stored manifests that are valid and have the generator's kind.</summary>
     public static IEnumerable<(string Path, AcceptedDocument Document)> Found(DocumentGenerator generator)
     {
         foreach (var path in Directory.EnumerateFiles(Checkout.File("tests", "TestKit", "Documents", "Found"), "*.yaml").Order())
@@ -72,12 +77,12 @@ public static class Property
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {
-            // The first places say which code it was.
+            // The top stack frames are enough to identify the failing code.
             return string.Join('\n', thrown.ToString().Split('\n').Take(4));
         }
     }
 
-    /// <summary>Leaves out what is not needed to break the property.</summary>
+    /// <summary>Shrinks a manifest by removing content that is not needed to violate the property.</summary>
     private static (AcceptedDocument Document, string Fault) Smallest(
         DocumentGenerator generator,
         AcceptedDocument document,

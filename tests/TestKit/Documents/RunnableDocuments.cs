@@ -4,23 +4,31 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.TestKit.Documents;
 
 /// <summary>
-/// Generated documents of servers that can be started as a process. A start takes seconds, so each has the fields of many generated ones.
+/// Generates manifests for servers that a test can start as a process. Starting a server takes seconds, so each manifest combines the
+/// fields of many generated manifests.
 /// </summary>
 public static class RunnableDocuments
 {
     private const int DocumentsInOne = 40;
 
-    /// <summary>They replace the program, name files that only a real pod has, or are flags that <c>validate</c> warns of.</summary>
+    /// <summary>
+    /// These fields are omitted because they replace the program, refer to files that exist only in a real pod, or set flags that
+    /// <c>validate</c> warns about.
+    /// </summary>
     private static readonly string[] LeftOut = ["containers", "initContainers", "volumes", "volumeMounts", "additionalArgs"];
 
-    /// <summary>Rows of a theory: a release and a number.</summary>
+    /// <summary>Returns theory rows that each contain a release and a case number.</summary>
     public static TheoryData<string, int> ListCases(int each, params string[] releases) =>
         new MatrixTheoryData<string, int>(releases, Enumerable.Range(0, each));
 
-    /// <summary>Returns a usual document with the fields of many others, as far as they are valid together.</summary>
-    /// <param name="usual">The document that fields are added to. Those that it has stay as they are.</param>
-    /// <param name="number">Tells the documents of one run apart.</param>
-    /// <param name="isUsable">Returns whether the operator makes files of a document, and warns of no failure.</param>
+    /// <summary>
+    /// Merges the fields of many generated manifests into a base manifest. Skips any merge that would make the result invalid.
+    /// </summary>
+    /// <param name="usual">The base manifest. Its existing fields are not changed.</param>
+    /// <param name="number">The case number, which distinguishes the manifests of one test run.</param>
+    /// <param name="isUsable">
+    /// Returns whether the operator can render configuration files for a manifest without warning about a failure.
+    /// </param>
     public static async Task<AcceptedDocument> CreateAsync(
         DocumentGenerator generator,
         string usual,
@@ -53,7 +61,9 @@ public static class RunnableDocuments
         return document;
     }
 
-    /// <summary>Returns whether a value names a file, a key of a Secret or ConfigMap, or a variable. Only a real pod has them.</summary>
+    /// <summary>
+    /// Returns whether a value refers to a file, a Secret or ConfigMap key, or an environment variable. These exist only in a real pod.
+    /// </summary>
     private static bool NeedsPod(JsonNode? value) =>
         value switch
         {

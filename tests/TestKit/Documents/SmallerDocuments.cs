@@ -2,11 +2,12 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.TestKit.Documents;
 
-/// <summary>Makes a failing document small enough to see what is wrong.</summary>
+/// <summary>Shrinks a failing manifest so that the cause of the failure is easier to find.</summary>
 internal static class SmallerDocuments
 {
     /// <summary>
-    /// Each document with one entry less, from the outside in, and then each with one text half as long.
+    /// Returns smaller copies of a manifest. The first copies each omit one entry, in breadth-first order. The remaining copies each cut
+    /// one string to half its length.
     /// </summary>
     public static IEnumerable<JsonObject> Of(JsonObject root)
     {

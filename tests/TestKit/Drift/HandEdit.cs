@@ -5,14 +5,15 @@ using k8s.Models;
 
 namespace GitOpsOperator.TestKit.Drift;
 
-/// <summary>One change that a person can make of an object by hand, as a JSON patch.</summary>
-/// <param name="Name">What is changed, for the message of a test.</param>
+/// <summary>A manual edit of a Kubernetes object, expressed as a JSON patch.</summary>
+/// <param name="Name">A description of the edit, for failure messages.</param>
 public sealed record HandEdit(string Name, JsonArray Patch)
 {
     private static readonly string[] Parts = ["/metadata/labels", "/metadata/annotations", "/spec", "/data"];
 
     /// <summary>
-    /// Fields that somebody may add to an item of a list without keys, by a field that tells which kind of item it is.
+    /// Fields that a user might add to an item of a list that has no merge key. <c>Has</c> is an existing field that identifies the item's
+    /// type.
     /// </summary>
     private static readonly (string Has, string Adds, string Value)[] Additions =
     [
@@ -23,7 +24,9 @@ public sealed record HandEdit(string Name, JsonArray Patch)
         ("configMap", "secret", """{"name":"added"}"""),
     ];
 
-    /// <summary>Each declared field changed and removed, each list and map with one more entry, each item with one more field.</summary>
+    /// <summary>
+    /// Returns edits that change or remove each declared field, add an entry to each list and map, and add a field to list items.
+    /// </summary>
     public static IEnumerable<HandEdit> Of(IKubernetesObject<V1ObjectMeta> rendered)
     {
         var root = JsonNode.Parse(KubernetesJson.Serialize(rendered))!;
@@ -34,7 +37,9 @@ public sealed record HandEdit(string Name, JsonArray Patch)
             .Where(edit => !MeansNothing(edit));
     }
 
-    /// <summary>Labels that somebody adds are theirs, and a port without a protocol is one of TCP.</summary>
+    /// <summary>
+    /// Returns whether an edit causes no drift. Users may add their own labels, and a port without a protocol defaults to TCP.
+    /// </summary>
     private static bool MeansNothing(HandEdit edit) =>
         edit.Name.StartsWith("/metadata/labels/added", StringComparison.Ordinal)
         || edit.Name.EndsWith("/protocol removed", StringComparison.Ordinal);
@@ -100,7 +105,7 @@ public sealed record HandEdit(string Name, JsonArray Patch)
         return new($"{pointer} {what}", [step]);
     }
 
-    /// <summary>The same with other words and numbers, which may still be valid.</summary>
+    /// <summary>Returns a copy of a node with different scalar values, chosen so that the copy is likely to remain valid.</summary>
     private static JsonNode Other(JsonNode node) =>
         node switch
         {

@@ -11,9 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.TestKit.Drift;
 
-/// <summary>
-/// Objects on an API server, of which somebody changes one thing after the other by hand. Each change has to be reverted, or named.
-/// </summary>
+/// <summary>Makes manual edits to objects on an API server, one edit at a time. The operator must revert or report each edit.</summary>
 public sealed class HandEdits : IAsyncDisposable
 {
     private const string Somebody = "kubectl-edit";
@@ -49,12 +47,14 @@ public sealed class HandEdits : IAsyncDisposable
         return edits;
     }
 
-    /// <summary>Applies an object, makes every change of it in turn, and lets the operator compare and revert.</summary>
-    /// <param name="applied">The object as it was applied.</param>
-    /// <param name="rendered">The object as it is rendered now: the same, or that of a commit which waits for its turn.</param>
-    /// <remarks>
-    /// It fails with the changes that were neither reverted nor named, or that brought the waiting commit in.
-    /// </remarks>
+    /// <summary>
+    /// Applies an object and makes each possible edit in turn. After each edit, runs the operator's drift detection and repair.
+    /// </summary>
+    /// <param name="applied">Returns the object as it was applied.</param>
+    /// <param name="rendered">
+    /// Returns the object as it is rendered now. The result may include a commit that has not been rolled out yet.
+    /// </param>
+    /// <remarks>The assertion fails if an edit is neither reverted nor reported, or if a revert also applies the pending commit.</remarks>
     public Task AssertSeenAsync<T>(WritableKind<T> kind, Func<T> applied, Func<T> rendered, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         AssertAsync(
@@ -64,8 +64,10 @@ public sealed class HandEdits : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Applies an object, makes every change of it in turn, and applies what it is to be by now around that.</summary>
-    /// <remarks>It fails with the changes that were taken back.</remarks>
+    /// <summary>
+    /// Applies an object and makes each possible edit in turn. After each edit, applies the newly rendered object merged with the edit.
+    /// </summary>
+    /// <remarks>The assertion fails if an edit is lost.</remarks>
     public Task AssertKeptAsync<T>(WritableKind<T> kind, Func<T> applied, Func<T> rendered, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         AssertAsync(
@@ -89,7 +91,9 @@ public sealed class HandEdits : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Returns what somebody has changed of an object's spec, but for annotations, which say what it was made from.</summary>
+    /// <summary>
+    /// Returns the manual changes to an object's spec. Ignores pod template annotations, which record the inputs of the rendering.
+    /// </summary>
     private static IEnumerable<string> ChangesOf<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta> =>
         ObjectDrift
@@ -101,7 +105,9 @@ public sealed class HandEdits : IAsyncDisposable
             )
             .Select(fact => $"{fact.Path}: {fact.Live ?? "nothing"}");
 
-    /// <param name="find">Returns what is wrong after a change of the object that it is given. Null if nothing is.</param>
+    /// <param name="find">
+    /// Receives the object as it was before an edit. Returns a failure message, or null if the edit was handled correctly.
+    /// </param>
     private async Task AssertAsync<T>(
         WritableKind<T> kind,
         Func<T> applied,
@@ -128,7 +134,7 @@ public sealed class HandEdits : IAsyncDisposable
                 || Content(await kind.ReadAsync(key, cancellationToken)) == Content(before)
             )
             {
-                // Kubernetes refuses the change, or puts its default in the place of what is removed.
+                // Kubernetes rejected the edit, or replaced the removed field with its default.
                 continue;
             }
 
@@ -156,7 +162,7 @@ public sealed class HandEdits : IAsyncDisposable
         var changed = await kind.ReadAsync(key, cancellationToken);
         if (!Ownership.IsOurs(changed.Metadata, _owner))
         {
-            // Somebody has given it to another owner: the status names it (foreign-objects), and nobody touches it.
+            // The edit changed the object's owner. The operator reports foreign-objects in the status and does not modify the object.
             return null;
         }
 
@@ -206,7 +212,7 @@ public sealed class HandEdits : IAsyncDisposable
         }
     }
 
-    /// <summary>Changes an object as somebody does with kubectl.</summary>
+    /// <summary>Patches an object with the field manager of <c>kubectl edit</c>.</summary>
     public Task PatchAsync(IKubernetesObject<V1ObjectMeta> item, V1Patch patch, CancellationToken cancellationToken)
     {
         var name = item.Metadata.Name;
@@ -265,7 +271,7 @@ public sealed class HandEdits : IAsyncDisposable
         return fields.ToJsonString();
     }
 
-    /// <summary>Returns in what the pod template is not what was applied.</summary>
+    /// <summary>Returns the paths at which the live pod template differs from the applied template.</summary>
     private static IEnumerable<string> TemplateOf<T>(T applied, T live)
         where T : IKubernetesObject<V1ObjectMeta> =>
         ObjectDrift

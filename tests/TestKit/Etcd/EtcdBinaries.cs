@@ -1,6 +1,9 @@
 namespace GitOpsOperator.TestKit.Etcd;
 
-/// <summary>Real etcd programs: those of <see cref="Binaries"/>, or of the folder ETCD_BINARIES, as <c>VERSION/etcd</c>.</summary>
+/// <summary>
+/// Locates real etcd binaries at <c>VERSION/etcd</c> in the folder that ETCD_BINARIES specifies. By default, the binaries come from
+/// <see cref="Binaries"/>.
+/// </summary>
 public static class EtcdBinaries
 {
     public static readonly string Folder = Environment.GetEnvironmentVariable("ETCD_BINARIES") is { Length: > 0 } given

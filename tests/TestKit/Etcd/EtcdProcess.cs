@@ -5,7 +5,9 @@ using GitOpsOperator.Domains.Etcd.Live.Access;
 
 namespace GitOpsOperator.TestKit.Etcd;
 
-/// <summary>One real etcd on loopback, with its own folder, ended and removed at the end.</summary>
+/// <summary>
+/// A real etcd process that listens on the loopback interface. Disposing the instance kills the process and deletes its data folder.
+/// </summary>
 public sealed class EtcdProcess : IAsyncDisposable
 {
     private const int Stop = 19;
@@ -77,7 +79,7 @@ public sealed class EtcdProcess : IAsyncDisposable
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>Starts three members that form a cluster, and waits until it has a leader.</summary>
+    /// <summary>Starts a cluster with the given number of members and waits until every member is ready.</summary>
     public static async Task<EtcdProcess[]> StartClusterAsync(string version, int size, CancellationToken cancellationToken)
     {
         var members = Enumerable.Range(0, size).Select(index => new EtcdProcess(version, $"m{index}")).ToArray();
@@ -95,7 +97,7 @@ public sealed class EtcdProcess : IAsyncDisposable
         return members;
     }
 
-    /// <param name="deadline">Of each call; by default longer than a member takes that is only slow.</param>
+    /// <param name="deadline">The timeout for each call. If null, the timeout is long enough for a slow but healthy member.</param>
     public EtcdEndpoint Connect(TimeSpan? deadline = null) => new(ClientUrl, deadline ?? TimeSpan.FromSeconds(30), TimeProvider.System);
 
     /// <summary>Waits until the member serves a linearizable read.</summary>
@@ -105,7 +107,9 @@ public sealed class EtcdProcess : IAsyncDisposable
         await Eventually.SucceedsAsync(() => endpoint.ReadLinearizablyAsync(cancellationToken), () => Log, cancellationToken);
     }
 
-    /// <summary>Stops the process and waits until none of its threads runs: it takes the signal a moment after it was sent.</summary>
+    /// <summary>
+    /// Suspends the process and waits until all of its threads have stopped, because the signal is delivered asynchronously.
+    /// </summary>
     public async Task SuspendAsync(CancellationToken cancellationToken)
     {
         Signal(Stop);
@@ -115,7 +119,7 @@ public sealed class EtcdProcess : IAsyncDisposable
             cancellationToken
         );
 
-        // "ID (NAME) STATE …": a name may contain anything.
+        // The format is "ID (NAME) STATE …", and NAME can contain any character.
         static bool IsStopped(string thread) => File.ReadAllText($"{thread}/stat").Split(") ")[^1].StartsWith('T');
     }
 
@@ -127,7 +131,7 @@ public sealed class EtcdProcess : IAsyncDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Ends the process; with <see cref="Start"/> it comes back on the same data.</summary>
+    /// <summary>Kills the process. Call <see cref="Start"/> to restart it with the same data.</summary>
     public async Task KillAsync()
     {
         if (_process is { HasExited: false } running)

@@ -5,7 +5,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.TestKit.Forges;
 
-/// <summary>Forgejo's own description of its API (Swagger 2.0), which every Forgejo and Gitea serves as <c>/swagger.v1.json</c>.</summary>
+/// <summary>
+/// Forgejo's API specification (Swagger 2.0). Every Forgejo and Gitea server publishes its specification at <c>/swagger.v1.json</c>.
+/// </summary>
 public sealed class ForgejoDescription(JsonElement root)
 {
     public const string Skipped =
@@ -18,7 +20,7 @@ public sealed class ForgejoDescription(JsonElement root)
 
     private readonly SchemaCheck _schemas = new(root);
 
-    /// <summary>Null where it cannot be had.</summary>
+    /// <summary>The specification, or null if the file is not available.</summary>
     public static ForgejoDescription? Value => Loaded.Value;
 
     private static string Path
@@ -39,7 +41,7 @@ public sealed class ForgejoDescription(JsonElement root)
         }
     }
 
-    /// <summary>Where a request, or the answer to it, is not as described.</summary>
+    /// <summary>Returns the ways in which a request or its response violates the specification.</summary>
     public List<string> Faults(HttpRequest request, string path, JsonObject body, StandInAnswer answer)
     {
         var faults = new List<string>();
@@ -91,7 +93,10 @@ public sealed class ForgejoDescription(JsonElement root)
 
     private static string? NameOf(JsonElement parameter) => parameter.GetProperty("name").GetString();
 
-    /// <summary>Swagger 2.0 cannot say that a field may be null; Go's servers write null for whatever is not set.</summary>
+    /// <summary>
+    /// Validates a value without its null fields. Go servers write null for unset fields, but Swagger 2.0 cannot declare a field as
+    /// nullable.
+    /// </summary>
     private void Check(JsonElement schema, JsonNode value, string where, List<string> faults)
     {
         using var document = JsonDocument.Parse(WithoutNulls(value.DeepClone())!.ToJsonString());

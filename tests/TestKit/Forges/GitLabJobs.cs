@@ -4,8 +4,8 @@ using GitOpsOperator.TestKit.GitHub;
 namespace GitOpsOperator.TestKit.Forges;
 
 /// <summary>
-/// Commit statuses as GitLab keeps them: jobs of pipelines. Only one that is pending or running, of the same name, ref and user, is
-/// changed, by a transition that it allows; all else makes a new row. (app/services/ci/create_commit_status_service.rb)
+/// Models commit statuses as pipeline jobs, as GitLab does in app/services/ci/create_commit_status_service.rb. If a pending or running job
+/// has the same name, ref and user, a request updates that job and must be a valid state transition. Any other request creates a new job.
 /// </summary>
 public sealed class GitLabJobs
 {
@@ -14,7 +14,7 @@ public sealed class GitLabJobs
 
     public IReadOnlyList<GitLabJob> All => _all;
 
-    /// <summary>Requests that find another one under way.</summary>
+    /// <summary>The number of upcoming requests that fail with 409, as if a concurrent request were in progress.</summary>
     public int Contended { get; set; }
 
     public long AddPipeline(string commit, string reference)

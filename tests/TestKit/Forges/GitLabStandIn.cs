@@ -8,14 +8,14 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.TestKit.Forges;
 
 /// <summary>
-/// GitLab's API below a path, for one project in nested groups. Lines of notes that GitLab would carry out are faults, and commit statuses
-/// are <see cref="GitLabJobs"/>.
+/// A fake GitLab API that is served under a path prefix and has one project in nested groups. A note that contains a quick action is
+/// recorded as an error. <see cref="GitLabJobs"/> stores the commit statuses.
 /// </summary>
 public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
 {
     public const string Login = "project_31_bot_5ca1ab1e";
 
-    /// <summary>The project, and the fork that proposals come from.</summary>
+    /// <summary>The IDs of the project and of the fork from which merge requests can be opened.</summary>
     private const long Id = 31;
 
     private const long ForkId = 32;
@@ -35,14 +35,14 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
 
     public string AcceptedToken => "glpat-CanaryTokenThatMustNeverBeSeen0003";
 
-    /// <summary>Who the token's user is for statuses.</summary>
+    /// <summary>The user to whom new commit statuses are attributed.</summary>
     public string User { get; set; } = Login;
 
     public GitLabJobs Jobs { get; } = new();
 
     public IReadOnlyList<(string Commit, string State)> StatusesMade => [.. Jobs.All.Select(job => (job.Commit, job.State))];
 
-    /// <summary>Rows of a page at most.</summary>
+    /// <summary>The maximum number of rows on a page.</summary>
     public int MaxRows { get; set; } = 100;
 
     /// <summary>Whether the token may write to the fork.</summary>
@@ -175,7 +175,8 @@ public sealed partial class GitLabStandIn : JsonServer, IForgeStandIn
     }
 
     /// <summary>
-    /// By next link alone, as above 10,000 rows; the link names the server as it knows itself, which no caller can reach.
+    /// Paginates with only a Link header, as GitLab does for more than 10,000 rows. The links use the server's internal host name, which
+    /// clients cannot reach.
     /// </summary>
     private StandInAnswer Page(HttpRequest request, List<JsonObject> all)
     {

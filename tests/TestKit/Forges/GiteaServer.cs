@@ -10,13 +10,13 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.TestKit.Forges;
 
 /// <summary>
-/// A real Gitea with one repository, as scripts/gitea.sh fetches it. Pull requests have to be opened in the order of their numbers.
+/// A real Gitea server with one repository. scripts/gitea.sh fetches the binary. Tests must open pull requests in numerical order.
 /// </summary>
 public sealed class GiteaServer : IForgeStandIn
 {
     public const string Skipped = "There is no Gitea here: scripts/gitea.sh fetches one where micromamba, mamba or conda is installed";
 
-    /// <summary>Rows that it gives at once.</summary>
+    /// <summary>The maximum number of rows on a page.</summary>
     public const int MaxRows = 3;
 
     private const string Owner = "acme";
@@ -71,13 +71,13 @@ public sealed class GiteaServer : IForgeStandIn
 
     public string AcceptedToken { get; private set; } = "";
 
-    /// <summary>None: what it answers is what it answers.</summary>
+    /// <summary>This queue is always empty, because a real server's responses are not validated.</summary>
     public ConcurrentQueue<string> Faults { get; } = [];
 
     public (string Read, string Write)? Remote =>
         ($"{_root}{Repository}.git", $"http://{Owner}:{Password}@{_root.Authority}/{Repository}.git");
 
-    /// <summary>As somebody who may only read the repository.</summary>
+    /// <summary>The repository URL with the credentials of a user who has read-only access.</summary>
     public string RemoteOfMallory => $"http://mallory:{Password}@{_root.Authority}/{Repository}.git";
 
     public IReadOnlyList<(string Commit, string State)> StatusesMade =>
@@ -113,7 +113,9 @@ public sealed class GiteaServer : IForgeStandIn
         }
     }
 
-    /// <summary>Pushed there, a branch becomes a pull request's; the forge makes the ref of the request itself.</summary>
+    /// <summary>
+    /// Returns the source branch of a pull request. Gitea creates the pull request's own ref, so tests push to the branch.
+    /// </summary>
     public string HeadRef(int number) => $"refs/heads/proposal-{number}";
 
     public void Open(int number, string head, string author = "alice", bool fork = false, string target = "main")
@@ -142,7 +144,7 @@ public sealed class GiteaServer : IForgeStandIn
             Assert.Equal(number, pull!["number"]!.GetValue<int>());
         }
 
-        // A push is told to pull requests in the background.
+        // Gitea updates pull requests asynchronously after a push.
         Until(() => Ask(HttpMethod.Get, $"repos/{Repository}/pulls/{number}")!["head"]!["sha"]!.GetValue<string>() == head);
     }
 
@@ -156,7 +158,7 @@ public sealed class GiteaServer : IForgeStandIn
                 .Select(comment => comment["body"]!.GetValue<string>()),
         ];
 
-    /// <summary>When the operator's comment was last written, as the forge has it.</summary>
+    /// <summary>Returns the time at which the operator's comment was last updated, as reported by Gitea.</summary>
     public string CommentWritten(int number) => Assert.Single(Comments(number))["updated_at"]!.GetValue<string>();
 
     public void Comment(int number, string author, string body) =>
@@ -188,7 +190,7 @@ public sealed class GiteaServer : IForgeStandIn
         }
     }
 
-    /// <summary>The operator's token has the scopes that the documentation names, and no other.</summary>
+    /// <summary>Creates the users, the repository and the operator's token. The token has only the documented scopes.</summary>
     private async Task FillAsync(CancellationToken cancellationToken)
     {
         using (
@@ -249,7 +251,7 @@ public sealed class GiteaServer : IForgeStandIn
             RedirectStandardError = true,
         };
 
-        // It looks for its home, and a git configuration there.
+        // Gitea reads the Git configuration from its home directory.
         start.Environment["HOME"] = _folder.FullName;
         start.Environment["GITEA_WORK_DIR"] = _folder.FullName;
         var process = Process.Start(start)!;

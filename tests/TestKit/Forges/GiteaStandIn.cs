@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.TestKit.Forges;
 
 /// <summary>
-/// Forgejo's API below a path, for one repository. Where Forgejo's own description is there (<see cref="ForgejoDescription"/>), every
-/// request and answer is held to it.
+/// A fake Forgejo API that is served under a path prefix and has one repository. If <see cref="ForgejoDescription"/> is available, every
+/// request and response is validated against it.
 /// </summary>
 public sealed class GiteaStandIn : JsonServer, IForgeStandIn
 {
@@ -28,7 +28,7 @@ public sealed class GiteaStandIn : JsonServer, IForgeStandIn
 
     public IReadOnlyList<(string Commit, string State)> StatusesMade => [.. _statuses];
 
-    /// <summary>Rows that the server gives at once, whatever is asked for.</summary>
+    /// <summary>The maximum number of rows on a page, even if the client requests more.</summary>
     public int MaxRows { get; set; } = 50;
 
     public static async Task<GiteaStandIn> StartAsync()
@@ -60,7 +60,9 @@ public sealed class GiteaStandIn : JsonServer, IForgeStandIn
             ["base"] = Branch(target, new('1', 40), 1),
         };
 
-    /// <summary>As by <c>git push origin HEAD:refs/for/main</c>, which whoever may read can do.</summary>
+    /// <summary>
+    /// Opens a pull request as <c>git push origin HEAD:refs/for/main</c> does. Any user with read access can run that command.
+    /// </summary>
     public void OpenWithoutBranch(int number, string head, string author)
     {
         Open(number, head, author);

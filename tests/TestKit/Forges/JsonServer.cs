@@ -9,13 +9,13 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.TestKit.Forges;
 
-/// <summary>Serves JSON on this machine: what stand-ins of forges share.</summary>
+/// <summary>The base class for fake Git providers, which serves JSON on the loopback interface.</summary>
 public abstract class JsonServer : IAsyncDisposable
 {
     private readonly WebApplication _app;
     private readonly Lock _lock = new();
 
-    /// <param name="certificate">Null: plain HTTP.</param>
+    /// <param name="certificate">The server's TLS certificate, or null for plain HTTP.</param>
     protected JsonServer(X509Certificate2? certificate = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
@@ -40,10 +40,12 @@ public abstract class JsonServer : IAsyncDisposable
 
     public ConcurrentQueue<string> Faults { get; } = [];
 
-    /// <summary>Every request as METHOD PATH?QUERY STATUS, in order.</summary>
+    /// <summary>All requests in order, formatted as METHOD PATH?QUERY STATUS.</summary>
     public ConcurrentQueue<string> Requests { get; } = [];
 
-    /// <summary>Asked before each request; an answer of its own is sent instead.</summary>
+    /// <summary>
+    /// A hook that runs before each request is handled. If the hook returns a response, the server sends that response instead.
+    /// </summary>
     public Func<HttpRequest, StandInAnswer?> Before { get; set; } = _ => null;
 
     protected Uri Root => new(_app.Urls.Single() + "/");
@@ -60,7 +62,7 @@ public abstract class JsonServer : IAsyncDisposable
 
     protected Task ListenAsync() => _app.StartAsync();
 
-    /// <summary>Called for one request at a time.</summary>
+    /// <summary>Handles a request. Calls to this method are serialized.</summary>
     protected abstract StandInAnswer Answer(HttpRequest request, JsonObject body);
 
     private async Task HandleAsync(HttpContext context)
@@ -72,7 +74,7 @@ public abstract class JsonServer : IAsyncDisposable
         {
             answer = Before(context.Request) ?? AnswerInTurn(context.Request, body);
         }
-#pragma warning disable CA1031 // Whatever it is, the test that made the request has to fail with it.
+#pragma warning disable CA1031 // Any exception must fail the test that sent the request.
         catch (Exception fault)
 #pragma warning restore CA1031
         {

@@ -4,8 +4,8 @@ using LibGit2Sharp;
 namespace GitOpsOperator.TestKit.Git;
 
 /// <summary>
-/// Writes trees and commits as bytes, past every check of git and libgit2: what an attacker with push rights can put into a
-/// repository that does not check what it receives.
+/// Writes trees and commits as raw bytes, bypassing the validation in Git and libgit2. An attacker with push access can store such objects
+/// on a server that does not validate pushes.
 /// </summary>
 public sealed class RawTree(Repository repository)
 {
@@ -46,7 +46,7 @@ public sealed class RawTree(Repository repository)
         return repository.ObjectDatabase.Write<Tree>(bytes.ToArray());
     }
 
-    /// <summary>Makes it the tree of a new commit on the branch.</summary>
+    /// <summary>Commits this tree to a branch and returns the commit ID.</summary>
     public string Commit(string branch = "refs/heads/main")
     {
         var parent = repository.Refs[branch]?.TargetIdentifier;

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace GitOpsOperator.TestKit.Git;
 
-/// <summary>A certificate for a server on loopback that is its own authority, so that whoever is to trust it needs its PEM text.</summary>
+/// <summary>Creates a self-signed certificate for a loopback server. Clients must trust the PEM-encoded certificate as a CA.</summary>
 public static class SelfSignedCertificate
 {
     public static X509Certificate2 Create()

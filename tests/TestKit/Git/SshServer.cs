@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace GitOpsOperator.TestKit.Git;
 
 /// <summary>
-/// A real sshd that lets one key in, as the user <c>git</c>. It runs without rights in a user namespace of its own, with the programs that
-/// <c>scripts/binaries.sh</c> has fetched, so nothing has to be installed and no account made.
+/// A real sshd that accepts one key for the user <c>git</c>. It runs unprivileged in its own user namespace and uses the binaries from
+/// <c>scripts/binaries.sh</c>. The host therefore needs no extra package or account.
 /// </summary>
 public sealed class SshServer : IAsyncDisposable
 {
@@ -27,7 +27,7 @@ public sealed class SshServer : IAsyncDisposable
         Assert.SkipUnless(File.Exists(Path.Combine(Programs, "sshd")), $"{Programs} has no sshd; run `make binaries`");
         Directory.CreateDirectory(folder);
 
-        // The machine's own client comes first, as for users; a machine without one takes the fetched one.
+        // Prefer the installed SSH client, which users would run. The fetched client is the fallback.
         var path = Environment.GetEnvironmentVariable("PATH")!;
         if (!path.Split(':').Contains(Programs))
         {
@@ -38,7 +38,7 @@ public sealed class SshServer : IAsyncDisposable
         await KeyAsync(Path.Combine(folder, "key"), cancellationToken);
         await KeyAsync(Path.Combine(folder, "host"), cancellationToken);
 
-        // Moved: a public key beside the private one would be believed, and a Secret has none.
+        // ssh would trust a public key file next to the private key. A Secret has no such file, so move the file away.
         File.Move(Path.Combine(folder, "key.pub"), Path.Combine(folder, "authorized"));
         await File.WriteAllTextAsync(
             Path.Combine(folder, "known_hosts"),
@@ -110,7 +110,7 @@ public sealed class SshServer : IAsyncDisposable
 
     public string UrlOf(string path) => $"ssh://git@127.0.0.1:{Port}{path}";
 
-    /// <summary>A key pair without a passphrase: FILE and FILE.pub.</summary>
+    /// <summary>Generates a key pair without a passphrase and writes it to FILE and FILE.pub.</summary>
     public static async Task KeyAsync(string file, CancellationToken cancellationToken)
     {
         using var made = Process.Start(

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace GitOpsOperator.TestKit.Git;
 
-/// <summary>A bare repository as a forge would hold it, and someone's clone of it, both driven by the real git program.</summary>
+/// <summary>A bare repository, like that of a Git provider, and a user's clone of it. All operations use the real Git executable.</summary>
 public sealed class TestRepository : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("gitops-sync-");
@@ -15,7 +15,7 @@ public sealed class TestRepository : IDisposable
         Git(Work, "remote", "add", "origin", Bare);
     }
 
-    /// <summary>Holds the bare repository, as the root of a server.</summary>
+    /// <summary>The folder that contains the bare repository. A Git server can use this folder as its root.</summary>
     public string Root => Path.Combine(_folder.FullName, "served");
 
     public string Bare => Path.Combine(Root, "repo.git");
@@ -24,10 +24,10 @@ public sealed class TestRepository : IDisposable
 
     public string FileUrl => "file://" + Bare;
 
-    /// <summary>A fresh folder beside the repository.</summary>
+    /// <summary>Returns a path in the temporary folder, next to the repository.</summary>
     public string Folder(string name) => Path.Combine(_folder.FullName, name);
 
-    /// <summary>Writes the files (null removes one), commits, pushes, and returns the commit.</summary>
+    /// <summary>Writes, commits and pushes files, and returns the commit ID. A file with null content is deleted.</summary>
     public string Commit(string message, params (string Path, string? Content)[] files)
     {
         foreach (var (path, content) in files)
@@ -81,7 +81,7 @@ public sealed class TestRepository : IDisposable
             : throw new InvalidOperationException($"git {string.Join(' ', arguments)}: {errors.GetAwaiter().GetResult()}");
     }
 
-    /// <summary>Makes a program of a script, to be started instead of git.</summary>
+    /// <summary>Writes an executable shell script that a test can run instead of Git, and returns its path.</summary>
     public string Program(string script)
     {
         var file = Folder($"program-{Guid.NewGuid()}");

@@ -4,22 +4,22 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.TestKit.GitHub;
 
 /// <summary>
-/// The check runs of a repository by GitHub's rules: lines are only ever added, and a run that was completed does not begin again.
+/// Models the check runs of a repository. As on GitHub, annotations can only be appended, and a completed run cannot be restarted.
 /// </summary>
-/// <param name="description">For the form of what is answered.</param>
+/// <param name="description">The API specification, whose examples serve as response templates.</param>
 public sealed class GitHubCheckRuns(OpenApiDescription description, ConcurrentQueue<string> faults)
 {
     private readonly List<CheckRunOfApp> _runs = [];
 
-    /// <summary>Whether the App was given the right to write them.</summary>
+    /// <summary>Whether the GitHub App has permission to write check runs.</summary>
     public bool MayWrite { get; set; } = true;
 
-    /// <summary>In the order in which they were made.</summary>
+    /// <summary>All check runs in order of creation.</summary>
     public IReadOnlyList<CheckRunOfApp> All => _runs;
 
     public bool Has(string commit, string name) => _runs.Exists(run => run.Commit == commit && run.Name == name);
 
-    /// <summary>The newest of each name, as GitHub lists them.</summary>
+    /// <summary>Returns the latest check run for each App and name, as GitHub does.</summary>
     public JsonObject List(string commit, string name)
     {
         var found = _runs
@@ -37,7 +37,7 @@ public sealed class GitHubCheckRuns(OpenApiDescription description, ConcurrentQu
         return Change(run, body);
     }
 
-    /// <returns>Null where there is none.</returns>
+    /// <returns>The updated check run, or null if the ID is unknown.</returns>
     public JsonObject? Update(string id, JsonObject body) => _runs.Find(run => $"{run.Id}" == id) is { } run ? Change(run, body) : null;
 
     private JsonObject Change(CheckRunOfApp run, JsonObject body)
@@ -72,12 +72,12 @@ public sealed class GitHubCheckRuns(OpenApiDescription description, ConcurrentQu
     }
 }
 
-/// <param name="App">Who made it.</param>
+/// <param name="App">The GitHub App that created the check run.</param>
 public sealed record CheckRunOfApp(int Id, string App, string Commit, string Name, string ExternalId)
 {
     public string Status { get; set; } = "";
 
-    /// <summary>Null until it is completed.</summary>
+    /// <summary>The conclusion, or null until the check run is completed.</summary>
     public string? Conclusion { get; set; }
 
     public string Title { get; set; } = "";
@@ -86,6 +86,6 @@ public sealed record CheckRunOfApp(int Id, string App, string Commit, string Nam
 
     public List<(string Path, int Line, string Level, string Message)> Lines { get; } = [];
 
-    /// <summary>How often it was written.</summary>
+    /// <summary>The number of requests that created or updated the check run.</summary>
     public int Requests { get; set; }
 }

@@ -2,8 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace GitOpsOperator.TestKit.GitHub;
 
-/// <summary>A test that holds the conversation with GitHub to GitHub's own description; skipped, visibly, where that cannot be
-/// had.</summary>
+/// <summary>
+/// Marks a test that validates API calls against GitHub's OpenAPI description. If the description is not available, the test is reported as
+/// skipped.
+/// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class GitHubFactAttribute : FactAttribute
 {

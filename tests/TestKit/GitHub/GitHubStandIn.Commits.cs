@@ -5,7 +5,7 @@ using static GitOpsOperator.TestKit.GitHub.GitHubResponses;
 
 namespace GitOpsOperator.TestKit.GitHub;
 
-/// <summary>What is said of commits: statuses, and the check runs of Apps.</summary>
+/// <summary>Handles commit statuses and the check runs of GitHub Apps.</summary>
 public sealed partial class GitHubStandIn
 {
     public ConcurrentQueue<(string Commit, string State, string Context, string Description)> Statuses { get; } = [];
@@ -45,7 +45,10 @@ public sealed partial class GitHubStandIn
         }
     }
 
-    /// <summary>A branch that asks for a name would ask for both, and one of them is not kept up to date.</summary>
+    /// <summary>
+    /// Records an error if a commit has a status and a check run with the same name. Branch protection would require both to pass, but only
+    /// one of them is updated.
+    /// </summary>
     private void RefuseBoth(bool isThere, JsonObject body)
     {
         if (isThere)
@@ -54,7 +57,7 @@ public sealed partial class GitHubStandIn
         }
     }
 
-    /// <summary>The newest status of each name.</summary>
+    /// <summary>Returns the combined status of a commit, which contains the latest status for each context.</summary>
     private JsonObject Combined(string commit)
     {
         var combined = (JsonObject)JsonNode.Parse(_description.Example("combined-commit-status").GetRawText())!;

@@ -13,8 +13,8 @@ using static GitOpsOperator.TestKit.GitHub.GitHubResponses;
 namespace GitOpsOperator.TestKit.GitHub;
 
 /// <summary>
-/// GitHub's API over HTTP on this machine, for one repository. Every request is refused, and every answer checked, by GitHub's published
-/// description; what does not fit it, and any route that is not one of the few here, is kept in <see cref="Faults"/>, which fails the test.
+/// A fake GitHub API for one repository, served over HTTP on the loopback interface. Every request and response is validated against
+/// GitHub's OpenAPI description. Violations and requests for unimplemented routes are recorded in <see cref="Faults"/> and fail the test.
 /// </summary>
 public sealed partial class GitHubStandIn : IForgeStandIn
 {
@@ -47,35 +47,37 @@ public sealed partial class GitHubStandIn : IForgeStandIn
 
     public IReadOnlyList<(string Commit, string State)> StatusesMade => [.. Statuses.Select(status => (status.Commit, status.State))];
 
-    /// <summary>What did not fit the description.</summary>
+    /// <summary>The violations of the OpenAPI description.</summary>
     public ConcurrentQueue<string> Faults { get; } = [];
 
-    /// <summary>Every request as METHOD PATH?QUERY STATUS, in order.</summary>
+    /// <summary>All requests in order, formatted as METHOD PATH?QUERY STATUS.</summary>
     public ConcurrentQueue<string> Requests { get; } = [];
 
     public SortedDictionary<int, JsonObject> Pulls { get; } = [];
 
     public List<JsonObject> Comments { get; } = [];
 
-    /// <summary>Every text that a comment was given through the API, also those that were edited away since.</summary>
+    /// <summary>Every comment body that was written through the API, including bodies that a later edit replaced.</summary>
     public ConcurrentQueue<(int Number, string Body)> Written { get; } = [];
 
-    /// <summary>The branches of the merge queue, each with its commit.</summary>
+    /// <summary>The branches of the merge queue, mapped to their commits.</summary>
     public ConcurrentDictionary<string, string> Queue { get; } = [];
 
-    /// <summary>Where the operator speaks as an App: the App's key.</summary>
+    /// <summary>The key of the GitHub App, or null if the operator authenticates with a token.</summary>
     public RSA? AppKey { get; set; }
 
-    /// <summary>The token last given to an installation.</summary>
+    /// <summary>The most recently issued installation token, or null if no token has been issued.</summary>
     public string? InstallationToken { get; set; }
 
     public DateTimeOffset TokenEnds { get; set; }
 
-    /// <summary>Asked before each request; an answer of its own is sent instead. Runs outside the lock, so it may change what is
-    /// here.</summary>
+    /// <summary>
+    /// A hook that runs before each request is handled. If the hook returns a response, the server sends that response instead. The hook
+    /// runs outside the lock, so it can modify the server's state.
+    /// </summary>
     public Func<HttpRequest, StandInAnswer?> Before { get; set; } = _ => null;
 
-    /// <summary>Whether a request is carried out and its answer lost on the way, as by a proxy that gives up.</summary>
+    /// <summary>Selects requests that take effect but return 502, as if a proxy had timed out.</summary>
     public Func<HttpRequest, bool> LosesAnswer { get; set; } = _ => false;
 
     public static async Task<GitHubStandIn> StartAsync()
@@ -90,7 +92,7 @@ public sealed partial class GitHubStandIn : IForgeStandIn
     public IReadOnlyList<string> OwnComments(int number) =>
         [.. CommentsBy(Login, number).Select(comment => comment["body"]!.GetValue<string>())];
 
-    /// <summary>The comments of one pull request that one login made.</summary>
+    /// <summary>Returns the comments that a user has posted on a pull request.</summary>
     public List<JsonObject> CommentsBy(string login, int number)
     {
         lock (_lock)
@@ -153,7 +155,7 @@ public sealed partial class GitHubStandIn : IForgeStandIn
                 answer = new(502, "<html>Bad Gateway</html>", []);
             }
         }
-#pragma warning disable CA1031 // Whatever it is, the test that made the request has to fail with it.
+#pragma warning disable CA1031 // Any exception must fail the test that sent the request.
         catch (Exception fault)
 #pragma warning restore CA1031
         {
@@ -282,7 +284,10 @@ public sealed partial class GitHubStandIn : IForgeStandIn
         }
     }
 
-    /// <summary>The App's own routes take a statement that the App's key signed, all others the token that was given for it.</summary>
+    /// <summary>
+    /// Checks the Authorization header. For a GitHub App, the /app routes require a JWT that is signed with the App's key. All other routes
+    /// require the installation token.
+    /// </summary>
     private bool IsAuthorized(HttpRequest request)
     {
         var authorization = request.Headers.Authorization.ToString();

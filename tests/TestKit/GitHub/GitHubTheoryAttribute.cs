@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace GitOpsOperator.TestKit.GitHub;
 
-/// <summary>As <see cref="GitHubFactAttribute"/>, for several cases.</summary>
+/// <summary>The equivalent of <see cref="GitHubFactAttribute"/> for theories.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class GitHubTheoryAttribute : TheoryAttribute
 {

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.TestKit.GitHub;
 
-/// <summary>Finds the operation that a request means, and says where request and response differ from what is described.</summary>
+/// <summary>Validates requests and responses against the matching operation in an OpenAPI description.</summary>
 public sealed class OpenApiDescription(JsonElement root)
 {
     private readonly SchemaCheck _schemas = new(root);
@@ -12,7 +12,7 @@ public sealed class OpenApiDescription(JsonElement root)
     public JsonElement Example(string name) =>
         root.GetProperty("components").GetProperty("examples").GetProperty(name).GetProperty("value");
 
-    /// <summary>Null where nothing is described for it.</summary>
+    /// <summary>Returns the operation that matches a request, or null if no operation matches.</summary>
     public Operation? Find(string method, string path) => Operation.Find(root, method, path);
 
     public List<string> RequestFaults(Operation operation, IQueryCollection query, string body)
@@ -69,7 +69,10 @@ public sealed class OpenApiDescription(JsonElement root)
         return faults;
     }
 
-    /// <summary>Statuses that an operation does not list are held to the error that all share.</summary>
+    /// <summary>
+    /// Validates a response. If the operation does not list an error status, the body is validated against the shared <c>basic-error</c>
+    /// schema.
+    /// </summary>
     public List<string> ResponseFaults(Operation operation, int status, string body)
     {
         var faults = new List<string>();
@@ -111,10 +114,10 @@ public sealed class OpenApiDescription(JsonElement root)
     }
 }
 
-/// <param name="PathValues">What stands in the path's places.</param>
+/// <param name="PathValues">The values of the path parameters, keyed by name.</param>
 public sealed record Operation(string Path, JsonElement Description, IReadOnlyDictionary<string, string> PathValues)
 {
-    /// <summary>The operation of a description that a request means; null where nothing is described for it.</summary>
+    /// <summary>Returns the operation that matches a request, or null if no operation matches.</summary>
     public static Operation? Find(JsonElement root, string method, string path)
     {
         var given = path.Trim('/').Split('/');
@@ -124,7 +127,7 @@ public sealed record Operation(string Path, JsonElement Description, IReadOnlyDi
             .OrderByDescending(entry => entry.Parts.Length == given.Length);
         foreach (var (entry, template) in templates)
         {
-            // A ref is the one value that has slashes of its own, where nothing longer is described.
+            // Only a trailing {ref} parameter can contain slashes. Templates with an exact segment count take precedence.
             var segments =
                 template[^1] == "{ref}" && given.Length > template.Length
                     ? [.. given[..(template.Length - 1)], string.Join('/', given[(template.Length - 1)..])]

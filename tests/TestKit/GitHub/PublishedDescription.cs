@@ -3,7 +3,8 @@ using System.Text.Json;
 namespace GitOpsOperator.TestKit.GitHub;
 
 /// <summary>
-/// GitHub's own description of its API, as scripts/github-api.sh fetches it. Where it cannot be had, what needs it is skipped and says so.
+/// Loads GitHub's OpenAPI description, which scripts/github-api.sh fetches. If the file is missing, the tests that need it are skipped with
+/// an explanation.
 /// </summary>
 public static class PublishedDescription
 {

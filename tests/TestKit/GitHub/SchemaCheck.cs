@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace GitOpsOperator.TestKit.GitHub;
 
 /// <summary>
-/// Holds JSON to a schema of OpenAPI 3.0, as far as GitHub's description uses them. A keyword that is not known here is a fault by itself:
-/// a check that silently passes over something is none.
+/// Validates JSON against an OpenAPI 3.0 schema. Only the keywords in GitHub's description are supported. An unknown keyword is reported as
+/// an error, so that no constraint is silently ignored.
 /// </summary>
 public sealed class SchemaCheck(JsonElement root)
 {

@@ -3,15 +3,15 @@ using GitOpsOperator.Demo;
 namespace GitOpsOperator.TestKit.Image;
 
 /// <summary>
-/// The files that the image has, and no others: there is no shell, no package manager and no library that only a developer's machine has.
-/// <c>scripts/image-root.sh</c> makes it.
+/// A root file system that contains only the files of the operator's image. It has no shell, package manager or extra libraries from the
+/// host. <c>scripts/image-root.sh</c> builds it.
 /// </summary>
 public sealed class ImageRoot : IAsyncLifetime
 {
-    /// <summary>The id of the user that the image has.</summary>
+    /// <summary>The UID of the image's user.</summary>
     public const string User = "1654";
 
-    /// <summary>Key id and secret that programs have for an object store.</summary>
+    /// <summary>The value that programs use as both the access key ID and the secret key for an object store.</summary>
     public const string StoreLogin = "image";
 
     private const string Resolver = "/etc/resolv.conf";
@@ -35,8 +35,8 @@ public sealed class ImageRoot : IAsyncLifetime
         _missing = code == 0 ? null : $"this machine does not start a program in another root: {said}";
     }
 
-    /// <summary>Runs a program with these files alone.</summary>
-    /// <param name="shared">A folder that it finds as /test. Authorities in its file authorities.pem are trusted.</param>
+    /// <summary>Runs a program in the image's root file system.</summary>
+    /// <param name="shared">A folder that is mounted at /test. The program trusts the CAs in the folder's authorities.pem file.</param>
     public async Task<(int Code, string Text)> RunAsync(
         string program,
         IReadOnlyList<string> arguments,
@@ -53,8 +53,10 @@ public sealed class ImageRoot : IAsyncLifetime
         return await RunAsync([Bubblewrap, .. Arguments(user), .. test, program, .. arguments], cancellationToken);
     }
 
-    /// <summary>Returns the command that starts the operator with these files alone, and with what a kubelet gives a pod.</summary>
-    /// <param name="folders">Those that it finds at the same paths as on this machine, as volumes.</param>
+    /// <summary>
+    /// Returns the command that starts the operator in the image's root file system, with the mounts that a kubelet would provide.
+    /// </summary>
+    /// <param name="folders">The host folders to mount as volumes. Each folder keeps its host path.</param>
     public IReadOnlyList<string> OperatorCommand(params IReadOnlyList<string> folders)
     {
         foreach (var folder in folders)

@@ -3,10 +3,10 @@ using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.TestKit.Runs;
 
-/// <summary>The repository of a run at its beginning: a folder for documents, and none in it.</summary>
+/// <summary>Creates the initial repository of a run, which contains an empty folder for manifests.</summary>
 internal static class EmptyRepository
 {
-    /// <param name="folder">Of the run; the clone is a folder in it.</param>
+    /// <param name="folder">The folder of the run. The clone is created in a subfolder.</param>
     public static Task<DesiredStateClone> CloneAsync(SandboxEnvironment environment, string folder, CancellationToken cancellationToken)
     {
         var example = Path.Combine(folder, "example");

@@ -10,7 +10,7 @@ internal sealed class EtcdRecordingAudit(SandboxRun sandbox)
 {
     private DateTimeOffset? _disturbedAt;
 
-    /// <summary>Notes that the test is about to change the cluster behind the operator's back, which no plan can foresee.</summary>
+    /// <summary>Records that the test is about to change the cluster directly. The operator's plans cannot predict such a change.</summary>
     public void MarkDisturbed()
     {
         // The recording ends when the operator is uninstalled, so later faults must not relax its checks.

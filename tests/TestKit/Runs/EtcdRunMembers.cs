@@ -2,7 +2,7 @@ using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.TestKit.Runs;
 
-/// <summary>Queries and steers the members through etcd itself.</summary>
+/// <summary>Queries and controls the members through the etcd API.</summary>
 internal static class EtcdRunMembers
 {
     /// <inheritdoc cref="EtcdClient.RunAsync"/>

@@ -97,7 +97,7 @@ internal static class EtcdRunTls
         CancellationToken cancellationToken
     ) => run.Client.TryWithSecretAsync(secret, arguments, cancellationToken);
 
-    /// <summary>Tries to list keys as a client that presents no certificate and verifies none.</summary>
+    /// <summary>Tries to list keys without a client certificate and without verifying the server's certificate.</summary>
     public static Task<ProgramRun.Result> AskWithoutCertificateAsync(this EtcdRun run, string endpoint, CancellationToken cancellationToken)
     {
         string[] options = ["--insecure-skip-tls-verify", "--insecure-transport=false", "--command-timeout=3s"];

@@ -3,27 +3,35 @@ using System.Text;
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>
-/// Texts that anybody who may push, run a pod or be quoted can write: one piece repeated, pieces nested in each other, and random mixes.
-/// Reading any of them ends, and takes no longer than its length explains.
+/// Tests a parser with adversarial input, such as a user could supply through a commit, a pod or a quoted message. The input consists of
+/// repeated, nested and randomly mixed tokens. Parsing must terminate in roughly linear time.
 /// </summary>
 public static class HostileText
 {
-    /// <summary>What a Secret or a file of a repository may hold, and more than a server's words are kept of.</summary>
+    /// <summary>
+    /// The default input length. This much text fits in a Secret or a repository file, and exceeds the length at which server messages are
+    /// truncated.
+    /// </summary>
     private const int Length = 100_000;
 
     private const int Mixes = 50;
     private const int ThoroughMixes = 4_000;
 
-    /// <summary>Shorter runs say nothing of how the time grows.</summary>
+    /// <summary>Durations below this threshold are too short to show how the parsing time grows.</summary>
     private static readonly TimeSpan Noticeable = TimeSpan.FromSeconds(2);
 
-    /// <summary>A text four times as long takes four times as long; where each place is compared with all others, 16 times.</summary>
+    /// <summary>
+    /// The limit on the slowdown when the input is four times as long. A linear parser slows down by a factor of 4, and a quadratic parser
+    /// by 16.
+    /// </summary>
     private const double Growth = 9;
 
-    /// <param name="read">Reads a text. It may throw only what its callers expect, and has to catch that.</param>
-    /// <param name="pieces">What has a meaning to the reader, such as brackets, quotes and marks.</param>
-    /// <param name="thorough">Whether to try every pair of pieces and many mixes, instead of a sample.</param>
-    /// <param name="length">Of each text, in characters.</param>
+    /// <param name="read">
+    /// Parses the input. This delegate must catch the exceptions that the parser's callers expect. Any other exception fails the test.
+    /// </param>
+    /// <param name="pieces">The tokens that are significant to the parser, such as brackets, quotes and markers.</param>
+    /// <param name="thorough">Whether to try every pair of tokens and many random mixes, instead of a sample.</param>
+    /// <param name="length">The length of each input, in characters.</param>
     public static void Read(Action<string> read, string[] pieces, bool thorough, int length = Length)
     {
         var random = new Random(TestSeed.Choose());
@@ -48,7 +56,7 @@ public static class HostileText
             return;
         }
 
-        // A machine that was busy for a moment is not so three times.
+        // Use the best of three measurements, so that a brief load spike does not fail the test.
         var growth = Enumerable.Range(0, 3).Min(_ => Measure(read, name, write(length)) / Measure(read, name, write(length / 4)));
         Assert.True(growth < Growth, $"{name}: {length} characters take {taken.TotalSeconds:F1} s, {growth:F0} times a quarter of them");
     }
@@ -71,7 +79,7 @@ public static class HostileText
     private static string Repeat(string piece, int length) =>
         new StringBuilder().Insert(0, piece, Math.Max(1, length / Math.Max(1, piece.Length))).ToString();
 
-    /// <summary>Few different pieces, some of them in long rows.</summary>
+    /// <summary>Builds an input from a few random tokens, some of which are repeated many times in a row.</summary>
     private static string Mix(string[] pieces, int seed, int length)
     {
         var random = new Random(seed);

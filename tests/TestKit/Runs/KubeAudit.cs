@@ -10,9 +10,9 @@ internal static partial class KubeAudit
 {
     private const string Operator = $"system:serviceaccount:{OperatorAccess.Namespace}:{OperatorAccess.Account}";
 
-    /// <summary>Returns the rules that allowed the operator's requests, spelled as by <see cref="AccessRule"/>.</summary>
+    /// <summary>Returns the RBAC rules that allowed the operator's requests, in the format of <see cref="AccessRule"/>.</summary>
     public static IEnumerable<string> UsedRules(string log) =>
-        // The server may be in the middle of the last line.
+        // Skip the last line, because the server may still be writing it.
         log.Split('\n').SkipLast(1).Select(line => JsonNode.Parse(line)!).SelectMany(UsedRules);
 
     private static IEnumerable<string> UsedRules(JsonNode entry)
@@ -27,7 +27,7 @@ internal static partial class KubeAudit
         var rule = new AccessRule($"{role.Groups[1]}/{role.Groups[2]}", null, $"{entry["verb"]}", $"{target["apiGroup"]}", resource, null);
         yield return rule.ToString();
 
-        // An apply that creates the object needs the right to create, too, and the log names only the patch.
+        // A server-side apply that creates an object also needs the create permission, but the audit log records only the patch verb.
         if ((int?)entry["responseStatus"]?["code"] == 201)
         {
             yield return (rule with { Verb = "create" }).ToString();

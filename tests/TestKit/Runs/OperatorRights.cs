@@ -12,7 +12,10 @@ public sealed class OperatorRights : IAsyncDisposable
     private static readonly Lock Lock = new();
     private static ImmutableHashSet<string>? _unused;
 
-    /// <summary>Null until a run on a real API server has ended. Some rights are needed only there.</summary>
+    /// <summary>
+    /// The permissions that were used on a real API server, or null until such a run has finished. Some permissions are needed only on a
+    /// real server.
+    /// </summary>
     private static ImmutableHashSet<string>? _usedOnRealServer;
 
     internal static async Task NoteAsync(SandboxEnvironment environment)

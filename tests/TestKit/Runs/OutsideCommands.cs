@@ -4,14 +4,14 @@ using GitOpsOperator.Demo.Environments;
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>
-/// Runs commands of the operator's program as a person or a CI job does: with a kubeconfig, where neither names nor addresses of the
-/// cluster's network are known, and without the operator's configuration.
+/// Runs the operator's CLI from outside the cluster, as a user or a CI job does. The commands have a kubeconfig, but no access to the
+/// cluster's DNS, its pod network or the operator's configuration.
 /// </summary>
-/// <param name="folder">For its files.</param>
+/// <param name="folder">The folder for generated kubeconfig and configuration files.</param>
 internal sealed class OutsideCommands(SandboxEnvironment environment, string folder)
 {
-    /// <summary>Makes the account that deploy/plan grants rights to, and gives a kubeconfig of it.</summary>
-    /// <param name="manifests">Of deploy/plan.</param>
+    /// <summary>Creates the service account that deploy/plan defines, and returns the path of its kubeconfig.</summary>
+    /// <param name="manifests">The names of the files in deploy/plan to apply.</param>
     public async Task<string> PlanAccountAsync(CancellationToken cancellationToken, params string[] manifests)
     {
         foreach (var manifest in manifests)
@@ -22,10 +22,10 @@ internal sealed class OutsideCommands(SandboxEnvironment environment, string fol
         return await KubeconfigAsync("gitops-operator-plan", cancellationToken);
     }
 
-    /// <summary>A kubeconfig of somebody who may do anything.</summary>
+    /// <summary>The path of the cluster administrator's kubeconfig.</summary>
     public string Administrator => environment.Kubeconfig;
 
-    /// <summary>A kubeconfig of the operator's own account, which may not forward ports.</summary>
+    /// <summary>Returns the path of a kubeconfig for the operator's service account, which has no permission to forward ports.</summary>
     public Task<string> OperatorAccountAsync(CancellationToken cancellationToken) =>
         KubeconfigAsync(OperatorAccess.Account, cancellationToken);
 
@@ -39,8 +39,10 @@ internal sealed class OutsideCommands(SandboxEnvironment environment, string fol
         );
     }
 
-    /// <summary>As <see cref="RunAsync"/>, with a configuration as CI jobs write it: where the repository is, from there.</summary>
-    /// <param name="settings">Further lines of it, as YAML.</param>
+    /// <summary>
+    /// Calls <see cref="RunAsync"/> with a configuration file like that of a CI job. The file contains the repository's external URL.
+    /// </summary>
+    /// <param name="settings">Additional lines for the configuration file, as YAML.</param>
     public async Task<ProgramRun.Result> RunOnRepositoryAsync(
         string kubeconfig,
         IReadOnlyList<string> arguments,

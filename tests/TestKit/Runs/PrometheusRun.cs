@@ -5,8 +5,8 @@ using GitOpsOperator.Demo.Environments;
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>
-/// One run of a Prometheus on real parts: a git repository over http, the operator as its own process, real Prometheus and etcd processes.
-/// Everything is asked of git and of Prometheus' own API.
+/// An end-to-end run of a Prometheus: a Git repository over HTTP, the operator process, and real Prometheus and etcd processes. Tests
+/// observe the results through Git and the Prometheus API.
 /// </summary>
 internal sealed class PrometheusRun : IAsyncDisposable
 {
@@ -23,7 +23,7 @@ internal sealed class PrometheusRun : IAsyncDisposable
 
     private SandboxEnvironment Environment => _sandbox.Environment;
 
-    /// <param name="before">What the cluster has before the operator starts.</param>
+    /// <param name="before">The objects to apply before the operator starts.</param>
     public static Task<PrometheusRun> StartAsync(
         CancellationToken cancellationToken,
         TimeSpan? projectionDelay = null,
@@ -85,7 +85,9 @@ internal sealed class PrometheusRun : IAsyncDisposable
     public Task<string> ExecuteAsync(IReadOnlyList<string> command, CancellationToken cancellationToken) =>
         Environment.ExecuteAsync(command, cancellationToken);
 
-    /// <summary>What the operator's program says of a Prometheus, by the configuration of the one that runs.</summary>
+    /// <summary>
+    /// Runs the <c>explain</c> command for a Prometheus with the running operator's configuration, and returns the output.
+    /// </summary>
     public async Task<string> ExplainAsync(string cluster, CancellationToken cancellationToken)
     {
         var result = await OperatorAsync(["explain", cluster], cancellationToken);
@@ -94,14 +96,14 @@ internal sealed class PrometheusRun : IAsyncDisposable
             : throw new InvalidOperationException($"`explain {cluster}` ended with {result.ExitCode} and said only: {result.Error.Trim()}");
     }
 
-    /// <summary>Runs another command of the operator's program, with the configuration of the one that runs.</summary>
+    /// <summary>Runs a CLI command with the running operator's configuration.</summary>
     public Task<ProgramRun.Result> OperatorAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         Environment.RunAsync(_sandbox.OperatorCommand(arguments), cancellationToken);
 
     public OutsideCommands Outside => new(Environment, _sandbox.Folder);
 
-    /// <summary>Puts an object into the cluster, past git, whoever has set its fields before.</summary>
-    /// <param name="manifest">What is made JSON of, or YAML.</param>
+    /// <summary>Applies an object directly to the cluster, bypassing Git. Field ownership conflicts are overridden.</summary>
+    /// <param name="manifest">A YAML string, or an object to serialize as JSON.</param>
     public async Task ApplyAsync(object manifest, CancellationToken cancellationToken)
     {
         var file = Path.Combine(_sandbox.Folder, "applied.yaml");
@@ -109,7 +111,7 @@ internal sealed class PrometheusRun : IAsyncDisposable
         await KubectlAsync(["apply", "--server-side", "--force-conflicts", "-f", file], cancellationToken);
     }
 
-    /// <summary>Commits a file of the watched folder; null content removes it.</summary>
+    /// <summary>Commits a file in the watched folder. If the content is null, the file is deleted.</summary>
     public async Task<string> CommitAsync(string file, string? content, CancellationToken cancellationToken)
     {
         var path = Path.Combine(_sandbox.Clone.Folder, "clusters", file);
@@ -125,11 +127,11 @@ internal sealed class PrometheusRun : IAsyncDisposable
         return await _sandbox.Clone.PushAsync($"Change {file}", cancellationToken);
     }
 
-    /// <summary>Waits until the status file in git says something.</summary>
+    /// <summary>Waits until the status file in Git satisfies a condition.</summary>
     public Task<string> UntilStatusAsync(string expected, Func<string, bool> holds, CancellationToken cancellationToken) =>
         UntilFileAsync(StatusPath, expected, holds, cancellationToken);
 
-    /// <summary>Waits until a file of the status branch says something.</summary>
+    /// <summary>Waits until a file on the status branch satisfies a condition.</summary>
     public Task<string> UntilFileAsync(string file, string expected, Func<string, bool> holds, CancellationToken cancellationToken) =>
         _sandbox.UntilFileAsync(file, expected, text => holds(text ?? ""), cancellationToken);
 
@@ -142,7 +144,7 @@ internal sealed class PrometheusRun : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Asks a replica's own API.</summary>
+    /// <summary>Queries the HTTP API of a replica and returns the <c>data</c> field of the response.</summary>
     public async Task<JsonElement> AskAsync(string pod, string path, CancellationToken cancellationToken)
     {
         var address = await KubectlAsync(["get", "pod", pod, "-o", "jsonpath={.status.podIP}"], cancellationToken);
@@ -154,8 +156,8 @@ internal sealed class PrometheusRun : IAsyncDisposable
         return document.RootElement.GetProperty("data").Clone();
     }
 
-    /// <summary>Whether a replica serves over HTTPS with a certificate of an authority.</summary>
-    /// <param name="host">That the certificate names.</param>
+    /// <summary>Returns whether a replica serves HTTPS with a certificate that the given CA has issued.</summary>
+    /// <param name="host">The host name for which the certificate must be valid.</param>
     public async Task<bool> ServesAsync(string pod, string host, string authority, CancellationToken cancellationToken)
     {
         var file = Path.Combine(_sandbox.Folder, "authority.pem");
@@ -172,7 +174,7 @@ internal sealed class PrometheusRun : IAsyncDisposable
                 is { Length: > 0 };
     }
 
-    /// <summary>Targets of a job that a replica scrapes and finds up.</summary>
+    /// <summary>Returns the scrape URLs of a job's targets that a replica reports as up.</summary>
     public async Task<IReadOnlyList<string>> UpAsync(string pod, string job, CancellationToken cancellationToken) =>
         [
             .. (await AskAsync(pod, "/api/v1/targets?state=active", cancellationToken))
@@ -182,14 +184,17 @@ internal sealed class PrometheusRun : IAsyncDisposable
                 .Select(target => target.GetProperty("scrapeUrl").GetString()!),
         ];
 
-    /// <summary>Where a pod is reached; null while it has no address.</summary>
+    /// <summary>Returns the IP address of a pod, or null if the pod has no address yet.</summary>
     public async Task<string?> AddressAsync(string pod, CancellationToken cancellationToken) =>
         (await KubectlAsync(["get", "pod", pod, "--ignore-not-found", "-o", "jsonpath={.status.podIP}"], cancellationToken)).Trim()
             is { Length: > 0 } address
             ? address
             : null;
 
-    /// <summary>Addresses of the targets of a job that a replica has, found up or not; none where it does not answer.</summary>
+    /// <summary>
+    /// Returns the scrape URLs of a job's active targets, regardless of their health. Returns an empty list if the replica does not
+    /// respond.
+    /// </summary>
     public async Task<IReadOnlyList<string>> TargetsAsync(string address, string job, CancellationToken cancellationToken)
     {
         var answer = await Environment.ExecuteAsync(

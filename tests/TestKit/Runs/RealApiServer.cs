@@ -16,7 +16,9 @@ public static class RealApiServer
         return folder;
     }
 
-    /// <summary>Returns <see cref="Assets"/> if <c>TEST_KUBERNETES=real</c> asks for the real server in every run, else null.</summary>
+    /// <summary>
+    /// Returns <see cref="Assets"/> if <c>TEST_KUBERNETES=real</c> selects the real server for all runs. Otherwise, returns null.
+    /// </summary>
     internal static string? AssetsIfChosen() => Environment.GetEnvironmentVariable("TEST_KUBERNETES") == "real" ? Assets() : null;
 
     internal static void SkipHeldWrites(SandboxEnvironment environment) =>

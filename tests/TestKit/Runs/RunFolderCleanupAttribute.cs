@@ -30,7 +30,7 @@ public sealed class RunFolderCleanupAttribute : BeforeAfterTestAttribute
         }
     }
 
-    /// <summary>Schedules the deletion of a folder. Deletes it at once if no test with this attribute is running.</summary>
+    /// <summary>Schedules the deletion of a folder. Deletes the folder immediately if no test with this attribute is running.</summary>
     internal static void Schedule(string folder)
     {
         if (TestContext.Current.Test is { } test && FoldersByTest.TryGetValue(test.UniqueID, out var folders))

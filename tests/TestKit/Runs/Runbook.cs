@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.TestKit.Runs;
 
-/// <summary>Commands that docs/etcd/authentication.md tells people to type. Tests type them as they stand there.</summary>
+/// <summary>Extracts shell commands from docs/etcd/authentication.md, so that tests run the commands exactly as documented.</summary>
 internal static partial class Runbook
 {
-    /// <param name="step">What the comment before the commands calls them.</param>
+    /// <param name="step">The name in the <c>runbook:</c> HTML comment that precedes the code block.</param>
     public static string Commands(string step)
     {
         var page = File.ReadAllText(Checkout.File("docs", "etcd", "authentication.md"));

@@ -108,7 +108,10 @@ internal sealed class SandboxRun : IAsyncDisposable
         RunFolderCleanupAttribute.Schedule(Folder);
     }
 
-    /// <summary>An operator in a pod prints nothing here, but its commits to the status branch show its progress.</summary>
+    /// <summary>
+    /// Returns a value that changes when the run makes progress. The log of an operator in a pod is not captured, so commits to the status
+    /// branch also count as progress.
+    /// </summary>
     private string ReadProgress()
     {
         var statusRef = Path.Combine(Environment.Repository, "refs", "heads", GitContext.StatusBranch);

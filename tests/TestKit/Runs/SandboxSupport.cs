@@ -2,7 +2,7 @@ using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.TestKit.Runs;
 
-/// <summary>Whether this machine lets the sandbox run: asked once, in the sandbox's own way.</summary>
+/// <summary>Skips tests if the host cannot run the sandbox. The sandbox's own check runs once, and the result is cached.</summary>
 internal static class SandboxSupport
 {
     private static readonly Lazy<Task<string?>> Problem = new(() => NamespaceSupport.ProblemAsync(CancellationToken.None));

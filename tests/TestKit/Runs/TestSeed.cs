@@ -10,7 +10,7 @@ public static class TestSeed
 {
     private const int OfMakeTest = 1;
 
-    /// <summary>The seed of this run, which is printed.</summary>
+    /// <summary>Returns the seed for this run and writes it to the test output.</summary>
     public static int Choose()
     {
         var seed =
