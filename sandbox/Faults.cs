@@ -8,47 +8,47 @@ public sealed record Fault(string Name, string Description, string? OldName = nu
 /// <summary>The faults that can be injected into a sandbox.</summary>
 public static class Faults
 {
-    public static readonly Fault Kill = new("kill", "SIGKILL to the pod's containers");
-    public static readonly Fault Wipe = new("wipe", "that, and its volumes are emptied before they start again");
-    public static readonly Fault Stop = new("stop", "SIGSTOP, until continue");
-    public static readonly Fault Continue = new("continue", "ends stop");
+    public static readonly Fault Kill = new("kill", "Send SIGKILL to the pod's containers");
+    public static readonly Fault Wipe = new("wipe", "Kill the pod's containers and erase its volumes before the containers restart");
+    public static readonly Fault Stop = new("stop", "Pause the pod's containers with SIGSTOP. Undo with continue");
+    public static readonly Fault Continue = new("continue", "Resume the containers that the stop fault paused");
     public static readonly Fault Partition = new(
         "partition",
-        "nothing reaches the pod nor leaves it, until heal; with --from, what it sends there does not arrive",
+        "Drop all traffic to and from the pod. With --from, drop only the packets that it sends to that address. Undo with heal",
         "cut"
     );
-    public static readonly Fault Heal = new("heal", "ends every partition of the pod, and slow-disk");
+    public static readonly Fault Heal = new("heal", "Remove all partition and slow-disk faults from the pod");
     public static readonly Fault CopyVolume = new(
         "copy-volume",
-        "the pod's volumes are copied, as by a backup of disks; an older copy goes"
+        "Copy the pod's volumes, like a disk snapshot. Replaces any previous copy"
     );
     public static readonly Fault OldVolume = new(
         "old-volume",
-        "SIGKILL, and what copy-volume copied stands on its volumes before the containers start again"
+        "Kill the pod's containers and restore the copy from copy-volume before the containers restart"
     );
     public static readonly Fault SlowDisk = new(
         "slow-disk",
-        "whatever the pod has written through to its disk (fsync) takes --seconds longer, until heal; 0 ends it",
+        "Delay each of the pod's fsync calls by --seconds. Undo with heal or --seconds 0",
         Lasts: true
     );
-    public static readonly Fault NodeDown = new("node-down", "a node is gone with all that it runs, until node-up", "lose", OfNode: true);
-    public static readonly Fault NodeUp = new("node-up", "ends node-down", "return", OfNode: true);
+    public static readonly Fault NodeDown = new("node-down", "Fail a node and all its pods. Undo with node-up", "lose", OfNode: true);
+    public static readonly Fault NodeUp = new("node-up", "Restore a node after node-down", "return", OfNode: true);
 
     public static readonly Fault SlowStart = new(
         "slow-start",
-        "pods that are given to a node from now on start --seconds later; 0 ends it",
+        "Delay the start of new pods on a node by --seconds. Undo with --seconds 0",
         OfNode: true,
         Lasts: true
     );
     public static readonly Fault SlowStorage = new(
         "slow-storage",
-        "new claims of a node are Pending for --seconds, and their pods wait; 0 ends it",
+        "Keep new PVCs on a node Pending for --seconds, which delays their pods. Undo with --seconds 0",
         OfNode: true,
         Lasts: true
     );
     public static readonly Fault SilentAddresses = new(
         "silent-addresses",
-        "addresses of a node's pods swallow packets for --seconds after the pods' end; 0 ends it",
+        "After a pod on a node terminates, drop packets to its IP address for --seconds. Undo with --seconds 0",
         OfNode: true,
         Lasts: true
     );

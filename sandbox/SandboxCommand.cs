@@ -22,7 +22,7 @@ public static class SandboxCommand
     public static Task<int> RunNodeAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         arguments is [NodeArgument, var options]
             ? SandboxInside.RunAsync(InsideOptions.Parse(options), cancellationToken)
-            : throw new ArgumentException($"{NodeArgument} is started by the sandbox itself and takes one argument", nameof(arguments));
+            : throw new ArgumentException($"{NodeArgument} is an internal command that requires one argument", nameof(arguments));
 
     /// <summary>
     /// Runs a command inside the sandbox and returns its exit code. On cancellation, the command receives SIGTERM, and SIGKILL 10 seconds
@@ -82,7 +82,7 @@ public static class SandboxCommand
         var full = Path.GetFullPath(directory);
         if (SandboxState.Running(full) is not { } state)
         {
-            await output.WriteLineAsync($"error: no sandbox runs in {full}; start one with: gitops-sandbox up --directory {directory}");
+            await output.WriteLineAsync($"error: no sandbox is running in {full}. Run: gitops-sandbox up --directory {directory}");
             return 1;
         }
 

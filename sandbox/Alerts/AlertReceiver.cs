@@ -52,7 +52,7 @@ public static class AlertReceiver
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
-            await context.Response.WriteAsync("no notification of an Alertmanager\n");
+            await context.Response.WriteAsync("the request body is not an Alertmanager notification\n");
         }
     }
 }

@@ -166,7 +166,7 @@ internal sealed class ApiException : Exception
     /// <summary>Reports a missing feature with status 404, for clients that probe for optional resources.</summary>
     public static ApiException NotServed(string what) => new(404, "NotFound", NotDone(what), []);
 
-    private static string NotDone(string what) => $"the sandbox's API server does not do this: {what}; use a real cluster for it";
+    private static string NotDone(string what) => $"the sandbox's API server does not support {what}. Use a real cluster instead";
 
     private static JsonObject Details(ResourceKind kind, string name)
     {

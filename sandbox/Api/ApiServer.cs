@@ -54,7 +54,7 @@ public sealed class ApiServer : IApiServer
         Endpoint is { } endpoint
             ? $"https://{endpoint}"
             : throw new InvalidOperationException(
-                "the API server listens on a unix socket only; give ApiServerOptions.Endpoints an address"
+                "the API server listens only on a Unix socket. Add an address to ApiServerOptions.Endpoints"
             );
 
     /// <summary>A kubeconfig for the first endpoint.</summary>

@@ -11,7 +11,7 @@ internal static class AlertsCommand
         var port = new Option<int>("--port") { Description = "Port to listen on, on all addresses", Required = true };
         var command = new Command(
             "alerts",
-            "Take what an Alertmanager sends to a webhook and print a line for each alert, until interrupted."
+            "Run a webhook receiver for Alertmanager until interrupted. Prints one line for each alert that it receives."
         )
         {
             port,

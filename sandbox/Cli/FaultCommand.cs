@@ -21,19 +21,19 @@ internal static class FaultCommand
                 result.AddError($"'{given}' is no fault; known: {string.Join(", ", Faults.All.Select(fault => fault.Name))}");
             }
         });
-        var target = new Argument<string>("target") { Description = "A pod, as NAME or NAMESPACE/NAME; a node for those of nodes" };
+        var target = new Argument<string>("target") { Description = "Pod (NAME or NAMESPACE/NAME), or node name for a node fault" };
         var from = new Option<string?>("--from")
         {
             Description =
-                "Of partition: from ADDRESS, ADDRESS:PORT or a network as ADDRESS/PREFIX:PORT alone, not from everything; may "
-                + "be done again for more",
+                "For partition: drop only the packets that the pod sends to ADDRESS, ADDRESS:PORT or ADDRESS/PREFIX:PORT. "
+                + "Run the command again to block more destinations",
         };
         var seconds = new Option<string?>("--seconds")
         {
             Description =
-                "Of slow-disk, slow-start, slow-storage and silent-addresses: seconds, or a range of which one is drawn, as 0.2 or 1-120",
+                "For slow-disk, slow-start, slow-storage and silent-addresses: delay in seconds (0.2), or a range to pick from (1-120)",
         };
-        var command = new Command("fault", "Let something happen to a pod or a node, for real.") { kind, target, directory, from, seconds };
+        var command = new Command("fault", "Inject a fault into a pod or a node.") { kind, target, directory, from, seconds };
         command.Validators.Add(result =>
         {
             if (result.GetValue(from) is not null && Faults.Find(result.GetValue(kind)) != Faults.Partition)

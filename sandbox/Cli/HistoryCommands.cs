@@ -15,16 +15,16 @@ internal static class HistoryCommands
     public static Command Write()
     {
         var endpoint = Endpoint();
-        var history = new Option<string>("--history") { Description = "File to append to", Required = true };
-        var connections = new Option<int>("--connections") { Description = "Writers side by side", DefaultValueFactory = _ => 4 };
+        var history = new Option<string>("--history") { Description = "History file to append the operations to", Required = true };
+        var connections = new Option<int>("--connections") { Description = "Number of concurrent writers", DefaultValueFactory = _ => 4 };
         var pause = new Option<int>("--pause")
         {
-            Description = "Milliseconds between two writes of one connection",
+            Description = "Delay between writes on each connection, in milliseconds",
             DefaultValueFactory = _ => 20,
         };
         var certificates = Certificates();
-        var from = new Option<string?>("--from") { Description = "Address to connect from, where the machine has several" };
-        var command = new Command("write", "Write to an etcd cluster until interrupted, watch it and hold leases, and log every answer.")
+        var from = new Option<string?>("--from") { Description = "Source IP address, if this machine has several addresses" };
+        var command = new Command("write", "Run writes, watches and leases against etcd until interrupted, and log every response.")
         {
             endpoint,
             history,
@@ -63,13 +63,13 @@ internal static class HistoryCommands
     private static Command Verify(string name)
     {
         var endpoint = Endpoint();
-        var history = new Option<string>("--history") { Description = "File that `write` made", Required = true };
+        var history = new Option<string>("--history") { Description = "History file that the `write` command created", Required = true };
         var certificates = Certificates();
         var command = new Command(
             name,
             """
-            Compare what a writer was told with what the cluster holds. Exit code: 0 nothing lost, all linearizable, watches whole and
-            leases kept, 3 otherwise.
+            Check the history that the `write` command recorded against the data in the etcd cluster.
+            Exit code: 0 if no acknowledged write was lost and the linearizability, watch and lease checks passed, 3 otherwise.
             """
         )
         {
@@ -102,12 +102,12 @@ internal static class HistoryCommands
     }
 
     private static Option<string?> Certificates() =>
-        new("--certificates") { Description = "Folder with tls.crt, tls.key and ca.crt, for a cluster with TLS" };
+        new("--certificates") { Description = "Directory that contains tls.crt, tls.key and ca.crt, if the cluster uses TLS" };
 
     private static Option<Uri> Endpoint() =>
         new("--endpoint")
         {
-            Description = "Client Service of the cluster",
+            Description = "URL of the etcd cluster's client Service",
             Required = true,
             CustomParser = result =>
             {

@@ -9,12 +9,12 @@ internal static class ObjectsCommand
 {
     public static Command Create()
     {
-        var directory = new Option<string>("--directory") { Description = "Its folders are the buckets", Required = true };
+        var directory = new Option<string>("--directory") { Description = "Directory with one subdirectory per bucket", Required = true };
         var port = new Option<int>("--port") { Description = "Port to listen on, on all addresses", Required = true };
-        var bucket = new Option<string?>("--bucket") { Description = "A bucket to make" };
-        var key = new Option<string>("--key-id") { Description = "Who may use it", DefaultValueFactory = _ => "sandbox" };
-        var secret = new Option<string>("--secret") { Description = "What requests are signed with", DefaultValueFactory = _ => "sandbox" };
-        var command = new Command("objects", "Run an object store that speaks Amazon's S3, as far as backups need it, until interrupted.")
+        var bucket = new Option<string?>("--bucket") { Description = "Name of a bucket to create at startup" };
+        var key = new Option<string>("--key-id") { Description = "Access key ID for clients", DefaultValueFactory = _ => "sandbox" };
+        var secret = new Option<string>("--secret") { Description = "Secret access key for clients", DefaultValueFactory = _ => "sandbox" };
+        var command = new Command("objects", "Run a minimal S3-compatible object store for backups until interrupted.")
         {
             directory,
             port,

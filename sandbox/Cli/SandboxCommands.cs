@@ -8,8 +8,8 @@ internal static class SandboxCommands
     public static RootCommand Create() =>
         new(
             """
-            A small cluster on this machine, for trying and testing: a Kubernetes API, and pods that are real processes.
-            It needs Linux namespaces, no root and no container engine. It is a sandbox; production is Kubernetes.
+            A local stand-in for Kubernetes, for evaluation and testing. It serves the Kubernetes API and runs pods as real processes.
+            It requires Linux namespaces, but not root or a container engine. Do not use it in production.
             """
         )
         {
@@ -28,7 +28,7 @@ internal static class SandboxCommands
     internal static Option<string> Folder() =>
         new("--directory")
         {
-            Description = "Folder of the sandbox: kubeconfigs, volumes, logs",
+            Description = "Directory for the sandbox's kubeconfigs, volumes and logs",
             DefaultValueFactory = _ => Path.Combine("out", "sandbox"),
         };
 
@@ -37,10 +37,10 @@ internal static class SandboxCommands
         var directory = Folder();
         var run = new Argument<string[]>("command")
         {
-            Description = "After --: the command and its arguments",
+            Description = "Command to run and its arguments, after --",
             Arity = ArgumentArity.OneOrMore,
         };
-        var command = new Command("exec", "Run a command inside the network of a running sandbox, and end with its exit code.")
+        var command = new Command("exec", "Run a command in the network of a running sandbox, and return the command's exit code.")
         {
             directory,
             run,
@@ -57,7 +57,7 @@ internal static class SandboxCommands
         var port = new Option<int>("--port") { Description = "Port to listen on, on all addresses", Required = true };
         var command = new Command(
             "relay",
-            "Carry what connects to a port through this program's input and output, for who started it by kubectl exec -i."
+            "Listen on a port and tunnel its connections over stdin and stdout. Start this command with kubectl exec -i."
         )
         {
             port,

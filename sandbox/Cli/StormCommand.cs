@@ -11,28 +11,28 @@ internal static class StormCommand
 
     public static Command Create()
     {
-        var seed = new Option<int>("--seed") { Description = "What is drawn follows from it", Required = true };
-        var minutes = new Option<double>("--minutes") { Description = "How long things are made to happen", DefaultValueFactory = _ => 10 };
-        var program = new Option<string>("--operator") { Description = "The operator's program", Required = true };
+        var seed = new Option<int>("--seed") { Description = "Random seed that determines the sequence of faults", Required = true };
+        var minutes = new Option<double>("--minutes") { Description = "Minutes of fault injection", DefaultValueFactory = _ => 10 };
+        var program = new Option<string>("--operator") { Description = "Path to the operator executable", Required = true };
         var directory = new Option<string>("--directory")
         {
-            Description = "Folder of everything that it writes; what is there is deleted",
+            Description = "Output directory. Its existing contents are deleted",
             DefaultValueFactory = _ => Path.Combine("out", "storm"),
         };
         var binaries = new Option<string>("--binaries")
         {
-            Description = "Folder that scripts/binaries.sh filled. Also: GITOPS_SANDBOX_BINARIES",
+            Description = "Directory that scripts/binaries.sh populates. You can also set GITOPS_SANDBOX_BINARIES",
             DefaultValueFactory = _ => SandboxBinaries.Folder(),
         };
-        var tls = new Option<bool>("--tls") { Description = "All connections of the cluster and of its clients are encrypted" };
+        var tls = new Option<bool>("--tls") { Description = "Use TLS for all peer and client connections" };
         var command = new Command(
             "storm",
             """
-            Run an etcd cluster under the operator and its clients in a sandbox of its own, let everything that a sandbox can do happen
-            to it and to the operator by a seed, heal it, and hold what clients were told against what is there: of writes, shared
-            keys, a watch and leases.
-            Exit code: 0 nothing lost, every answer as etcd promises it and no volume deleted of a listed member, 3 otherwise, 1 it
-            could not be run.
+            Run a chaos test. Starts the operator, an etcd cluster and clients in a separate sandbox, and injects random faults into
+            the cluster and the operator. Then removes the faults and verifies the responses that the clients received for writes,
+            shared keys, a watch and leases.
+            Exit code: 0 if no acknowledged write was lost, all responses met etcd's guarantees and the operator deleted no volume of
+            a member that a quorum still listed, 3 if a check failed, 1 if the test could not run.
             """
         )
         {
@@ -66,7 +66,7 @@ internal static class StormCommand
                 }
                 catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
                 {
-                    await Console.Error.WriteLineAsync("error: interrupted, so nothing is known");
+                    await Console.Error.WriteLineAsync("error: the storm was interrupted before it produced a result");
                     return Failed;
                 }
             }

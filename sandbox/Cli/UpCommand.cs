@@ -11,33 +11,33 @@ internal static class UpCommand
         var directory = SandboxCommands.Folder();
         var binaries = new Option<string>("--binaries")
         {
-            Description = "Folder that scripts/binaries.sh filled. Also: GITOPS_SANDBOX_BINARIES",
+            Description = "Directory that scripts/binaries.sh populates. You can also set GITOPS_SANDBOX_BINARIES",
             DefaultValueFactory = _ => SandboxBinaries.Folder(),
         };
-        var git = new Option<string?>("--git") { Description = "Folder of bare repositories to serve over http" };
+        var git = new Option<string?>("--git") { Description = "Directory of bare Git repositories to serve over HTTP" };
         var kube = new Option<string?>("--kube-assets")
         {
             Description =
-                "Folder of kube-apiserver, kube-controller-manager and etcd: run on this real API server, not on the built-in one. "
-                + "scripts/kube.sh fetches them",
+                "Directory that contains kube-apiserver, kube-controller-manager and etcd, to use instead of the built-in API server. "
+                + "Run scripts/kube.sh to download them",
         };
         var projection = new Option<int>("--projection-delay")
         {
-            Description = "Seconds for which pods keep the files from before a ConfigMap or Secret changed, as under a kubelet",
+            Description = "Seconds before pods see a change to a mounted ConfigMap or Secret. Simulates the kubelet's sync delay",
         };
-        var naming = new Option<int>("--name-delay") { Description = "Seconds after a pod's start time until DNS has the pod" };
-        var start = Delay("--start-delay", "Seconds from a pod that is given to a node to its first container, as 20 or 1-120");
-        var storage = Delay("--storage-delay", "Seconds for which new claims are Pending, as 20 or 1-120");
-        var silence = Delay("--silent-addresses", "Seconds for which addresses of ended pods swallow packets, as 20 or 1-120");
+        var naming = new Option<int>("--name-delay") { Description = "Seconds after a pod starts until its DNS name resolves" };
+        var start = Delay("--start-delay", "Seconds between scheduling a pod and starting its first container, such as 20 or 1-120");
+        var storage = Delay("--storage-delay", "Seconds that new PVCs remain Pending, such as 20 or 1-120");
+        var silence = Delay("--silent-addresses", "Seconds that a terminated pod's IP address drops packets, such as 20 or 1-120");
         var reach = new Option<int[]>("--reach")
         {
-            Description = "A port on this machine's 127.0.0.1 that the inside reaches under the same address; may be given again",
+            Description = "Port on this machine's 127.0.0.1 to make reachable at the same address inside the sandbox. Can be repeated",
         };
         var programs = new Option<IReadOnlyDictionary<string, string>>("--image")
         {
             Description =
-                "NAME=FOLDER: a .NET program of this machine that pods run as the image of that name, as its folder holds it; "
-                + "may be given again",
+                "NAME=FOLDER: pods that use the image NAME run the local .NET executable FOLDER/NAME. "
+                + "Repeat the option to add more images",
             CustomParser = Images,
             DefaultValueFactory = _ => new Dictionary<string, string>(),
         };
@@ -45,7 +45,7 @@ internal static class UpCommand
             "up",
             """
             Run a sandbox in the foreground until interrupted.
-            Exit code: 0 when interrupted, 1 error, 2 this machine forbids namespaces (the message says what to do).
+            Exit code: 0 if interrupted, 1 on error, 2 if this machine does not allow Linux namespaces (the error lists the fixes).
             """
         )
         {

@@ -18,7 +18,7 @@ internal static class DnsName
             if (label.Length is 0 or > MaxLabel)
             {
                 throw new ArgumentException(
-                    $"'{name}' has a label of {label.Length} characters; 1 to {MaxLabel} are possible",
+                    $"'{name}' has a label of {label.Length} characters. Use 1 to {MaxLabel} characters",
                     nameof(name)
                 );
             }

@@ -65,7 +65,7 @@ internal sealed class DnsResponder : IDisposable
             catch (SocketException e)
             {
                 // The client is unreachable, for example because its pod was just removed.
-                _logger.LogDebug("no answer to {Asker}: {Reason}", received.RemoteEndPoint, e.Message);
+                _logger.LogDebug("cannot respond to {Asker}: {Reason}", received.RemoteEndPoint, e.Message);
             }
         }
     }
@@ -90,7 +90,7 @@ internal sealed class DnsResponder : IDisposable
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
         {
-            _logger.LogDebug("a connection of a resolver ended: {Reason}", e.Message);
+            _logger.LogDebug("DNS client connection closed: {Reason}", e.Message);
         }
     }
 

@@ -133,7 +133,7 @@ internal static class GitHttpBackend
             var colon = line.IndexOf(':');
             if (colon < 0)
             {
-                throw new IOException("git http-backend sent a head that is not of the form 'name: value'.");
+                throw new IOException("git http-backend sent a header that is not of the form 'name: value'.");
             }
 
             var name = line[..colon];
@@ -171,6 +171,6 @@ internal static class GitHttpBackend
             }
         }
 
-        throw new IOException("git http-backend ended before its head was complete.");
+        throw new IOException("git http-backend exited before it sent all headers.");
     }
 }

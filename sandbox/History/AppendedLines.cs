@@ -40,7 +40,7 @@ internal sealed class AppendedLines(string path) : IDisposable
             .. text[..(text.LastIndexOf('\n') + 1)]
                 .Split('\n', StringSplitOptions.RemoveEmptyEntries)
                 .Select(line =>
-                    JsonSerializer.Deserialize<T>(line, Compact) ?? throw new JsonException($"Not a line of a history: {line}")
+                    JsonSerializer.Deserialize<T>(line, Compact) ?? throw new JsonException($"Invalid line in the history file: {line}")
                 ),
         ];
     }

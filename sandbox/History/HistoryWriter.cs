@@ -184,7 +184,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
 
         return read.Kvs.Count == 1 && read.Kvs[0].Value.Equals(put.Value)
             ? true
-            : throw new InvalidDataException($"{put.Key.ToStringUtf8()} was acknowledged, and a linearizable read does not find it");
+            : throw new InvalidDataException($"{put.Key.ToStringUtf8()} was acknowledged, but a linearizable read did not find it");
     }
 
     /// <summary>

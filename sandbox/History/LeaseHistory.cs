@@ -144,7 +144,7 @@ public sealed record LeaseResult(int Leases, int Demanded, ImmutableArray<string
 
     public override string ToString() =>
         !Holds
-            ? $"leases broken: ended early {EndedEarly.Length}{ClientVerdict.Some(EndedEarly)}, there after their end "
+            ? $"lease violations: expired early {EndedEarly.Length}{ClientVerdict.Some(EndedEarly)}, outlived their lease "
                 + $"{Stayed.Length}{ClientVerdict.Some(Stayed)}"
-            : $"leases: {Leases}, their keys found {Demanded} times while they had to be there, and none after its lease's end";
+            : $"leases: {Leases}, reads that found a live lease's key: {Demanded}, no key outlived its lease";
 }

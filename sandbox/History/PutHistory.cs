@@ -83,7 +83,7 @@ public sealed class PutHistory
         }
         else
         {
-            throw new JsonException($"The history ends put {put.Number}, which it never sent");
+            throw new JsonException($"Invalid history: put {put.Number} has a result but no request");
         }
     }
 }

@@ -39,7 +39,7 @@ public sealed class RegisterHistory
             }
             else
             {
-                throw new JsonException($"The history ends call {one.Number}, which it never sent");
+                throw new JsonException($"Invalid history: call {one.Number} has a result but no request");
             }
         }
 

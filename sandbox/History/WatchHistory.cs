@@ -39,7 +39,7 @@ public sealed class WatchHistory
             }
             else
             {
-                throw new JsonException($"The history begins with {one}, and nobody watches yet");
+                throw new JsonException($"Invalid history: {one} occurs before any watch starts");
             }
         }
 
@@ -154,9 +154,9 @@ public sealed record WatchResult(
 
     public override string ToString() =>
         !Holds
-            ? $"watched wrongly: acknowledged and not told {Missed.Length}{ClientVerdict.Some(Missed)}, "
-                + $"told out of order or twice {Disordered.Length}{ClientVerdict.Some(Disordered)}"
-            : $"watched: {Told} writes told once and in order, streams: {Streams}"
-                + (Compactions == 0 ? "" : $", gaps by compactions: {Compactions}")
-                + (Again == 0 ? "" : $", told again by an old release: {Again}");
+            ? $"watch violations: acknowledged but not delivered {Missed.Length}{ClientVerdict.Some(Missed)}, "
+                + $"delivered out of order or twice {Disordered.Length}{ClientVerdict.Some(Disordered)}"
+            : $"watched: {Told} writes delivered once and in order, streams: {Streams}"
+                + (Compactions == 0 ? "" : $", gaps caused by compaction: {Compactions}")
+                + (Again == 0 ? "" : $", redelivered by an old etcd release: {Again}");
 }

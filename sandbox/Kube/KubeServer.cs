@@ -55,7 +55,7 @@ public sealed class KubeServer : IApiServer
     {
         if (Missing(options.Assets) is { } missing)
         {
-            throw new KubeException($"no {missing} in {options.Assets}; scripts/kube.sh fetches what is needed and prints the folder");
+            throw new KubeException($"no {missing} in {options.Assets}. Run scripts/kube.sh and use the directory that it prints");
         }
 
         // Restrict access to the owner, because the directory contains keys and tokens.
@@ -218,7 +218,7 @@ public sealed class KubeServer : IApiServer
         catch (OperationCanceledException) when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             throw new KubeException(
-                $"kube-apiserver did not answer within {_options.StartDeadline}; its last words:\n{Tail(At("kube-apiserver.log"))}"
+                $"kube-apiserver did not respond within {_options.StartDeadline}. Last log lines:\n{Tail(At("kube-apiserver.log"))}"
             );
         }
     }
@@ -227,7 +227,7 @@ public sealed class KubeServer : IApiServer
     {
         foreach (var (log, _) in _programs.Where(entry => !entry.Program.Running))
         {
-            throw new KubeException($"{Path.GetFileNameWithoutExtension(log)} ended by itself; its last words, of {log}:\n{Tail(log)}");
+            throw new KubeException($"{Path.GetFileNameWithoutExtension(log)} exited unexpectedly. Last lines of {log}:\n{Tail(log)}");
         }
     }
 

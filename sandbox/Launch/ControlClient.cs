@@ -90,7 +90,7 @@ internal static class ControlClient
         return answer.StartsWith("ok", StringComparison.Ordinal)
             ? answer[2..].Trim()
             : throw new ControlException(
-                answer.Length == 0 ? "the sandbox gave no answer" : answer.Replace("error ", "", StringComparison.Ordinal)
+                answer.Length == 0 ? "the sandbox did not respond" : answer.Replace("error ", "", StringComparison.Ordinal)
             );
     }
 }

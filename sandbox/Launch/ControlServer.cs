@@ -118,7 +118,7 @@ internal sealed class ControlServer : IDisposable
     {
         if (_holds is null)
         {
-            await ControlClient.WriteLineAsync(socket, "error only the sandbox's own API server can hold a write", cancellationToken);
+            await ControlClient.WriteLineAsync(socket, "error only the built-in API server can pause a write", cancellationToken);
             return;
         }
 
@@ -136,7 +136,7 @@ internal sealed class ControlServer : IDisposable
     {
         if (PartitionTarget.Parse(from) is not { } target)
         {
-            return $"error '{from}' names no addresses; give for example 10.128.0.12, 10.128.0.1:6443 or 10.128.0.0/16:2379";
+            return $"error invalid address '{from}'. Use a value such as 10.128.0.12, 10.128.0.1:6443 or 10.128.0.0/16:2379";
         }
 
         if (_nodes.Pod(@namespace, name) is not { } pod)
@@ -151,12 +151,12 @@ internal sealed class ControlServer : IDisposable
     {
         if (_nodes.Node(name) is not { } node)
         {
-            return $"error the sandbox has no node {name}; its nodes are {string.Join(", ", NodeOptions.Names)}";
+            return $"error the sandbox has no node {name}. Valid nodes: {string.Join(", ", NodeOptions.Names)}";
         }
 
         if (Faults.Find(kind) is not { OfNode: true, Lasts: false } fault)
         {
-            return $"error unknown fault {kind} of a node; known: {Names(ofNode: true)}";
+            return $"error unknown node fault {kind}. Valid faults: {Names(ofNode: true)}";
         }
 
         await (fault == Faults.NodeDown ? node.GoDownAsync(cancellationToken) : node.ComeUpAsync(cancellationToken));
@@ -167,7 +167,7 @@ internal sealed class ControlServer : IDisposable
     {
         if (_nodes.Node(name)?.Delays is not { } delays)
         {
-            return $"error the sandbox has no node {name}; its nodes are {string.Join(", ", NodeOptions.Names)}";
+            return $"error the sandbox has no node {name}. Valid nodes: {string.Join(", ", NodeOptions.Names)}";
         }
 
         if (DelayRange.Parse(seconds) is not { } range)
@@ -190,7 +190,7 @@ internal sealed class ControlServer : IDisposable
         }
         else
         {
-            return $"error fault {kind} takes no seconds";
+            return $"error fault {kind} does not accept --seconds";
         }
 
         return "ok";
@@ -216,7 +216,7 @@ internal sealed class ControlServer : IDisposable
 
         if (Faults.Find(kind) != Faults.SlowDisk)
         {
-            return $"error fault {kind} of a pod takes no seconds";
+            return $"error pod fault {kind} does not accept --seconds";
         }
 
         try
@@ -231,7 +231,7 @@ internal sealed class ControlServer : IDisposable
 
     private static string NoSeconds(string given) => $"error '{given}' is no number of seconds; give for example 20 or 1-120";
 
-    private static string NoPod(string @namespace, string name) => $"error no pod {@namespace}/{name} runs in the sandbox";
+    private static string NoPod(string @namespace, string name) => $"error no pod {@namespace}/{name} is running in the sandbox";
 
     private async Task<string> FaultAsync(string kind, string @namespace, string name, CancellationToken cancellationToken)
     {
@@ -256,11 +256,11 @@ internal sealed class ControlServer : IDisposable
                 await pod.CopyVolumeAsync(cancellationToken);
                 return "ok";
             case "old-volume":
-                return await pod.PutOldVolumeBackAsync(cancellationToken) ? "ok" : $"error nothing was copied of {@namespace}/{name}";
+                return await pod.PutOldVolumeBackAsync(cancellationToken) ? "ok" : $"error run copy-volume on {@namespace}/{name} first";
             case "heal":
                 return await pod.HealAsync(cancellationToken) ? "ok" : NoAddress();
             default:
-                return $"error unknown fault {kind} of a pod; known: {Names(ofNode: false)}";
+                return $"error unknown pod fault {kind}. Valid faults: {Names(ofNode: false)}";
         }
 
         string NoContainer() => $"error pod {@namespace}/{name} has no running container";

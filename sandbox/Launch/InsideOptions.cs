@@ -30,5 +30,5 @@ internal sealed record InsideOptions(
     public string ToArgument() => JsonSerializer.Serialize(this);
 
     public static InsideOptions Parse(string argument) =>
-        JsonSerializer.Deserialize<InsideOptions>(argument) ?? throw new FormatException("the options of the sandbox's inside are null");
+        JsonSerializer.Deserialize<InsideOptions>(argument) ?? throw new FormatException("missing options for the sandbox's inner process");
 }

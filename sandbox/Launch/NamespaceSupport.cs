@@ -42,13 +42,13 @@ internal static class NamespaceSupport
         }
 
         return $"""
-            The sandbox cannot make its namespaces on this machine: {reason}
-            Ways out:
-              - allow unprivileged user namespaces: sysctl kernel.unprivileged_userns_clone=1 (Debian) or
-                kernel.apparmor_restrict_unprivileged_userns=0 (Ubuntu), and user.max_user_namespaces above 0;
-              - in a container: start it with --privileged, or with a seccomp profile that allows unshare and mount;
-              - run as root;
-              - or use a real cluster: the operator needs no sandbox.
+            Cannot create the sandbox's Linux namespaces on this machine: {reason}
+            Use one of these fixes:
+              - Allow unprivileged user namespaces. Use sysctl to set kernel.unprivileged_userns_clone=1 (Debian) or
+                kernel.apparmor_restrict_unprivileged_userns=0 (Ubuntu), and set user.max_user_namespaces above 0.
+              - If you use a container, start it with --privileged, or with a seccomp profile that allows unshare and mount.
+              - Run the sandbox as root.
+              - Use a real Kubernetes cluster. The operator does not require the sandbox.
             """;
     }
 }

@@ -7,7 +7,7 @@ internal static class ProgramPath
 {
     public static IReadOnlyList<string> Self()
     {
-        var process = Environment.ProcessPath ?? throw new InvalidOperationException("the path of this program is not known");
+        var process = Environment.ProcessPath ?? throw new InvalidOperationException("cannot determine the path of this executable");
         return Path.GetFileNameWithoutExtension(process) == "dotnet" ? [process, Assembly.GetEntryAssembly()!.Location] : [process];
     }
 

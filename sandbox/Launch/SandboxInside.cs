@@ -198,7 +198,7 @@ internal static partial class SandboxInside
             Silence = inside.AddressSilence,
         };
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "a port outside is not reached: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "cannot reach a port outside the sandbox: {Reason}")]
     private static partial void LogNotReached(ILogger logger, string reason);
 
     // The outer process keeps stdin open without writing to it. End of input means that the process has exited, even after SIGKILL.

@@ -28,20 +28,20 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
 
         if (new ImageBinaries(binaries).Versions("etcd").Count == 0)
         {
-            await output.WriteLineAsync($"error: no etcd in {binaries}; run scripts/binaries.sh, or name the folder that it filled");
+            await output.WriteLineAsync($"error: no etcd in {binaries}. Run scripts/binaries.sh, or set --binaries to its output folder");
             return 1;
         }
 
         if (options.KubeAssets is { } assets && KubeServer.Missing(assets) is { } missing)
         {
-            await output.WriteLineAsync($"error: no {missing} in {assets}; scripts/kube.sh fetches what is needed and prints the folder");
+            await output.WriteLineAsync($"error: no {missing} in {assets}. Run scripts/kube.sh and use the directory that it prints");
             return 1;
         }
 
         if (SandboxState.Running(directory) is { } running)
         {
             await output.WriteLineAsync(
-                $"error: a sandbox runs in {directory} already (process {running.Pid}); stop it, or choose another folder"
+                $"error: a sandbox runs in {directory} already (process {running.Pid}). Stop it, or use a different --directory"
             );
             return 1;
         }
@@ -115,7 +115,7 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
             if (await process.StandardOutput.ReadLineAsync(cancellationToken) != SandboxInside.Ready)
             {
                 await process.WaitForExitAsync(cancellationToken);
-                await output.WriteLineAsync($"error: the sandbox did not start; the end of {log}:");
+                await output.WriteLineAsync($"error: the sandbox did not start. Last lines of {log}:");
                 foreach (var line in (await File.ReadAllLinesAsync(log, cancellationToken)).TakeLast(20))
                 {
                     await output.WriteLineAsync("  " + line);
@@ -136,7 +136,7 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
 
             await process.WaitForExitAsync(cancellationToken);
             await forwarding.CancelAsync();
-            await output.WriteLineAsync($"error: the sandbox ended by itself with {process.ExitCode}; see {log}");
+            await output.WriteLineAsync($"error: the sandbox exited unexpectedly with code {process.ExitCode}. See {log}");
             return 1;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

@@ -25,7 +25,7 @@ internal sealed record SandboxState(
     public static SandboxState Of(int pid, string controlSocket, string insideKubeconfig, string binaries, string? git) =>
         new(
             pid,
-            StartTime(pid) ?? throw new InvalidOperationException($"process {pid} is gone"),
+            StartTime(pid) ?? throw new InvalidOperationException($"process {pid} has exited"),
             controlSocket,
             insideKubeconfig,
             binaries,

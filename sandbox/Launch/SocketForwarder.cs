@@ -25,7 +25,7 @@ internal sealed class SocketForwarder : IDisposable
         catch (SocketException e)
         {
             _listener.Dispose();
-            throw new ControlException($"cannot listen on {shown}: {e.Message}; choose another port (0 takes a free one)");
+            throw new ControlException($"cannot listen on {shown}: {e.Message}. Use another port, or 0 to select a free port");
         }
     }
 

@@ -32,7 +32,7 @@ internal sealed class Tunnel(Stream input, Stream output) : IDisposable
         var accepting = AcceptAllAsync(listener, over.Token);
         try
         {
-            await ReceiveAsync(_ => throw new InvalidDataException("Both ends of the tunnel accept"), over.Token);
+            await ReceiveAsync(_ => throw new InvalidDataException("Both ends of the tunnel are accepting connections"), over.Token);
         }
         finally
         {
@@ -72,7 +72,7 @@ internal sealed class Tunnel(Stream input, Stream output) : IDisposable
                 var length = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(4));
                 if (length is < Opened or > BufferSize)
                 {
-                    throw new InvalidDataException($"A frame of {length} bytes: what arrives is not of a tunnel");
+                    throw new InvalidDataException($"Invalid frame length of {length} bytes: the input is not a tunnel stream");
                 }
 
                 var content = buffer.AsMemory(0, Math.Max(0, length));

@@ -143,7 +143,7 @@ internal sealed partial class ContainerEnvironment(ClusterView view)
             return secret.Optional == true ? null : throw Missing("secret", $"{secret.Name}, key {secret.Key},");
         }
 
-        throw new ContainerConfigException(ConfigError, "the sandbox knows env from fieldRef, configMapKeyRef and secretKeyRef only");
+        throw new ContainerConfigException(ConfigError, "the sandbox supports only fieldRef, configMapKeyRef and secretKeyRef in env");
     }
 
     private static string Field(V1Pod pod, string path, string podIp) =>
@@ -160,7 +160,7 @@ internal sealed partial class ContainerEnvironment(ClusterView view)
             )?.TryGetValue(keyed.Groups[2].Value, out var value) == true
                 ? value
                 : "",
-            _ => throw new ContainerConfigException(ConfigError, $"the sandbox does not know fieldRef {path}"),
+            _ => throw new ContainerConfigException(ConfigError, $"the sandbox does not support fieldRef {path}"),
         };
 
     private static ContainerConfigException Missing(string kind, string name) => new(ConfigError, $"{kind} \"{name}\" not found");

@@ -153,7 +153,7 @@ internal sealed record ContainerLaunch
     {
         if (!Volumes.TryGetValue(mount.Name, out var folder))
         {
-            throw new ContainerConfigException("CreateContainerConfigError", $"volumeMount \"{mount.Name}\" names no volume of the pod");
+            throw new ContainerConfigException("CreateContainerConfigError", $"volumeMount \"{mount.Name}\" matches no volume in the pod");
         }
 
         var source = folder;
@@ -164,7 +164,7 @@ internal sealed record ContainerLaunch
             {
                 throw new ContainerConfigException(
                     "CreateContainerConfigError",
-                    $"volumeMount \"{mount.Name}\": subPath {mount.SubPath} leads out of the volume"
+                    $"volumeMount \"{mount.Name}\": subPath {mount.SubPath} is outside the volume"
                 );
             }
 

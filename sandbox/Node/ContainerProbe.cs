@@ -38,14 +38,14 @@ internal sealed class ContainerProbe(V1Container container, IPAddress podIp, Con
                 { HttpGet: { } http } => await HttpAsync(http, either.Token),
                 { TcpSocket: { } tcp } => await TcpAsync(tcp, either.Token),
                 { Exec: { } exec } => await process.ExecAsync(exec.Command, CommandStreams.None, either.Token) is not 0 and var code
-                    ? $"command ended with {code}"
+                    ? $"command exited with code {code}"
                     : null,
-                _ => "the sandbox knows httpGet, tcpSocket and exec probes only",
+                _ => "the sandbox supports only httpGet, tcpSocket and exec probes",
             };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"no answer within {timeout.TotalSeconds} s";
+            return $"no response within {timeout.TotalSeconds} s";
         }
         catch (Exception e) when (e is HttpRequestException or SocketException or IOException)
         {

@@ -305,7 +305,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
     {
         var pause = _backOff.Next(ran);
         owner.Logger.LogInformation(
-            "container {Container} of pod {Pod} ended with {ExitCode} after {Ran}; started again in {Pause}",
+            "container {Container} of pod {Pod} exited with code {ExitCode} after {Ran}. Restarting in {Pause}",
             container.Name,
             owner.Pod.Metadata.Name,
             exitCode,
@@ -337,7 +337,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
             if (await Task.WhenAny(process.Exited, unwell.Task, probes, StoppedAsync(probing.Token)) == unwell.Task)
             {
                 owner.Logger.LogWarning(
-                    "container {Container} of pod {Pod} is killed: {Reason}",
+                    "killing container {Container} of pod {Pod}: {Reason}",
                     container.Name,
                     owner.Pod.Metadata.Name,
                     await unwell.Task

@@ -121,8 +121,8 @@ internal sealed class PodVolumes(V1Pod pod, ClusterView view, NodeOptions option
     private static ContainerConfigException Unknown(string volume) =>
         new(
             "CreateContainerConfigError",
-            $"volume \"{volume}\": the sandbox knows persistentVolumeClaim, emptyDir, configMap, secret and projected ones of these two "
-                + "and of annotations"
+            $"volume \"{volume}\": the sandbox supports only persistentVolumeClaim, emptyDir, configMap and secret volumes, "
+                + "and projected volumes of ConfigMaps, Secrets and pod annotations"
         );
 
     private Dictionary<string, byte[]>? ConfigMapFiles(string name)

@@ -130,7 +130,7 @@ internal sealed partial class PodWorker
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            Logger.LogDebug("pod {Pod} is gone, and its loss is not written", Pod.Metadata.Name);
+            Logger.LogDebug("pod {Pod} no longer exists, skipping the status update for its loss", Pod.Metadata.Name);
         }
     }
 

@@ -104,7 +104,7 @@ internal sealed partial class PodWorker : IPodOfContainer
     public IContainerShell Shell(string? container)
     {
         var found = Named(container, _containers);
-        return found.Shell() ?? throw ApiException.BadRequest($"container {found.Name} of pod {Pod.Metadata.Name} does not run");
+        return found.Shell() ?? throw ApiException.BadRequest($"container {found.Name} of pod {Pod.Metadata.Name} is not running");
     }
 
     /// <exception cref="ApiException">See <see cref="IContainers.Run"/>.</exception>
@@ -159,7 +159,7 @@ internal sealed partial class PodWorker : IPodOfContainer
         catch (ContainerConfigException e)
         {
             // As under a kubelet, a running pod keeps its existing files.
-            Logger.LogDebug("volumes of pod {Pod} stay as they are: {Reason}", Pod.Metadata.Name, e.Message);
+            Logger.LogDebug("cannot update the volumes of pod {Pod}: {Reason}", Pod.Metadata.Name, e.Message);
         }
     }
 
@@ -280,7 +280,7 @@ internal sealed partial class PodWorker : IPodOfContainer
         }
         catch (HostProgramException e)
         {
-            Logger.LogWarning("address {Address} of pod {Pod} stays taken: {Reason}", place.Address, Pod.Metadata.Name, e.Message);
+            Logger.LogWarning("cannot release address {Address} of pod {Pod}: {Reason}", place.Address, Pod.Metadata.Name, e.Message);
         }
     }
 
@@ -352,12 +352,12 @@ internal sealed partial class PodWorker : IPodOfContainer
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            Logger.LogDebug("pod {Pod} is gone, its status is not written", Pod.Metadata.Name);
+            Logger.LogDebug("pod {Pod} no longer exists, skipping its status update", Pod.Metadata.Name);
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {
             Logger.LogWarning(
-                "status of pod {Pod} cannot be written, tried again: {Reason} {Answer}",
+                "cannot update the status of pod {Pod}, retrying: {Reason} {Answer}",
                 Pod.Metadata.Name,
                 e.Message,
                 (e as HttpOperationException)?.Response.Content

@@ -175,7 +175,7 @@ internal sealed class SandboxNode
         catch (Exception e)
         {
             // An error in one pod must not stop the node. The next sync starts a new worker for the pod.
-            _services.Logger.LogError(e, "pod {Namespace}/{Pod} broke and is taken up again", key.Namespace, key.Name);
+            _services.Logger.LogError(e, "pod {Namespace}/{Pod} failed unexpectedly, restarting its worker", key.Namespace, key.Name);
             await Task.Delay(Retry, _services.Time, CancellationToken.None);
         }
         finally
@@ -278,7 +278,7 @@ internal sealed class SandboxNode
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {
             _services.Logger.LogWarning(
-                "{What}: {Reason} {Answer}; tried again",
+                "{What}: {Reason} {Answer}. Retrying",
                 what,
                 e.Message,
                 (e as HttpOperationException)?.Response.Content

@@ -29,5 +29,5 @@ internal sealed class SandboxNodes(IReadOnlyList<SandboxNode> nodes) : IContaine
         Running(@namespace, pod).ConnectAsync(port, cancellationToken);
 
     private PodWorker Running(string @namespace, string pod) =>
-        Pod(@namespace, pod) ?? throw ApiException.BadRequest($"pod {pod} does not run yet");
+        Pod(@namespace, pod) ?? throw ApiException.BadRequest($"pod {pod} is not running yet");
 }

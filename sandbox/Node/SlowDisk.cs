@@ -40,10 +40,10 @@ internal sealed class SlowDisk : IAsyncDisposable
             // The first line from strace reports either a successful attach or an error.
             await Task.WhenAny(said.Task, tracer.EndedAsync(cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
-            var words = said.Task.IsCompleted ? await said.Task : "it ended without a word";
+            var words = said.Task.IsCompleted ? await said.Task : "strace exited without output";
             return words.Contains(" attached", StringComparison.Ordinal)
                 ? new SlowDisk(tracer)
-                : throw new HostProgramException($"process {pid} cannot be slowed down by strace: {words}");
+                : throw new HostProgramException($"cannot attach strace to process {pid} to slow its disk: {words}");
         }
         catch
         {
@@ -63,7 +63,7 @@ internal sealed class SlowDisk : IAsyncDisposable
         }
         catch (Win32Exception e)
         {
-            throw new HostProgramException($"strace does not start ({e.Message}); scripts/binaries.sh fetches it");
+            throw new HostProgramException($"cannot start strace ({e.Message}). Run scripts/binaries.sh to download it");
         }
     }
 }

@@ -17,27 +17,27 @@ internal sealed record StormAction(string Name, int Weight, int Least, int Most)
     public static readonly StormAction Stop = new("stop", 3, 2, 45);
     public static readonly StormAction Wipe = new("wipe", 5, 0, 0);
     public static readonly StormAction CopyVolume = new("volume copied", 4, 0, 0);
-    public static readonly StormAction OldVolume = new("old volume put back", 8, 0, 0);
-    public static readonly StormAction Force = new("member forced to be a cluster of its own", 6, 10, 40);
+    public static readonly StormAction OldVolume = new("old volume restored", 8, 0, 0);
+    public static readonly StormAction Force = new("member forced into a new cluster", 6, 10, 40);
     public static readonly StormAction SlowDisk = new("slow disk", 5, 10, 60);
     public static readonly StormAction SlowStart = new("slow kubelet", 4, 30, 120);
     public static readonly StormAction SlowStorage = new("slow storage", 2, 30, 90);
     public static readonly StormAction SilentAddresses = new("silent addresses", 3, 30, 120);
     public static readonly StormAction ApiFrozen = new("API server frozen", 3, 3, 40);
-    public static readonly StormAction ApiLate = new("API server late", 3, 10, 60);
+    public static readonly StormAction ApiLate = new("API server delayed", 3, 10, 60);
     public static readonly StormAction OperatorKilled = new("operator killed", 4, 0, 20);
     public static readonly StormAction OperatorPaused = new("operator paused", 4, 5, 40);
     public static readonly StormAction OperatorTwice = new("two operators", 3, 20, 90);
     public static readonly StormAction ClockJumps = new("operator's clock jumps", 5, 10, 90);
     public static readonly StormAction DeletePod = new("pod deleted", 3, 0, 0);
     public static readonly StormAction DeleteStatefulSet = new("StatefulSet deleted", 3, 0, 0);
-    public static readonly StormAction NodeGone = new("node gone", 8, 10, 100);
+    public static readonly StormAction NodeGone = new("node down", 8, 10, 100);
     public static readonly StormAction CutNewcomer = new("newcomer cut off at its first start", 8, 5, 90);
     public static readonly StormAction Resize = new("size committed", 8, 0, 0);
     public static readonly StormAction Upgrade = new("version committed", 3, 0, 0);
     public static readonly StormAction Configure = new("option committed", 2, 0, 0);
-    public static readonly StormAction Slip = new("slip committed and taken back", 6, 15, 90);
-    public static readonly StormAction Setting = new("setting committed and taken back", 6, 20, 120);
+    public static readonly StormAction Slip = new("bad setting committed and reverted", 6, 15, 90);
+    public static readonly StormAction Setting = new("setting committed and reverted", 6, 20, 120);
 
     public static readonly IReadOnlyList<StormAction> All =
     [

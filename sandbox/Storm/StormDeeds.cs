@@ -299,7 +299,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
         }
 
         // Inject no other faults during this time, so that the operator's reaction can be observed.
-        scene.Journal.Tell($"{member.Name} is a cluster of its own");
+        scene.Journal.Tell($"{member.Name} now runs as a separate cluster");
         var begun = scene.Time.GetTimestamp();
         var told = "";
         while (scene.Time.GetElapsedTime(begun) < lasts + RestartPatience)
@@ -311,13 +311,13 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
                 && blocked.Rule != told
             )
             {
-                scene.Journal.Tell($"the operator says {told = blocked.Rule}: {blocked.Reason}");
+                scene.Journal.Tell($"the operator reports {told = blocked.Rule}: {blocked.Reason}");
             }
 
             await Task.Delay(TimeSpan.FromSeconds(1), scene.Time, cancellationToken);
         }
 
-        scene.Journal.Count(told.Length > 0 ? $"forced member told by {told}" : "forced member not told in time");
+        scene.Journal.Count(told.Length > 0 ? $"forced member detected by {told}" : "forced member not detected in time");
         for (var tries = 0; tries < 10 && !await scene.TakeAwayAsync(member.Name, cancellationToken); tries++)
         {
             await scene.HealAsync(member.Name, cancellationToken);
@@ -519,7 +519,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
                 }
             }
         );
-        return "whoever comes";
+        return "the next new member";
     }
 
     /// <param name="whole">True to block all traffic, or false to block only traffic to the other members.</param>
@@ -549,7 +549,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
                     }
 
                     cut(newcomer.Metadata.Name[..^2]);
-                    scene.Journal.Tell($"newcomer {newcomer.Metadata.Name} is cut off from {(whole ? "everything" : "the others")}");
+                    scene.Journal.Tell($"newcomer {newcomer.Metadata.Name} is cut off from {(whole ? "everything" : "the other members")}");
                     return;
                 }
 

@@ -27,7 +27,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
         await scene.RefreshDamagedAsync(cancellationToken);
         for (var ended = await scene.Programs.RestartEndedOperatorsAsync(); ended > 0; ended--)
         {
-            scene.Journal.Count("operator ended by itself");
+            scene.Journal.Count("operator exited unexpectedly");
         }
 
         var status = await scene.Desired.StatusAsync(cancellationToken);
@@ -38,7 +38,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
             if (rule.Length > 0)
             {
                 scene.Journal.Count($"blocked by {rule}");
-                scene.Journal.Tell($"the operator says {status}");
+                scene.Journal.Tell($"the operator reports {status}");
             }
         }
 
@@ -74,7 +74,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
                 is { } kept
         )
         {
-            scene.Journal.Tell($"a person approves that the history of {kept.Groups[2].Value} is kept, {minority} being wrong");
+            scene.Journal.Tell($"the administrator approves keeping the history of {kept.Groups[2].Value} instead of {minority}");
             scene.Journal.Count("history chosen by approval");
             scene.Desired.Approval = kept.Groups[1].Value;
             await scene.Desired.PushAsync($"{minority} is wrong", cancellationToken);
@@ -103,8 +103,8 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
             && await scene.IsWholeWithoutAsync(member.Value, cancellationToken)
         )
         {
-            scene.Journal.Tell($"a person approves that {member.Value} is lost");
-            scene.Journal.Count("member on a lost node given up");
+            scene.Journal.Tell($"the administrator approves the loss of {member.Value}");
+            scene.Journal.Count("member on a failed node declared lost");
             scene.Damage(member.Value);
             scene.Desired.Approval = approval.Groups[1].Value;
             await scene.Desired.PushAsync($"{member.Value} is lost", cancellationToken);
@@ -123,7 +123,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
             && await scene.IsWholeWithoutAsync(member.Value, cancellationToken)
         )
         {
-            scene.Journal.Tell($"a person deletes the pod of {member.Value} by force: {gone} is gone");
+            scene.Journal.Tell($"the administrator force-deletes the pod of {member.Value} because node {gone} is down");
             return await StormScene.TryAsync(() =>
                 scene.Client.CoreV1.DeleteNamespacedPodAsync(
                     $"{member.Value}-0",
@@ -144,7 +144,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
             return false;
         }
 
-        scene.Journal.Tell($"a person brings all back, for {rule}");
+        scene.Journal.Tell($"the administrator removes all active faults to resolve {rule}");
         await scene.HealAsync(but: null, cancellationToken);
         return true;
     }
@@ -157,7 +157,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
         {
             if (scene.Volumes.Has($"data-{member}-0") && scene.NodeDown is null && await scene.TakeAwayAsync(member, cancellationToken))
             {
-                scene.Journal.Count("damaged member taken away unasked");
+                scene.Journal.Count("damaged member removed without an operator request");
             }
         }
     }

@@ -84,7 +84,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
             {
                 if (!sandbox.Running)
                 {
-                    throw new StormFailedException($"the sandbox did not start; see {Path.Combine(options.Directory, "sandbox.log")}");
+                    throw new StormFailedException($"the sandbox did not start. See {Path.Combine(options.Directory, "sandbox.log")}");
                 }
 
                 await Task.Delay(TimeSpan.FromMilliseconds(100), time, deadline.Token);

@@ -11,11 +11,11 @@ internal static class StormReport
         var puts = verdict.Puts;
         yield return string.Create(CultureInfo.InvariantCulture, $"seed {options.Seed}, minutes {options.Duration.TotalMinutes:0.#}");
         yield return $"acknowledged {puts.Acknowledged}, unknown {puts.Unknown}, refused {puts.Refused}, lost "
-            + (verdict.Lost is { } lost ? $"{lost.Count}{ClientVerdict.Some(lost)}" : "not known: nothing could be read")
+            + (verdict.Lost is { } lost ? $"{lost.Count}{ClientVerdict.Some(lost)}" : "unknown (cannot read the cluster)")
             + $", longest pause {puts.MaxPause()} ms";
         if (verdict.WriterEnded is { } ended)
         {
-            yield return $"the writer ended: {ended}";
+            yield return $"the writer exited early: {ended}";
         }
 
         foreach (var line in verdict.Clients.Lines)
@@ -26,14 +26,14 @@ internal static class StormReport
         yield return "actions: "
             + string.Join(", ", counts.OrderBy(count => count.Key, StringComparer.Ordinal).Select(count => $"{count.Key} {count.Value}"));
         yield return $"volumes deleted: {verdict.Volumes.Count}, by hand {verdict.Volumes.Count(volume => volume.ByPerson)}, "
-            + $"of members that a quorum listed {verdict.Volumes.Count(volume => volume.OfListedMember)}, "
+            + $"while a quorum listed the member {verdict.Volumes.Count(volume => volume.OfListedMember)}, "
             + $"unclear {verdict.Volumes.Count(volume => volume.Unclear)}";
         foreach (var volume in verdict.Volumes)
         {
             yield return string.Create(
                 CultureInfo.InvariantCulture,
                 $"  {volume.At:HH:mm:ss} {volume.Claim}{(volume.ByPerson ? " by hand" : "")}: listed by {volume.ListedBy.Count} of "
-                    + $"{volume.Answered} that answered, voters {volume.Voters}{(volume.OfListedMember ? " VIOLATION" : "")}"
+                    + $"{volume.Answered} responding members, voters {volume.Voters}{(volume.OfListedMember ? " VIOLATION" : "")}"
             );
             foreach (var words in volume.Words)
             {

@@ -31,7 +31,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
     {
         if (SandboxState.Running(Path.Combine(options.Directory, "sandbox")) is { } running)
         {
-            throw new StormFailedException($"a sandbox runs in {options.Directory} already (process {running.Pid}); end it first");
+            throw new StormFailedException($"a sandbox is already running in {options.Directory} (process {running.Pid}). Stop it first");
         }
 
         if (Directory.Exists(options.Directory))
@@ -45,13 +45,13 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         if (versions.Count < 2)
         {
             throw new StormFailedException(
-                $"{options.Binaries} has no two releases of etcd that are of one minor or of neighbours; run scripts/binaries.sh"
+                $"{options.Binaries} must contain two etcd releases of the same or adjacent minor versions. Run scripts/binaries.sh"
             );
         }
 
         if (!File.Exists(OperatorClock.LibraryIn(options.Binaries)))
         {
-            throw new StormFailedException($"no libfaketime in {options.Binaries}; run scripts/binaries.sh");
+            throw new StormFailedException($"no libfaketime in {options.Binaries}. Run scripts/binaries.sh");
         }
 
         await using var journal = new StormJournal(output, Path.Combine(options.Directory, "storm.log"), time);
@@ -112,7 +112,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
 
         if (await UntilConvergedAsync(scene, person, FirstConvergence, cancellationToken) is { } way)
         {
-            throw new StormFailedException($"there was no cluster to begin with: {way}");
+            throw new StormFailedException($"the cluster did not converge before the storm: {way}");
         }
 
         scene.Programs.StartWriter();
@@ -203,7 +203,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
             else
             {
                 scene.Journal.Count("not possible");
-                scene.Journal.Tell($"#{drawn.Number} {drawn.Action.Name}: not now");
+                scene.Journal.Tell($"#{drawn.Number} {drawn.Action.Name}: skipped, not possible in the current state");
             }
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException or HostProgramException)
@@ -243,7 +243,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
             await Task.Delay(PersonLooks, time, cancellationToken);
         }
 
-        return status?.ToString() ?? "the operator says nothing";
+        return status?.ToString() ?? "the operator has not reported a status";
     }
 
     private async Task<StormVerdict> JudgeAsync(
@@ -284,7 +284,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
             }
             catch (RpcException e)
             {
-                scene.Journal.Tell($"{member.Name} cannot be read: {e.Status.Detail}");
+                scene.Journal.Tell($"cannot read from {member.Name}: {e.Status.Detail}");
             }
         }
 

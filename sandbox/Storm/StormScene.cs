@@ -86,7 +86,7 @@ internal sealed class StormScene(
             if (gone || await sight.HasCaughtUpAsync(name, members, cancellationToken))
             {
                 _damaged.Remove(name);
-                journal.Tell($"{name} is {(gone ? "gone" : "whole again")} after {(time.GetUtcNow() - since).TotalSeconds:F0} s");
+                journal.Tell($"{name} is {(gone ? "removed" : "in sync")} after {(time.GetUtcNow() - since).TotalSeconds:F0} s");
             }
         }
     }
@@ -102,7 +102,7 @@ internal sealed class StormScene(
             return false;
         }
 
-        journal.Tell($"a person takes {member} away with its volume");
+        journal.Tell($"the administrator deletes {member} and its volume");
         Damage(member);
         volumes.Expect($"data-{member}-0");
         await ForceAsync(member, null, cancellationToken);
@@ -158,7 +158,7 @@ internal sealed class StormScene(
         {
             _lasting.Remove(entry);
             await entry.End(cancellationToken);
-            journal.Tell($"over: {entry.What}");
+            journal.Tell($"fault ended: {entry.What}");
         }
     }
 }

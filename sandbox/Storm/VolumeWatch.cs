@@ -104,7 +104,7 @@ internal sealed class VolumeWatch(IKubernetes client, ClusterSight sight, Member
         _deleted.Enqueue(deleted);
         journal.Tell(
             $"volume {claim} deleted{(deleted.ByPerson ? " by hand" : "")}; listed by {deleted.ListedBy.Count} of "
-                + $"{deleted.Answered} that answer"
+                + $"{deleted.Answered} responding members"
         );
     }
 

@@ -40,7 +40,7 @@ internal sealed class ControllerLoop<T>(ClusterView view, ObjectCache<T> objects
                 {
                     failed = true;
                     logger.LogWarning(
-                        "{Kind} {Namespace}/{Name}: {Reason} {Answer}; tried again",
+                        "{Kind} {Namespace}/{Name}: {Reason} {Answer}. Retrying",
                         typeof(T).Name,
                         item.Metadata.NamespaceProperty,
                         item.Metadata.Name,

@@ -53,7 +53,7 @@ internal sealed class ObjectCache<T>(string kind, ObjectCache<T>.List list, Obje
                     || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
                 )
             {
-                logger.LogWarning("watch of {Kind} is lost, listing again: {Reason}", kind, e.Message);
+                logger.LogWarning("watch of {Kind} failed, relisting: {Reason}", kind, e.Message);
                 await Task.Delay(RetryPause, time, cancellationToken);
             }
         }

@@ -25,7 +25,7 @@ internal sealed class AccessReview(Store store, DefinedKinds kinds)
             subject = asking is { } account
                 ? throw ApiException.Forbidden(account.ToString(), "create", "authorization.k8s.io", "subjectaccessreviews", "", "")
                 : ServiceAccountName.OfUser(review["spec"]!["user"]?.ToString() ?? "")
-                    ?? throw ApiException.NotImplemented("a review of who is no service account");
+                    ?? throw ApiException.NotImplemented("access reviews for users other than service accounts");
         }
 
         var allowing = subject is { } named ? BoundRules.Of(store, named).FirstOrDefault(rule => rule.Allows(Request(spec))) : null;

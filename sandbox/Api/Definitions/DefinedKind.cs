@@ -45,7 +45,7 @@ internal sealed record DefinedKind(FieldRules Rules, IReadOnlyList<PrinterColumn
 
         if (versions.Count > 1)
         {
-            throw ApiException.NotImplemented("a definition of several versions");
+            throw ApiException.NotImplemented("CRDs with multiple versions");
         }
 
         var version = versions[0];

@@ -55,7 +55,7 @@ internal sealed class FieldRules
     {
         if (schema.Select(keyword => keyword.Key).FirstOrDefault(keyword => !Known.Contains(keyword)) is { } unknown)
         {
-            throw ApiException.NotImplemented($"{unknown} at {path} of a definition");
+            throw ApiException.NotImplemented($"{unknown} at {path} in a CRD");
         }
 
         _type = schema.Text("type") ?? "";

@@ -13,7 +13,7 @@ internal sealed partial record PrinterColumn(string Name, string Type, long Prio
         var path = column.Text("jsonPath") ?? "";
         return SimplePath().IsMatch(path)
             ? new(column.Text("name") ?? "", column.Text("type") ?? "string", column.Number("priority") ?? 0, path[1..].Split('.'))
-            : throw ApiException.NotImplemented($"the JSON path {path} of a column");
+            : throw ApiException.NotImplemented($"the JSON path {path} in a printer column");
     }
 
     /// <summary>Returns the cell's text. As in kubectl, the cell is empty if the object lacks the field.</summary>

@@ -84,7 +84,7 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
             _ => throw ApiException.NotImplemented($"{request.Http.Method} of {request.Kind.Plural}/{request.Subresource}"),
         };
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Method} {Path} broke")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Method} {Path} failed")]
     private static partial void LogFault(ILogger logger, Exception fault, string method, string path);
 
     private StoredObject Existing(ApiRequest request) =>

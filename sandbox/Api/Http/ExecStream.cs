@@ -40,7 +40,7 @@ internal sealed class ExecStream : IDisposable
         );
         if (!sockets.IsWebSocketRequest)
         {
-            throw ApiException.NotImplemented("exec over SPDY: kubectl 1.31 and later speak WebSocket");
+            throw ApiException.NotImplemented("exec over SPDY (kubectl 1.31 and later use WebSocket)");
         }
 
         if (request.Query("tty") is "true" or "1")

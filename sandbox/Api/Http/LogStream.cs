@@ -26,7 +26,7 @@ internal sealed class LogStream(ContainerRun run, TimeProvider time)
         {
             if (request.Query(unknown) is { Length: > 0 } and not "false" and not "All")
             {
-                throw ApiException.NotImplemented($"{unknown} of pods/log: the sandbox's logs do not say when a line was written");
+                throw ApiException.NotImplemented($"{unknown} for pods/log, because the sandbox's logs have no timestamps");
             }
         }
 

@@ -54,7 +54,7 @@ internal static class OpenApi
         };
     }
 
-    public static JsonObject V2() => throw ApiException.NotImplemented("OpenAPI v2; the description is at /openapi/v3");
+    public static JsonObject V2() => throw ApiException.NotImplemented("OpenAPI v2 (v3 is available at /openapi/v3)");
 
     private static JsonObject Link(string path) => new() { ["serverRelativeURL"] = $"/openapi/v3/{path}" };
 
