@@ -6,7 +6,7 @@ using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 
-/// <summary>Certificates expire, and clusters go on.</summary>
+/// <summary>Tests that clusters keep running when their certificates approach expiry.</summary>
 [Tier(Tier.Test)]
 public sealed class CertificateExpiryTests
 {
@@ -31,7 +31,7 @@ public sealed class CertificateExpiryTests
         }
     }
 
-    /// <summary>Nobody looks after it but for its certificates.</summary>
+    /// <summary>Without a manifest, certificate renewal is the only work that the operator performs for the cluster.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public void Certificates_of_a_cluster_without_a_manifest_are_renewed_before_they_expire()
@@ -58,7 +58,7 @@ public sealed class CertificateExpiryTests
             Assert.NotEmpty(certificates);
         }
 
-        // Skipped minutes have no rounds, and a kubelet brings files up to date in one round of three.
+        // Skipped time runs no simulation rounds, and the simulated kubelet refreshes mounted files in only one of three rounds.
         for (var round = 0; round < 20; round++)
         {
             day.Advance();
@@ -70,7 +70,7 @@ public sealed class CertificateExpiryTests
         Assert.Null(day.Broken);
     }
 
-    /// <summary>What it signs ends with it, so that nothing is gained by another certificate.</summary>
+    /// <summary>A certificate cannot outlive its issuer, so a renewal would not extend its validity.</summary>
     [Fact]
     public void Expiring_issuer_does_not_cause_repeated_certificate_renewals()
     {
@@ -92,7 +92,7 @@ public sealed class CertificateExpiryTests
         Assert.Equal(steps, cluster.Run.Steps);
     }
 
-    /// <summary>Members refuse what was made while the operator's clock was ahead.</summary>
+    /// <summary>Members reject a certificate that was issued while the operator's clock was ahead.</summary>
     [Fact]
     public void Certificate_that_is_not_yet_valid_is_replaced()
     {

@@ -6,7 +6,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 
-/// <summary>Secrets that somebody else has filled, right and wrong.</summary>
+/// <summary>Tests the validation of externally managed certificate Secrets.</summary>
 public sealed class GivenCertificateTests
 {
     private static readonly DateTimeOffset Now = new(2026, 12, 21, 12, 0, 0, TimeSpan.Zero);
@@ -22,7 +22,7 @@ public sealed class GivenCertificateTests
         Assert.Equal((Authority.Certificate, null), (authority, fault));
     }
 
-    /// <summary>cert-manager writes a key in the form of its kind unless it is told otherwise.</summary>
+    /// <summary>By default, cert-manager writes a private key in its algorithm-specific format, which is SEC1 for EC keys.</summary>
     [Fact]
     public void EC_private_key_in_SEC1_format_is_accepted()
     {

@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 
 /// <summary>
-/// From each way to have certificates to each other one, with a member that joins in the middle: all who hold what they were given can
-/// speak to each other at every moment.
+/// Tests the switch between every pair of certificate sources while new members join. Members, clients and the operator must be able to
+/// connect at all times with the certificates that they have mounted.
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class TrustChangeTests(ITestOutputHelper output)
@@ -16,7 +16,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     private static readonly EtcdTls Issuer = new() { Issuer = Company };
     private static readonly EtcdTls Given = new() { Certificates = new("company-members", "company-clients") };
 
-    /// <summary>The changes that people make most, and one that went wrong once.</summary>
+    /// <summary>The most common transitions, plus one regression case.</summary>
     private static readonly (Way From, Way To)[] Often =
     [
         (Way.Off, Way.Own),
@@ -77,7 +77,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         output.WriteLine($"{cluster.Rounds} rounds");
     }
 
-    /// <summary>An application may have a certificate that a company's authority has signed itself.</summary>
+    /// <summary>An application may use a certificate that the company CA issued directly.</summary>
     [Fact]
     [Tier(Tier.Test)]
     public void Previous_issuer_is_trusted_until_the_overlap_ends()
@@ -99,7 +99,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         cluster.Run.Skip(TimeSpan.FromDays(1));
         cluster.UntilAtRest();
 
-        // Whoever has the key of the former one is to be shut out now.
+        // A zero overlap must immediately lock out any client that has the previous CA's key.
         cluster.LastingCertificate = null;
         cluster.Commit(Issuer with { Overlap = TimeSpan.Zero });
         cluster.UntilAtRest();
@@ -122,7 +122,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         Assert.Equal([cluster.SignerUnder(Issuer)], cluster.Issuers());
     }
 
-    /// <summary>Another member joins while the change is under way.</summary>
+    /// <summary>Scales up the cluster while the certificate change is in progress.</summary>
     private static void Grow(TrustedCluster cluster)
     {
         for (var round = 0; round < 20; round++)
@@ -133,7 +133,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         cluster.Grow();
     }
 
-    /// <summary>Brings a cluster to where it begins, which may be in the middle of a change.</summary>
+    /// <summary>Brings the cluster to the test's initial state, which can be in the middle of a change.</summary>
     private EtcdTls? Begin(TrustedCluster cluster, Way way)
     {
         switch (way)
@@ -163,7 +163,9 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>Does what documents or people do for another way, and does not wait for the end of it.</summary>
+    /// <summary>
+    /// Commits the manifest and modifies the Secrets to start the transition. Does not wait for the transition to complete.
+    /// </summary>
     private EtcdTls? End(TrustedCluster cluster, EtcdTls? before, Way way)
     {
         var isCured = before is not null && before.Outside is null;
@@ -193,7 +195,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
 
         if (before is null != tls is null)
         {
-            // No client is cut off from one moment to the next.
+            // Allow both TLS and plaintext clients first, so that no client is locked out.
             cluster.Commit((before ?? tls!) with { Clients = TlsMode.Allowed });
 
             // While TLS is enabled, a lost or damaged CA is still reported after the change is complete.

@@ -8,8 +8,8 @@ using SimulatedRun = GitOpsOperator.Domains.Etcd.Tests.Simulation.Simulation;
 namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 
 /// <summary>
-/// A simulated cluster in which everybody checks the certificate of everybody else in each round: members each other's, and members and
-/// those who connect to them, the operator and applications. These have mounted what the operator wrote up to two minutes ago.
+/// A simulated cluster that verifies mutual TLS trust in every round. It checks the connections between members and the connections from
+/// the operator and applications. An application's mounted Secret can be up to two minutes out of date.
 /// </summary>
 internal sealed class TrustedCluster : IDisposable
 {
@@ -32,7 +32,9 @@ internal sealed class TrustedCluster : IDisposable
 
     public int Rounds { get; private set; }
 
-    /// <summary>An application with a certificate of its own, which follows its Secret only for whom to trust. Null for none.</summary>
+    /// <summary>
+    /// The certificate of an application that reads only the trust bundle from its Secret. Null if there is no such application.
+    /// </summary>
     public string? LastingCertificate { get; set; }
 
     public void Dispose() => Run.Dispose();
@@ -45,14 +47,14 @@ internal sealed class TrustedCluster : IDisposable
         Run.Commit(spec => spec with { Size = _size });
     }
 
-    /// <summary>Puts another authority of a company into a Secret.</summary>
+    /// <summary>Creates a new company CA and stores it in the given Secret.</summary>
     public void PutAuthority(string secret)
     {
         var authority = Company();
         Run.PutSecret(secret, ("tls.crt", authority.Certificate), ("tls.key", authority.Key));
     }
 
-    /// <summary>Puts certificates of another authority into two Secrets.</summary>
+    /// <summary>Issues member and client certificates from a new CA and stores them in the two given Secrets.</summary>
     public void PutCertificates(ExternalCertificates given)
     {
         var authority = Company();
@@ -67,7 +69,7 @@ internal sealed class TrustedCluster : IDisposable
         }
     }
 
-    /// <summary>Goes on until the cluster is as desired and stays so.</summary>
+    /// <summary>Runs the simulation until the cluster has matched its desired state for three consecutive rounds.</summary>
     public void UntilAtRest()
     {
         var quiet = 0;
@@ -91,7 +93,7 @@ internal sealed class TrustedCluster : IDisposable
             && expected.StartsWith("applications", StringComparison.Ordinal)
         )
         {
-            // Nothing happens until kubelets have given applications what is new.
+            // Skip ahead, because the operator is only waiting for kubelets to deliver the updated Secret to applications.
             Run.Skip(Projection / 6);
         }
 
@@ -100,11 +102,11 @@ internal sealed class TrustedCluster : IDisposable
         Check();
     }
 
-    /// <summary>The lists of keys that running members trust, without repetitions.</summary>
+    /// <summary>Returns the distinct lists of CA key IDs that the running members trust.</summary>
     public IReadOnlyCollection<string> TrustedByMembers() =>
         [.. Run.Etcd.Running.Select(member => string.Join(',', TrustBundle.Read(member.Tls.Trust).Select(one => one.KeyId))).Distinct()];
 
-    /// <summary>The key of the authority whose certificates a document asks for.</summary>
+    /// <summary>Returns the key ID of the CA that signs certificates under the given TLS settings.</summary>
     public string SignerUnder(EtcdTls tls)
     {
         var secret = Run.Secret(tls.Outside ?? Run.Names.Authority)!;
@@ -113,9 +115,7 @@ internal sealed class TrustedCluster : IDisposable
             : TrustBundle.Read(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey))[0].KeyId;
     }
 
-    /// <summary>
-    /// The keys of the authorities that have signed what members, applications and the operator have, without repetitions.
-    /// </summary>
+    /// <summary>Returns the distinct key IDs of the CAs that signed the member, application and operator certificates.</summary>
     public IReadOnlyCollection<string> Issuers() =>
         [
             .. Run
@@ -177,7 +177,9 @@ internal sealed class TrustedCluster : IDisposable
         }
     }
 
-    /// <summary>The same object as before, where the Secret holds the same.</summary>
+    /// <summary>
+    /// Returns the Secret's TLS files, or null if it has no certificate. Returns the same instance while the contents are unchanged.
+    /// </summary>
     private SimulatedTls? Mounted(string secret)
     {
         if (Run.Kubernetes.MountedBy(secret) is not { Certificate: not null } found)

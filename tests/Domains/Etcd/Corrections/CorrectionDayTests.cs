@@ -2,13 +2,13 @@ using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
 
-/// <summary>As <see cref="CorrectionTests"/>, with the whole operator and documents as text.</summary>
+/// <summary>Tests the same behavior as <see cref="CorrectionTests"/>, but uses the complete operator and YAML manifests.</summary>
 [Tier(Tier.Test)]
 public sealed class CorrectionDayTests
 {
     private const string Otherwise = "version: 3.5.34";
 
-    /// <summary>What is wrong in a document that is valid, and what happens beside it.</summary>
+    /// <summary>Settings that pass validation but cannot be applied, each with the script commands that set up the failure.</summary>
     private static readonly Dictionary<string, string[]> Mistakes = new()
     {
         ["nodeSelector: {pool: nosuch}"] = [],

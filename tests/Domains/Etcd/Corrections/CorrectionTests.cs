@@ -6,12 +6,12 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
 
-/// <summary>Whatever a commit asked for, the next one corrects it: of a new cluster and of one that runs, at each size.</summary>
+/// <summary>Tests that the next commit can correct any bad commit, for new and running clusters of each size.</summary>
 public sealed class CorrectionTests
 {
     private static readonly EtcdVersion Newer = new(3, 5, 30);
 
-    /// <summary>What the correcting commit says beside the correction.</summary>
+    /// <summary>Additional changes that the correcting commit makes along with the fix.</summary>
     private static readonly Dictionary<string, Func<EtcdSpec, EtcdSpec>> Corrections = new()
     {
         ["alone"] = spec => spec,
@@ -75,7 +75,7 @@ public sealed class CorrectionTests
         AssertCorrected(world, Document("second", Corrections[correction](right)));
     }
 
-    /// <summary>Nodes are replaced by others with another label, and pods that are made from then on find none.</summary>
+    /// <summary>The replacement nodes have a different label, so new pods cannot be scheduled.</summary>
     [Theory]
     [InlineData(1, 1)]
     [InlineData(2, 1)]
@@ -117,14 +117,16 @@ public sealed class CorrectionTests
         Assert.Equal(desired.Spec.Size, world.Truth.Voters.Count(MemberHealth.IsHealthyVoter));
         Assert.All(world.Truth.Members, member => Assert.Equal(desired.Spec.Version, MemberHealth.VersionOf(member)));
 
-        // A version that no member has run is tried on a copy of the data first.
+        // A version that no member has run must first be verified on a copy of the data.
         if (world.Steps.FindIndex(step => step is EtcdStep.UpdateMember { To: var to } && to == Newer) is >= 0 and var first)
         {
             Assert.InRange(world.Steps.FindIndex(step => step is EtcdStep.TakeSnapshot { ServedBy: not null }), 0, first);
         }
     }
 
-    /// <summary>Which operator manages what was decided when it was configured.</summary>
+    /// <summary>
+    /// Creates the simulation for a mistake. The operator's configuration determines whether it manages NetworkPolicies and Secrets.
+    /// </summary>
     private static CorrectionWorld World(EtcdSpec right, Mistake mistake) =>
         new(
             Scene.Nothing with

@@ -10,18 +10,18 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
 
-/// <summary>A cluster in which everything goes well but for what comes of one mistake.</summary>
-/// <param name="effectOf">What comes of a document; null where it can be carried out.</param>
+/// <summary>A simulated cluster in which every operation succeeds, except for the failures that one mistake causes.</summary>
+/// <param name="effectOf">Returns the failure that a spec causes, or null if the spec can be applied.</param>
 internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> effectOf)
 {
     private const int Most = 2000;
 
-    /// <summary>Documents by the hash of what was made from them.</summary>
+    /// <summary>The specs, keyed by the hash of the objects that were rendered from them.</summary>
     private readonly Dictionary<string, EtcdSpec> _made = [];
 
     public EtcdLive Truth { get; set; } = start;
 
-    /// <summary>The steps that were carried out.</summary>
+    /// <summary>The steps that the operator has run.</summary>
     public List<EtcdStep> Steps { get; } = [];
 
     private EtcdHashes Hashes =>
@@ -36,8 +36,8 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
                 )
         );
 
-    /// <summary>The operator and the world go on until neither has anything more to do.</summary>
-    /// <returns>What the operator says in the end. A step that Kubernetes refuses is decided again and again.</returns>
+    /// <summary>Runs the planner and the simulation until the cluster state stops changing.</summary>
+    /// <returns>The planner's final decision. If Kubernetes keeps rejecting a step, the decision is to run that step.</returns>
     public Decision<EtcdStep> Rest(EtcdDesired desired)
     {
         var model = new EtcdModel(desired, Hashes);
@@ -62,7 +62,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
         throw new InvalidOperationException($"It does not come to rest: {string.Join("\n", Steps.TakeLast(30))}");
     }
 
-    /// <summary>A member's pod is deleted, and its successor is made from the same template.</summary>
+    /// <summary>Simulates deleting a member's pod. The replacement pod uses the same template.</summary>
     public void DeletePod(int index) =>
         Truth = EtcdModel.Elect(
             Marred(
@@ -76,7 +76,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
 
     private EtcdLive Advance(EtcdModel model)
     {
-        // Nobody puts it there.
+        // The missing issuer Secret is never created.
         if (Effect() == Corrections.Effect.AuthorityIsMissing && Truth.Certificates is { Authority: null })
         {
             return Truth;
@@ -98,7 +98,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             _ => null,
         };
 
-    /// <summary>What comes of what is accepted.</summary>
+    /// <summary>Returns the failure that the accepted spec causes, or null if there is no failure.</summary>
     private Effect? Effect() => Truth.Record?.Accepted is { Spec: var spec } ? effectOf(spec) : null;
 
     private bool IsRefused(EtcdStep step) =>
@@ -114,7 +114,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             _ => false,
         };
 
-    /// <summary>Pods that were made from the wrong document do not run, and that has been so for long.</summary>
+    /// <summary>Marks the pods that were created from the bad manifest as having been down for a long time.</summary>
     private EtcdLive Marred(EtcdLive live)
     {
         var marred = live with { Members = [.. live.Members.Select(Marred)] };
@@ -168,7 +168,9 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
         };
     }
 
-    /// <summary>What the operator sees: nothing of a member that its own labels have cut off from it.</summary>
+    /// <summary>
+    /// Returns the state that the operator observes. A member is unreachable if its labels block the operator's connections.
+    /// </summary>
     private EtcdLive Seen()
     {
         var seen = Truth with
@@ -211,7 +213,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
         return hash;
     }
 
-    /// <summary>All that a member's pod is made from.</summary>
+    /// <summary>Serializes all settings that determine a member's pod.</summary>
     private static string Text(EtcdDesired desired) =>
         JsonSerializer.Serialize(
             new

@@ -2,12 +2,12 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
 
-/// <summary>A valid document that cannot be carried out.</summary>
-/// <param name="Change">What it says otherwise than the one before.</param>
-/// <param name="Effect">What comes of it.</param>
+/// <summary>A manifest that passes validation but cannot be applied.</summary>
+/// <param name="Change">The function that introduces the mistake into the previous spec.</param>
+/// <param name="Effect">The failure that the mistake causes.</param>
 internal sealed record Mistake(Func<EtcdSpec, EtcdSpec> Change, Effect Effect)
 {
-    /// <summary>Stands for whatever does not exist.</summary>
+    /// <summary>The name used for any resource that does not exist.</summary>
     private const string Missing = "nosuch";
 
     private static readonly EtcdPodSettings Pods = EtcdPodSettings.None;
@@ -80,7 +80,7 @@ internal sealed record Mistake(Func<EtcdSpec, EtcdSpec> Change, Effect Effect)
     };
 }
 
-/// <summary>What comes of a mistake in the cluster.</summary>
+/// <summary>The failure that a mistake causes in the cluster.</summary>
 internal enum Effect
 {
     OnNoNode,
@@ -89,10 +89,10 @@ internal enum Effect
     Crashes,
     NoPodIsMade,
 
-    /// <summary>The member runs, its peers and its kubelet find it well, and the operator cannot ask it.</summary>
+    /// <summary>The member is healthy according to its peers and its kubelet, but the operator cannot connect to it.</summary>
     OutOfReach,
 
-    /// <summary>The API server takes no StatefulSet of it.</summary>
+    /// <summary>The API server rejects the StatefulSets that are rendered from the manifest.</summary>
     MembersAreRefused,
     ServicesAreRefused,
     PolicyIsRefused,

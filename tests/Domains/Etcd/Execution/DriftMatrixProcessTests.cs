@@ -8,8 +8,9 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
 /// <summary>
-/// Each managed object × each kind of change, by another field manager on the in-process API server and on a real etcd: reported with who
-/// and when exactly where managedFields has it, left in mode report, cured in mode correct.
+/// Applies each kind of change to each managed object as another field manager, using the in-process API server and a real etcd. The drift
+/// report must include the actor and time only if <c>managedFields</c> contains them. The change is kept in <c>report</c> mode and reverted
+/// in <c>correct</c> mode.
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class DriftMatrixProcessTests(DriftWorld drift)
@@ -26,7 +27,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    // Edited.
+    // Edited fields.
     [InlineData(Set, """{"spec":{"replicas":0}}""", "spec.replicas", "1", "0", true)]
     [InlineData(Set, """{"spec":{"revisionHistoryLimit":7}}""", "spec.revisionHistoryLimit", "2", "7", true)]
     [InlineData(
@@ -113,7 +114,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         "other",
         true
     )]
-    // Removed, labels stripped: the API keeps no actor.
+    // Removed fields and labels. The API server does not record the actor for a removal.
     [InlineData(
         Set,
         """{"spec":{"template":{"spec":{"affinity":null}}}}""",
@@ -216,7 +217,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         Assert.Equal(live, entry.Fact.Live);
         await AssertActorAsync(entry, target, recorded);
 
-        // Left: the loop goes on, and the very same is still there.
+        // In report mode, the same drift entry must still exist after another reconcile pass.
         var seen = drift.Report;
         await drift.UntilAsync(() => !ReferenceEquals(drift.Report, seen), "another look", Token);
         Assert.Equal(entry.FirstSeen, Find(target, path)?.FirstSeen);
@@ -278,7 +279,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         Assert.NotNull(Find(target, path));
     }
 
-    /// <summary>What <c>kubectl rollout restart</c> does.</summary>
+    /// <summary>The test applies the same patch as <c>kubectl rollout restart</c>.</summary>
     [Fact]
     public async Task Kubectl_rollout_restart_is_reported_with_the_supported_restart_command()
     {
@@ -305,7 +306,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         Assert.DoesNotContain(drift.Drifts, entry => entry.Fact.Path.Contains("theirs", StringComparison.Ordinal));
     }
 
-    /// <summary>At any address, also at the one that this cluster would give out next.</summary>
+    /// <summary>The learner can have any peer URL, including the URL that the operator would assign to its next member.</summary>
     [Theory]
     [InlineData("http://elsewhere:2380")]
     [InlineData(null)]
@@ -345,8 +346,10 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     private DriftEntry? Find(string target, string path) =>
         drift.Drifts.FirstOrDefault(entry => entry.CuredAt is null && entry.Fact.Target == target && entry.Fact.Path == path);
 
-    /// <summary>A name, an operation and a time are reported only if managedFields holds that very entry; otherwise exactly the
-    /// sentence.</summary>
+    /// <summary>
+    /// Asserts that the reported manager, operation and time match an entry in <c>managedFields</c>. If <paramref name="recorded"/> is
+    /// false, asserts that the actor is reported as unknown.
+    /// </summary>
     private async Task AssertActorAsync(DriftEntry entry, string target, bool recorded)
     {
         if (!recorded)

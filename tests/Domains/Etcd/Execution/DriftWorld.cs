@@ -15,8 +15,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
-/// <summary>A converged cluster of one real member under control, of which each test changes something and which each leaves as it
-/// was.</summary>
+/// <summary>
+/// A shared fixture that runs a reconcile loop for a converged cluster with one real member. Each test must leave the cluster in its
+/// original state.
+/// </summary>
 public sealed class DriftWorld : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -33,7 +35,7 @@ public sealed class DriftWorld : IAsyncDisposable
 
     public ImmutableArray<DriftEntry> Drifts => _control!.Report?.Drifts ?? [];
 
-    /// <summary>The looks of the loop so far, the oldest first.</summary>
+    /// <summary>The call counts after each completed reconcile pass, oldest first.</summary>
     internal Look[] Looks => [.. _looks];
 
     internal ClusterReport? Report => _control!.Report;
@@ -116,7 +118,9 @@ public sealed class DriftWorld : IAsyncDisposable
         _once.Dispose();
     }
 
-    /// <summary>Called by the loop at the end of a look, so none is under way.</summary>
+    /// <summary>
+    /// Records the call counts. The loop calls this method at the end of a reconcile pass, when no calls are in progress.
+    /// </summary>
     private void Looked() => _looks.Enqueue(new(World.Calls.Mark, _etcdCalls!.Total));
 
     private void Desire(DriftMode mode)
@@ -138,8 +142,8 @@ public sealed class DriftWorld : IAsyncDisposable
         );
     }
 
-    /// <summary>What had been asked when a look ended.</summary>
-    /// <param name="Kubernetes">The mark of <see cref="OneMemberWorld.Calls"/>.</param>
-    /// <param name="Etcd">Number of calls to etcd.</param>
+    /// <summary>The cumulative call counts at the end of a reconcile pass.</summary>
+    /// <param name="Kubernetes">The position in the API server call log, <see cref="OneMemberWorld.Calls"/>.</param>
+    /// <param name="Etcd">The number of calls to etcd.</param>
     internal sealed record Look(int Kubernetes, int Etcd);
 }

@@ -5,11 +5,11 @@ using GitOpsOperator.Domains.Etcd.Live.Access;
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
 /// <summary>
-/// Counts calls to etcd through the meter that operators see: those of whatever is begun after it in the same test or fixture.
+/// Counts etcd calls through the operator's metrics. Only work that the same test or fixture starts after creating this object is counted.
 /// </summary>
 internal sealed class EtcdCalls : IDisposable
 {
-    // The meter is one for the process, and other tests run beside this one.
+    // The meter is shared by the whole process, and other tests run in parallel.
     private static readonly AsyncLocal<EtcdCalls?> Counting = new();
 
     private readonly ConcurrentDictionary<string, int> _byCall = [];

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
-/// <summary>Each step on the in-process API server and, where etcd is asked, on a real member.</summary>
+/// <summary>Runs each step against the in-process API server. Steps that call etcd use a real member.</summary>
 [Tier(Tier.Test)]
 public sealed class EtcdExecutorProcessTests
 {
@@ -30,7 +30,7 @@ public sealed class EtcdExecutorProcessTests
         Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.AddLearner(1)));
         Assert.Equal(1, calls.Of("MemberAdd"));
 
-        // etcd itself says no: a second learner, and one that has never started. That is an answer, not a fault.
+        // etcd refuses to add a second learner or to promote a learner that has not started. These rejections are not step failures.
         Assert.Contains("learner", NotYet(await world.ExecuteAsync(new EtcdStep.AddLearner(2))), StringComparison.Ordinal);
         var learner = (await world.ObserveAsync()).UnknownEntries.Single();
         Assert.Contains("sync", NotYet(await world.ExecuteAsync(new EtcdStep.PromoteLearner(1, learner.Id))), StringComparison.Ordinal);
@@ -79,7 +79,7 @@ public sealed class EtcdExecutorProcessTests
         await LookAsync(suspend: true);
         Assert.Equal([], world.Calls.Since(before));
 
-        // Before one is begun, it is asked whether there is a namespace for it.
+        // Before it creates a cluster, the operator checks that the namespace exists.
         await LookAsync(suspend: false);
         var call = Assert.Single(world.Calls.Since(before));
         Assert.StartsWith("POST /api/v1/namespaces/default/configmaps?dryRun=", call, StringComparison.Ordinal);
@@ -136,7 +136,7 @@ public sealed class EtcdExecutorProcessTests
         var live = await world.ObserveAsync();
         using var calls = new EtcdCalls();
 
-        // Held when the step begins, and no more when the change is due.
+        // The Lease is held when the step starts but is lost before the write.
         world.Leadership.Left = 1;
         Assert.Contains("lease", NotYet(await world.ExecuteAsync(new EtcdStep.AddLearner(1), live)), StringComparison.Ordinal);
         Assert.Equal(0, calls.Of("MemberAdd"));
@@ -188,7 +188,7 @@ public sealed class EtcdExecutorProcessTests
         Assert.Null(live.Shared.PeerServiceHash);
         Assert.Null(live.Namesake);
 
-        // As other operators call theirs.
+        // Other etcd operators give their Service the same name as the cluster.
         var alike = new V1Service
         {
             Metadata = new V1ObjectMeta { Name = Names.Cluster.Name },

@@ -7,7 +7,10 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
-/// <summary>With TLS a joining member gets its boot ConfigMap, without which etcd is not started, once DNS can have its pod.</summary>
+/// <summary>
+/// etcd does not start without its boot ConfigMap. With TLS, the operator creates that ConfigMap for a joining member only after DNS has
+/// had time to publish the pod's address.
+/// </summary>
 [Tier(Tier.Test)]
 public sealed class FirstStartTests
 {
@@ -47,7 +50,9 @@ public sealed class FirstStartTests
         Assert.True(await StartsAsync(world, executor, isEncrypted, isGraceOver));
     }
 
-    /// <summary>Executes the step once. Returns whether it is done, which it must be exactly if the boot exists.</summary>
+    /// <summary>
+    /// Runs the step once and returns whether it completed. Asserts that the boot ConfigMap exists only if the step completed.
+    /// </summary>
     private async Task<bool> StartsAsync(OneMemberWorld world, EtcdExecutor executor, bool isEncrypted = true, bool isGraceOver = false)
     {
         var seen = await world.ObserveAsync();

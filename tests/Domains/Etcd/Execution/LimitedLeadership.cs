@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
-/// <summary>A leadership that ends when it was asked for so many times.</summary>
+/// <summary>A fake that loses leadership after a set number of checks.</summary>
 internal sealed class LimitedLeadership : ILeadership
 {
     public int Left { get; set; } = int.MaxValue;

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
-/// <summary>Observe, decide, act: the real observer, planner and executor on a real etcd and the in-process API server.</summary>
+/// <summary>Runs the real observer, planner and executor against a real etcd and the in-process API server.</summary>
 [Tier(Tier.Test)]
 public sealed class MainPathProcessTests
 {
@@ -33,7 +33,7 @@ public sealed class MainPathProcessTests
                 OneMemberWorld.Cluster,
                 () =>
                 {
-                    // Counted between two looks, so none is under way.
+                    // This callback runs between reconcile passes, when no calls are in progress.
                     counts.Enqueue((world.Calls.Mark, calls.Total));
                     passes.Enqueue(control!.Report!);
                 }
@@ -53,7 +53,7 @@ public sealed class MainPathProcessTests
         Assert.True(member.Pod!.VoterRole);
         Assert.DoesNotContain(passes, HasFailed);
 
-        // At rest no look costs a call to Kubernetes, and the calls to etcd are a few.
+        // An idle reconcile pass makes no Kubernetes calls and four etcd calls.
         var seen = passes.Count;
         await Eventually.TrueAsync(() => passes.Count >= seen + 6, "six more passes", Token);
         var first = counts.ElementAt(seen);

@@ -19,8 +19,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
 /// <summary>
-/// The in-process API server, and a real etcd for the seed, reached under the name that it has in a cluster. There is no DNS here, so
-/// members cannot reach each other: this is a world for one member and for what a cluster of one can be told.
+/// A test environment with the in-process API server and a real etcd seed that is reachable by its in-cluster hostname. The environment has
+/// no DNS, so members cannot connect to each other. It supports only operations on a single-member cluster.
 /// </summary>
 internal sealed class OneMemberWorld : IAsyncDisposable
 {
@@ -28,7 +28,7 @@ internal sealed class OneMemberWorld : IAsyncDisposable
     public static readonly EtcdNames Names = new(Cluster);
     public static readonly OwnerId Owner = new("default");
 
-    /// <summary>No sign of life has to be asked for in the time that a test takes.</summary>
+    /// <summary>The maximum cache age. It is long enough that the cache never needs to check its connection during a test.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
 
     private readonly ApiServer _api;
@@ -76,15 +76,15 @@ internal sealed class OneMemberWorld : IAsyncDisposable
 
     public LimitedLeadership Leadership { get; } = new();
 
-    /// <summary>Who answers under the seed's name; null for the seed itself.</summary>
+    /// <summary>The etcd process that receives connections to the seed's hostname. If null, the seed receives them.</summary>
     public EtcdProcess? Answers { get; set; }
 
-    /// <summary>Those to the API server.</summary>
+    /// <summary>The calls made to the API server.</summary>
     public CallCounter Calls { get; } = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <param name="release">A role of <see cref="Binaries"/>.</param>
+    /// <param name="release">One of the release roles that <see cref="Binaries"/> defines.</param>
     public static async Task<OneMemberWorld> StartAsync(string release = Binaries.Newer)
     {
         var world = new OneMemberWorld(await ApiServer.StartAsync(new ApiServerOptions(), Token), Binaries.Etcd(release));
@@ -92,7 +92,7 @@ internal sealed class OneMemberWorld : IAsyncDisposable
         return world;
     }
 
-    /// <summary>With a record and a seed that serves.</summary>
+    /// <summary>Starts an environment that has a cluster record and a running seed.</summary>
     public static async Task<OneMemberWorld> StartSeededAsync()
     {
         var world = await StartAsync();
@@ -132,15 +132,16 @@ internal sealed class OneMemberWorld : IAsyncDisposable
 
     public Task<EtcdLive> ObserveAsync() => Observer.ObserveAsync(Cluster, Owner, Token);
 
-    /// <summary>Observes and executes, as a pass does.</summary>
+    /// <summary>Observes the cluster and runs one step, as a reconcile pass does.</summary>
     public async Task<StepOutcome> ExecuteAsync(EtcdStep step, EtcdLive? live = null, TimeSpan age = default)
     {
         var before = TimeProvider.System.GetTimestamp() - (long)(age.TotalSeconds * TimeProvider.System.TimestampFrequency);
         return await Executor.ExecuteAsync(Desired(1), live ?? await ObserveAsync(), before, step, Token);
     }
 
-    /// <summary>Waits for the seed's StatefulSet and does what a cluster would: makes its pod and starts etcd from the boot
-    /// ConfigMap.</summary>
+    /// <summary>
+    /// Waits for the seed's StatefulSet, then simulates Kubernetes by starting etcd from the boot ConfigMap and creating the pod.
+    /// </summary>
     public async Task RunSeedAsync()
     {
         await View.StatefulSets.WaitAsync(new("default", "orders-0"), item => item is not null, Token);

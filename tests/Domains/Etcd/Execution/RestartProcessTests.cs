@@ -12,8 +12,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
 /// <summary>
-/// What stands between the decision to restart a member and the end of its pod: the member is asked once more whether it leads, and the
-/// disruption budget whether it can be spared. The member that answers is a real one of three.
+/// Tests the final checks before the operator evicts a member's pod. The member must still be a follower, and the disruption budget must
+/// allow the eviction. The queried member belongs to a real three-member cluster.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class RestartProcessTests
@@ -55,7 +55,9 @@ public sealed class RestartProcessTests
             }
         );
 
-    /// <summary>A drain has taken another one meanwhile: the API server decides, at the very moment of the eviction.</summary>
+    /// <summary>
+    /// A node drain may have evicted another member since the observation. The API server checks the budget at the time of the eviction.
+    /// </summary>
     [Fact]
     [Tier(Tier.Long)]
     public Task Follower_is_evicted_only_if_the_disruption_budget_allows_it() =>
@@ -69,7 +71,7 @@ public sealed class RestartProcessTests
                 Assert.Contains("disruption budget", Assert.IsType<StepOutcome.NotYet>(outcome).Reason, StringComparison.Ordinal);
                 Assert.Null((await PodAsync(world)).Metadata.DeletionTimestamp);
 
-                // The controller allows it in its own time.
+                // The disruption controller updates the budget asynchronously, so retry until the eviction is allowed.
                 Assert.IsType<StepOutcome.Done>(await world.ExecuteAsync(new EtcdStep.ApplyShared(0)));
                 StepOutcome allowed;
                 do
@@ -81,7 +83,7 @@ public sealed class RestartProcessTests
             }
         );
 
-    /// <summary>As it was a moment ago: one of three voters, healthy, and another one led. Its pod is of another rendering.</summary>
+    /// <summary>Returns an observation in which the member is a healthy follower among three voters and its pod is out of date.</summary>
     private static async Task<EtcdLive> SeenAsFollowerAsync(OneMemberWorld world)
     {
         var live = await world.ObserveAsync();
@@ -103,8 +105,8 @@ public sealed class RestartProcessTests
     }
 
     /// <summary>
-    /// Tries it with the leader and a follower of three members; once more where they have elected another leader meanwhile, as members do
-    /// that were not heard from for a moment.
+    /// Runs a test with the leader and a follower of a three-member cluster. Retries a failed test if the leader has changed, because a
+    /// brief stall can trigger an election.
     /// </summary>
     private static async Task HoldsAsync(Func<OneMemberWorld, EtcdProcess, EtcdProcess, Task> attempt)
     {
@@ -138,7 +140,7 @@ public sealed class RestartProcessTests
         }
     }
 
-    /// <summary>The one that all name.</summary>
+    /// <summary>Waits until all members report the same leader, and returns that leader.</summary>
     private static async Task<EtcdProcess> LeaderAsync(EtcdProcess[] members)
     {
         var seen = await Eventually.AnswersAsync(

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Faults;
 
-/// <summary>A plan says what one fault at any moment of it would mean.</summary>
+/// <summary>Tests how a plan reports the effect of a single failure at any point during the change.</summary>
 public sealed class FaultWalkTests(ITestOutputHelper output)
 {
     private const string Version = "3.5.32";
@@ -108,7 +108,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         Assert.All(together, plan => Assert.Equal(PlanVerdict.Waits, plan.Verdict));
     }
 
-    /// <summary>The proofs let the world go on in any order and with any luck; the plan takes the nominal way.</summary>
+    /// <summary>The model check explores every order and outcome of events, but the plan follows only the expected sequence.</summary>
     [Theory]
     [InlineData(2, 3, Version)]
     [InlineData(3, 4, Version)]
@@ -134,7 +134,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
             TimeSpan.FromMinutes(5)
         ).Walk(Scene.Running(from, version: Version));
 
-    /// <summary>Whether a fault costs the majority, and whether a step after it does.</summary>
+    /// <summary>Uses the model check to determine whether a fault causes quorum loss and whether a later step causes quorum loss.</summary>
     private static (bool Weak, bool Stopped, int Worlds) ByProof(int from, int to, string version)
     {
         var desired = Scene.Desired(to, version: version);

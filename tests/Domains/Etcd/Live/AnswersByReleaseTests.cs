@@ -6,7 +6,8 @@ using Grpc.Core;
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 /// <summary>
-/// What members of each minor release answer and log, as recorded of real ones: no registry has 3.6 and 3.7 for the tests to run.
+/// Tests the responses and log lines recorded from real members of each minor release. Recordings are used because the package registries
+/// do not provide etcd 3.6 and 3.7 binaries.
 /// </summary>
 public sealed class AnswersByReleaseTests
 {

@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
-/// <summary>When a snapshot is due, by a clock that is turned.</summary>
+/// <summary>Tests when a scheduled backup is due, using simulated time.</summary>
 public sealed class BackupScheduleTests
 {
     private static readonly DateTimeOffset Night = new(2026, 12, 21, 3, 0, 0, TimeSpan.Zero);
@@ -44,14 +44,14 @@ public sealed class BackupScheduleTests
         var before = Record(new(Night.AddDays(-1), Night.AddDays(-1), null));
         Assert.Equal("scheduled-20261221-0300.db", BackupSchedule.Due(before, "scheduled-20261221-0300.db", Night.AddMinutes(20)));
 
-        // Also the first of all, with nothing before it.
+        // The first backup also keeps its name, although the record has no earlier backup.
         Assert.Equal("scheduled-20261221-0300.db", BackupSchedule.Due(Record(null), "scheduled-20261221-0300.db", Night.AddMinutes(20)));
 
         var failed = Record(new(Night, Night.AddDays(-1), "no space left on device"));
         Assert.Null(BackupSchedule.Due(failed, "scheduled-20261221-0300.db", Night.AddMinutes(9)));
         Assert.Equal("scheduled-20261221-0310.db", BackupSchedule.Due(failed, "scheduled-20261221-0300.db", Night.AddMinutes(10)));
 
-        // Somebody has done something about it.
+        // Deleting the snapshot PVC triggers an immediate retry.
         Assert.Equal("scheduled-20261221-0301.db", BackupSchedule.Due(failed, null, Night.AddMinutes(1), isClaimGone: true));
         Assert.Equal("scheduled-20261221-0301.db", BackupSchedule.Due(failed, "scheduled-20261221-0301.db", Night.AddMinutes(2)));
     }
@@ -68,7 +68,7 @@ public sealed class BackupScheduleTests
         Assert.Null(BackupSchedule.Due(Record(new(Night, Night, null)), null, Night.AddMinutes(1)));
     }
 
-    /// <summary>The minute that a cluster waits is never one that leads to a second snapshot of the same night.</summary>
+    /// <summary>The per-cluster delay must never cause a second backup in the same night.</summary>
     [Fact]
     public void Backups_of_many_clusters_are_spread_over_ten_minutes()
     {
@@ -83,7 +83,7 @@ public sealed class BackupScheduleTests
         Assert.Equal(Night.AddMinutes(1), new EtcdBackup(new("@every_second"), 7).Next(Night, "any"));
     }
 
-    /// <summary>On 28 March 2027 clocks in Berlin go from two to three, and back on 31 October.</summary>
+    /// <summary>In Berlin, clocks move from 02:00 to 03:00 on March 28, 2027, and move back on October 31.</summary>
     [Theory]
     [InlineData("2027-01-10", "01:30")]
     [InlineData("2027-07-10", "00:30")]

@@ -6,8 +6,8 @@ using GitOpsOperator.TestKit.Etcd;
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 /// <summary>
-/// What real etcd answers to the calls that a downgrade takes. 3.5 has them already, though only 3.6 makes its data ready. It carries them
-/// out and never answers (https://github.com/etcd-io/etcd/issues/15878).
+/// Tests the downgrade API against real etcd. etcd 3.5 has this API, but only 3.6 and later migrate their data. etcd 3.5 executes the
+/// requests but never responds (https://github.com/etcd-io/etcd/issues/15878).
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class DowngradeProcessTests
@@ -23,7 +23,7 @@ public sealed class DowngradeProcessTests
         await using var member = (await EtcdProcess.StartClusterAsync(Release(5), 1, Token))[0];
         using var endpoint = member.Connect();
 
-        // The cluster has a version a moment after its founding.
+        // etcd sets the cluster version shortly after bootstrap.
         await Eventually.SucceedsAsync(
             () => RefusedAsync(endpoint, new(3, 3, 10), "invalid downgrade target version"),
             () => member.Log,
@@ -38,7 +38,9 @@ public sealed class DowngradeProcessTests
         await endpoint.CancelDowngradeAsync(Token);
     }
 
-    /// <summary>What docs/etcd/upgrades.md warns of: nothing that a member of 3.5 says of itself tells it.</summary>
+    /// <summary>
+    /// This test confirms the warning in docs/etcd/upgrades.md. The status of a 3.5 member does not show that a downgrade is enabled.
+    /// </summary>
     [Fact]
     public async Task Member_on_3_5_fails_to_restart_after_a_downgrade_is_enabled()
     {

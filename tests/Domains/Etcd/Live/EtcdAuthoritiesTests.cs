@@ -8,7 +8,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
-/// <summary>Whom a cluster trusts, by its Secrets and its members.</summary>
+/// <summary>Tests how the operator derives a cluster's trusted CAs from its Secrets and members.</summary>
 public sealed class EtcdAuthoritiesTests
 {
     private static readonly DateTimeOffset Now = new(2026, 12, 23, 12, 0, 0, TimeSpan.Zero);
@@ -19,8 +19,8 @@ public sealed class EtcdAuthoritiesTests
     private static readonly KeyPair Other = CertificateAuthority.Create("company", Now.AddDays(-40));
 
     /// <summary>
-    /// Secrets of the first release have no history. What members are to trust is what that release said in the same state, to the letter:
-    /// any other text would restart them.
+    /// Secrets from the first operator release have no trust history. The trust bundle must exactly match the bundle that the first release
+    /// produced, because any difference would restart the members.
     /// </summary>
     [Fact]
     public void Secrets_from_the_first_operator_release_yield_an_unchanged_trust_bundle()
@@ -32,16 +32,18 @@ public sealed class EtcdAuthoritiesTests
         Assert.Equal(List(Second, First), Read(beside, Tls, [Second, First], issuers: [Second]).Bundle);
         Assert.Equal(List(Second, First), Read(beside, Tls, [First], issuers: [First]).Bundle);
 
-        // The former one was given up, and some members are still to be restarted.
+        // The previous CA has been retired, but some members have not restarted yet.
         Assert.Equal(List(Second), Read(alone, Tls, [Second, First], issuers: [Second]).Bundle);
 
-        // An authority of the company's was replaced a moment ago.
+        // The company CA has just been replaced.
         var issuer = new ExternalSecrets((Secret(Other), null));
         Assert.Equal(List(Other, Company), Read(null, new() { Issuer = "ca" }, [Company], [Company], outside: issuer).Bundle);
         Assert.Equal(List(Other), Read(null, new() { Issuer = "ca" }, [Other, Company], [Other], outside: issuer).Bundle);
     }
 
-    /// <summary>The first release trusted them for ever, and some may have been replaced since their keys were known to others.</summary>
+    /// <summary>
+    /// The first operator release trusted these CAs indefinitely, although some may have been replaced because their keys leaked.
+    /// </summary>
     [Fact]
     public void Extra_CAs_in_the_issuer_Secret_are_trusted_until_they_are_retired()
     {
@@ -55,7 +57,10 @@ public sealed class EtcdAuthoritiesTests
         Assert.Equal(List(Company), Read(null, tls, [Company, First], [Company], new() { Retired = [KeyOf(First)] }, issuer).Bundle);
     }
 
-    /// <summary>The first release told clients to trust a new authority alone, while members had certificates of another.</summary>
+    /// <summary>
+    /// The first operator release could publish a client trust bundle with only the new CA while members still used certificates from
+    /// another CA.
+    /// </summary>
     [Fact]
     public void CA_that_signed_member_certificates_is_restored_to_the_trust_bundle()
     {
@@ -83,7 +88,9 @@ public sealed class EtcdAuthoritiesTests
         Assert.Equal(List(Second), Read(Secret(Second), tls, [Second, First], [Second], new() { Retired = [former] }).Bundle);
     }
 
-    /// <summary>With the rotation that was carried out last, a document that still asks for it asks for nothing new.</summary>
+    /// <summary>
+    /// The last completed rotation must also be preserved. Otherwise, an unchanged manifest would trigger a new rotation.
+    /// </summary>
     [Fact]
     public void Missing_or_corrupt_CA_stays_trusted()
     {
@@ -100,7 +107,7 @@ public sealed class EtcdAuthoritiesTests
         }
     }
 
-    /// <summary>Nothing is lost where somebody else has signed all there is: the operator is to make its first one.</summary>
+    /// <summary>If an external CA signed all certificates, the operator's CA is not lost. The operator has yet to create it.</summary>
     [Fact]
     public void CA_that_was_never_created_is_absent_and_not_an_error()
     {
@@ -127,7 +134,7 @@ public sealed class EtcdAuthoritiesTests
 
     private static string KeyOf(KeyPair authority) => TrustBundle.Read(authority.Certificate)[0].KeyId;
 
-    /// <summary>As the first release wrote it to pods.</summary>
+    /// <summary>Formats a trust bundle as the first operator release wrote it to pods.</summary>
     private static string List(params KeyPair[] authorities) => string.Concat(authorities.Select(one => one.Certificate + "\n"));
 
     private static V1Secret Secret(KeyPair authority, string trust = "", KeyPair? former = null)

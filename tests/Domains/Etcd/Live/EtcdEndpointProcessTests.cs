@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit.Etcd;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
-/// <summary>What real etcd answers, on an old release and on the newest.</summary>
+/// <summary>Tests the etcd client against real members of an old release and the newest release.</summary>
 [Tier(Tier.Long)]
 public sealed class EtcdEndpointProcessTests
 {
@@ -47,7 +47,7 @@ public sealed class EtcdEndpointProcessTests
         await second.WaitReadyAsync(Token);
         var seedId = (await first.StatusAsync(Token)).MemberId;
 
-        // Again where the members have elected another leader by themselves meanwhile.
+        // Retry if the members elect a different leader during this check.
         await Eventually.SucceedsAsync(
             async () =>
             {
@@ -65,7 +65,8 @@ public sealed class EtcdEndpointProcessTests
             Token
         );
 
-        // Until it is gone: right after a promote etcd refuses for a while, since it counts a peer as connected only after some seconds.
+        // Retry until the member is removed. etcd rejects removals just after a promotion, because a peer must first be connected for
+        // several seconds.
         await Eventually.SucceedsAsync(
             async () =>
                 Assert.Equal(
@@ -109,7 +110,7 @@ public sealed class EtcdEndpointProcessTests
         await third.SuspendAsync(Token);
         using var alone = first.Connect(TimeSpan.FromSeconds(1));
 
-        // Again where the machine and not the member took longer than the deadline.
+        // Retry if the call times out because the test machine is slow.
         await Eventually.SucceedsAsync(async () => Assert.False((await alone.StatusAsync(Token)).LinearizableRead), () => first.Log, Token);
         await Assert.ThrowsAsync<EtcdCallException>(() => alone.ReadLinearizablyAsync(Token));
         await Assert.ThrowsAsync<EtcdCallException>(() => alone.MembershipAsync(Token));
@@ -127,7 +128,9 @@ public sealed class EtcdEndpointProcessTests
         Assert.Equal(3, (await again.MembershipAsync(Token)).Entries.Length);
     }
 
-    /// <summary>By this count a member refuses a new one, and its API does not tell it.</summary>
+    /// <summary>
+    /// A member uses its count of active peers to decide whether to reject a new member. The etcd API does not expose this count.
+    /// </summary>
     [Theory, MemberData(nameof(Releases))]
     public async Task Active_peers_are_read_from_member_metrics(string release)
     {

@@ -4,7 +4,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
-/// <summary>Time as facts: silence and calm are measured on the monotonic clock, from when they were first seen.</summary>
+/// <summary>
+/// Tests the timers for unresponsive members and cluster stability. Each timer uses the monotonic clock and starts when the condition is
+/// first observed.
+/// </summary>
 public sealed class EtcdHistoryTests
 {
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
@@ -37,7 +40,7 @@ public sealed class EtcdHistoryTests
         Assert.Equal(new EndpointLive.Unreachable(false), New().Evaluate(0, null, Running, Grace, _time));
     }
 
-    /// <summary>What the machine's own clock says does not matter, and another pod of that name begins anew.</summary>
+    /// <summary>The timer does not depend on the wall clock, and it restarts for a new pod with the same name.</summary>
     [Fact]
     public void Pod_that_terminates_past_its_deadline_is_stuck()
     {
@@ -54,7 +57,7 @@ public sealed class EtcdHistoryTests
         Assert.False(_history.Pods.IsStuck(0, pod with { Uid = "new", EndsWithin = null }, _time));
     }
 
-    /// <summary>The way to a member is broken for an hour; then it is restarted, and has the whole time to come back.</summary>
+    /// <summary>The member is unreachable for an hour and then restarts. It must get the full grace period to recover.</summary>
     [Fact]
     public void Grace_period_does_not_expire_while_the_pod_is_ready()
     {
@@ -67,7 +70,9 @@ public sealed class EtcdHistoryTests
         Assert.Equal(new EndpointLive.Unreachable(true), Evaluate(null, EtcdRun.FromPod(pod with { Ready = false }, null)));
     }
 
-    /// <summary>A drained node: no node takes the pod for an hour, then it is back and etcd needs a moment to start.</summary>
+    /// <summary>
+    /// After a node drain, the pod is unschedulable for an hour. When the pod runs again, etcd still needs time to start.
+    /// </summary>
     [Fact]
     public void Grace_period_starts_only_when_the_pod_is_running()
     {
@@ -84,7 +89,9 @@ public sealed class EtcdHistoryTests
         Assert.Equal(HeldUp, Evaluate(null, null));
     }
 
-    /// <summary>Without that, what was silent before a correction would count as silent for long right after it.</summary>
+    /// <summary>
+    /// Otherwise, a member that was down before a corrected manifest was applied would exceed the grace period immediately afterward.
+    /// </summary>
     [Fact]
     public void StatefulSet_spec_change_resets_the_grace_period()
     {
@@ -101,7 +108,7 @@ public sealed class EtcdHistoryTests
         Assert.Equal(new EndpointLive.Unreachable(false), Evaluate(null, null));
     }
 
-    /// <summary>None of these was seen not to run: it happened between two looks.</summary>
+    /// <summary>Each change happens between two observations, so the operator never sees the pod stop running.</summary>
     public static TheoryData<string, string> Others => new() { { "new", "" }, { "u", "2026-01-02" } };
 
     [Theory]
@@ -122,7 +129,7 @@ public sealed class EtcdHistoryTests
     }
 
     /// <summary>
-    /// A container that is started anew gets the time that it needs to start; one that ends over and over does not get it for ever.
+    /// A restarted container gets extra time to start, but repeated crashes must not extend the grace period indefinitely.
     /// </summary>
     [Fact]
     public void Crash_looping_container_eventually_exceeds_the_grace_period()
@@ -151,7 +158,7 @@ public sealed class EtcdHistoryTests
         Assert.False(_history.Pods.IsStartedSealed(1, new(true, "…"), null));
         Assert.True(_history.Pods.IsStartedSealed(1, new(true, "…"), pod));
 
-        // An operator that has just started does not know what was there before.
+        // A newly started operator does not know whether the container started before or after the seal.
         Assert.False(New().Pods.IsStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
     }
 
@@ -193,7 +200,7 @@ public sealed class EtcdHistoryTests
         Assert.False(_history.IsJoinDue(0, retry, _time));
     }
 
-    /// <summary>As long as nobody looks for connections, looking costs nothing.</summary>
+    /// <summary>The operator queries peer connections only while this timer runs, so other observations need no extra requests.</summary>
     [Fact]
     public void Pending_join_timer_runs_only_while_the_cluster_is_stable_and_voters_respond()
     {
@@ -202,7 +209,7 @@ public sealed class EtcdHistoryTests
         _time.Advance(TimeSpan.FromSeconds(30));
         Assert.Equal(TimeSpan.FromSeconds(30), Pending(announced));
 
-        // The next attempt has all its time again.
+        // The timer restarts for the next join attempt.
         Assert.Equal(TimeSpan.Zero, Pending(Announced(new EtcdIntent.Add(4))));
         EtcdLive[] others =
         [

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 public sealed class EtcdPodTests
 {
-    // As etcd 3.4.23, 3.5.16 and 3.5.30 wrote it, started sealed on an empty volume.
+    // etcd 3.4.23, 3.5.16 and 3.5.30 log this error when a sealed member starts on an empty volume.
     private const string LastWords =
         """{"level":"fatal","msg":"discovery failed","error":"cannot fetch cluster info from peer urls: could not retrieve """
         + """cluster information from the given URLs"}""";
@@ -54,8 +54,8 @@ public sealed class EtcdPodTests
         );
 
     /// <summary>
-    /// The first start of a newcomer that found no peer for a moment ends with the same words, and they stay in its pod for as long as it
-    /// lives.
+    /// A new member exits with the same error if its peers are briefly unreachable during its first start. The pod status then keeps that
+    /// message for the lifetime of the pod.
     /// </summary>
     [Fact]
     public void Previous_bootstrap_error_is_ignored_while_a_new_container_runs()
@@ -101,7 +101,9 @@ public sealed class EtcdPodTests
         Assert.False(EtcdPod.Read(pod, Sealed).DataLost);
     }
 
-    /// <summary>What keeps etcd's container from running is Kubernetes' doing, but for an end by itself.</summary>
+    /// <summary>
+    /// Container states and their expected waiting reasons. A container has no waiting reason if it is running or if etcd itself exited.
+    /// </summary>
     public static TheoryData<string, string?, string?> Troubles =>
         new()
         {

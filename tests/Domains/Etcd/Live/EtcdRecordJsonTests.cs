@@ -67,7 +67,7 @@ public sealed class EtcdRecordJsonTests
     public void Oversized_record_is_rejected_before_it_is_written() =>
         Assert.Throws<InvalidOperationException>(() => EtcdRecordJson.Write(Full with { Incarnation = new('x', 1_100_000) }));
 
-    /// <summary>Whoever may edit ConfigMaps may write anything: it is named, or harmless, and never ends in an exception.</summary>
+    /// <summary>A user who can edit ConfigMaps can write any value to the record.</summary>
     [Fact]
     public void Mutated_record_is_rejected_or_planned_without_an_exception()
     {

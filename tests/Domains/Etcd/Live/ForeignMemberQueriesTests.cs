@@ -7,7 +7,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
-/// <summary>Whom the operator calls for a cluster that takes over another one, whatever records and members say.</summary>
+/// <summary>
+/// Tests which endpoints the operator calls during an import. Addresses in the record or a member list must not bypass the manifest or the
+/// repository policy.
+/// </summary>
 public sealed class ForeignMemberQueriesTests : IDisposable
 {
     private const string Shop = "http://shop.default.svc:2379";
@@ -109,7 +112,10 @@ public sealed class ForeignMemberQueriesTests : IDisposable
         Assert.Equal(!isCalled, import!.IsAskedAfterMerge);
     }
 
-    /// <summary>Who takes over an "etcd" of their own could have members of others asked without a certificate.</summary>
+    /// <summary>
+    /// Otherwise, a user could import a fake etcd that lists another cluster's members. The operator would then call those members without
+    /// its certificate.
+    /// </summary>
     [Fact]
     public void Connections_and_client_identities_are_isolated_per_cluster()
     {
@@ -163,7 +169,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     private static MembershipLive List(params (ulong Id, string Url)[] members) =>
         new(0xf, [.. members.Select(one => new MemberEntry(one.Id, $"{one.Id:x}", "http://peer:2380", false) { ClientUrls = one.Url })]);
 
-    /// <summary>A member that answers what every operator asks, as the first one of its list.</summary>
+    /// <summary>A fake member that responds to read-only queries and identifies itself as the first entry in its member list.</summary>
     public class Member : DispatchProxy
     {
         private MembershipLive _list = null!;

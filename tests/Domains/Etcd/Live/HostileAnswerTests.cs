@@ -4,7 +4,9 @@ using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
-/// <summary>What members answer, and what stands in the record, as anybody could write it who may run a pod or edit a ConfigMap.</summary>
+/// <summary>
+/// Tests the parsing of malformed member responses and records. Any user who can run a pod or edit a ConfigMap can supply this input.
+/// </summary>
 [Tier(Tier.Test)]
 public sealed class HostileAnswerTests
 {

@@ -20,7 +20,10 @@ public sealed class MemberHealthTests
 
     public static TheoryData<string> Names() => [.. Others.Keys];
 
-    /// <summary>Whoever counts for the quorum has to be all of this: each condition alone has kept a majority that was not there.</summary>
+    /// <summary>
+    /// A member counts toward quorum only if it meets every condition. Omitting any condition could make the operator assume a quorum that
+    /// does not exist.
+    /// </summary>
     [Theory]
     [MemberData(nameof(Names))]
     public void Member_that_fails_any_single_condition_is_not_a_healthy_voter(string other)
@@ -29,7 +32,7 @@ public sealed class MemberHealthTests
         Assert.False(MemberHealth.IsHealthyVoter(Others[other]));
     }
 
-    /// <summary>Only a sealed member that has no data says that it cannot learn its cluster; one that joins says so, too.</summary>
+    /// <summary>A joining member can log the same bootstrap error, so the error indicates data loss only for a sealed member.</summary>
     [Fact]
     public void Member_counts_as_wiped_only_if_it_is_sealed_and_down_on_a_ready_node()
     {

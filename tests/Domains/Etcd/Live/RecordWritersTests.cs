@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
-/// <summary>Two operators that write in turn say so; one that takes over from another does not.</summary>
+/// <summary>Two operators that write the record alternately must report a conflict. A takeover by one operator is not a conflict.</summary>
 public sealed class RecordWritersTests
 {
     private readonly SteppedTime _time = new();
@@ -18,7 +18,7 @@ public sealed class RecordWritersTests
         Assert.Null(Written("us"));
     }
 
-    /// <summary>It had been sent when its writer was told that it does not lead any more.</summary>
+    /// <summary>The write was already in flight when the previous operator lost leadership.</summary>
     [Fact]
     public void Single_late_write_from_the_previous_operator_is_not_a_conflict()
     {
@@ -46,7 +46,7 @@ public sealed class RecordWritersTests
         Assert.Null(Seen("them"));
     }
 
-    /// <summary>An older release says nothing of itself.</summary>
+    /// <summary>Older operator versions do not store their name in the record.</summary>
     [Fact]
     public void Record_without_a_writer_name_is_not_a_conflict()
     {
@@ -56,7 +56,7 @@ public sealed class RecordWritersTests
         Assert.Null(Written(null));
     }
 
-    /// <summary>Who notices first stops, so that the other would never see a second turn.</summary>
+    /// <summary>The operator that detects the conflict stops writing, so it must flag the conflict for the other operator.</summary>
     [Fact]
     public void Conflict_flagged_in_the_record_is_detected_immediately()
     {
@@ -68,7 +68,7 @@ public sealed class RecordWritersTests
         Assert.Null(new RecordWriters("who has just started").DetectRivalOperator("them", "us", "1", _time));
     }
 
-    /// <summary>Else each would take the other to have stopped, and both would begin again.</summary>
+    /// <summary>Otherwise, each operator would assume that the other had stopped, and both would resume writing.</summary>
     [Fact]
     public void Conflict_stays_flagged_while_both_operators_are_running()
     {
@@ -87,7 +87,7 @@ public sealed class RecordWritersTests
         record = ("b", null);
         writes++;
 
-        // An hour in which each looks every 15 s, and writes nothing but what it is to tell.
+        // Simulate one hour in which each operator polls every 15 seconds and writes only to flag the conflict.
         for (var look = 0; look < 240; look++)
         {
             foreach (var who in new[] { 0, 1 })
@@ -107,7 +107,7 @@ public sealed class RecordWritersTests
 
         Assert.InRange(writes, 30, 45);
 
-        // One of them ends.
+        // One operator stops.
         _time.Advance(RecordWriters.Quiet);
         Assert.Null(Look(0));
 

@@ -10,7 +10,7 @@ using Grpc.Net.Client;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
-/// <summary>What is asked of an etcd that serves a copy of a snapshot.</summary>
+/// <summary>Tests the verification queries that are sent to an etcd process running on a copy of a snapshot.</summary>
 [Tier(Tier.Test)]
 public sealed class ServedSnapshotProcessTests
 {

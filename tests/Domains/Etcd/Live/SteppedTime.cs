@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
-/// <summary>A monotonic clock that stands until it is moved.</summary>
+/// <summary>A monotonic clock that advances only when a test calls <c>Advance</c>.</summary>
 internal sealed class SteppedTime : TimeProvider
 {
     private long _now;

@@ -5,7 +5,10 @@ using GitOpsOperator.Specs.Tests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Migration;
 
-/// <summary>Documents of other operators say here what they say there; tests/Specs/golden/from-* has what they are told.</summary>
+/// <summary>
+/// Tests that manifests written for other operators keep their meaning. The expected validation messages are in
+/// <c>tests/Specs/golden/from-*</c>.
+/// </summary>
 public sealed class OtherDocumentsTests
 {
     private const string CoreOs = """
@@ -82,7 +85,7 @@ public sealed class OtherDocumentsTests
         Assert.Contains("""[{"key":"app","operator":"In","values":["orders"]}]""", spec.Pods.Spec, StringComparison.Ordinal);
     }
 
-    /// <summary>Neither operator gives a cluster volumes unless it is told to.</summary>
+    /// <summary>Neither of the other operators creates persistent volumes by default.</summary>
     [Theory]
     [InlineData("etcd.database.coreos.com/v1beta2")]
     [InlineData("operator.etcd.io/v1alpha1")]
@@ -93,7 +96,7 @@ public sealed class OtherDocumentsTests
             ).Spec.Storage
         );
 
-    /// <summary>So a commit that puts one in place of the other changes nothing in the cluster.</summary>
+    /// <summary>This guarantees that replacing a manifest with its converted form does not change the cluster.</summary>
     [Theory]
     [InlineData(CoreOs)]
     [InlineData(EtcdIo)]
@@ -108,7 +111,7 @@ public sealed class OtherDocumentsTests
         Assert.Equal(theirs.Labels, ours.Labels);
     }
 
-    /// <summary>Where both are there, nobody can say which of them counts.</summary>
+    /// <summary>If both manifests exist, the operator cannot determine which one to apply.</summary>
     [Fact]
     public void Cluster_defined_in_two_manifest_formats_is_rejected_as_a_duplicate()
     {

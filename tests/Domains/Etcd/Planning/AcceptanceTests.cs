@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>What of a newer document is accepted at once, and what waits until it can be judged.</summary>
+/// <summary>Tests which changes in a new manifest are accepted immediately and which are deferred until they can be validated.</summary>
 public sealed class AcceptanceTests
 {
     private static readonly EtcdDesired Three = Scene.Desired(3);
@@ -43,7 +43,7 @@ public sealed class AcceptanceTests
         Assert.Equal(Three.Spec with { Size = 5 }, Accepted(desired, OneWithoutNode));
     }
 
-    /// <summary>With a flag that their release does not have, stopped members would never start again.</summary>
+    /// <summary>Stopped members would fail to restart if they received a flag that their etcd release does not support.</summary>
     [Fact]
     public void Flags_that_require_the_new_version_are_deferred_with_it()
     {
@@ -60,7 +60,7 @@ public sealed class AcceptanceTests
         }
     }
 
-    /// <summary>Without a quorum no snapshot can be taken, so members are restarted with the version that they have run.</summary>
+    /// <summary>The operator cannot take the upgrade snapshot without quorum, so members restart with their previous version.</summary>
     [Theory]
     [InlineData(null, "sha256:")]
     [InlineData("prod-", null)]
@@ -86,7 +86,7 @@ public sealed class AcceptanceTests
         EtcdImage Image(int number) => new(tag is null ? null : $"{tag}{number}", digest is null ? null : $"{digest}{number}", null);
     }
 
-    /// <summary>A member that does not run for want of room needs it to say anything at all.</summary>
+    /// <summary>A member with a full volume cannot start until the volume is expanded.</summary>
     [Theory]
     [InlineData("2Gi", null, true)]
     [InlineData("512Mi", null, false)]
@@ -113,7 +113,7 @@ public sealed class AcceptanceTests
         Assert.Contains("spec.version 3.5.30 is deferred", blocked.Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>The process may run there still.</summary>
+    /// <summary>The etcd process may still be running on that node.</summary>
     [Fact]
     public void Member_on_an_unresponsive_node_is_not_restarted()
     {
@@ -151,7 +151,9 @@ public sealed class AcceptanceTests
         Assert.Equal(Scene.Desired(5, version: runs).Spec, accepted);
     }
 
-    /// <summary>The restarts for the mode in between wait, such as for a maintenance window.</summary>
+    /// <summary>
+    /// The restarts that apply the intermediate <c>Allowed</c> mode are still pending, for example until a maintenance window opens.
+    /// </summary>
     [Fact]
     public void Client_TLS_change_is_validated_against_the_running_members()
     {
@@ -162,7 +164,7 @@ public sealed class AcceptanceTests
         Assert.Equal("clients-cut-off", Refusal(required, waiting));
         Assert.Null(Refusal(required, Scene.Until(allowed, waiting, _ => false, EtcdHashes.Rendered)));
 
-        // An earlier operator has accepted both.
+        // Simulate a record in which an older operator version accepted both TLS changes.
         Assert.Null(Refusal(Three, waiting with { Record = waiting.Record! with { Accepted = required.Source } }));
 
         static string? Refusal(EtcdDesired desired, EtcdLive live) =>

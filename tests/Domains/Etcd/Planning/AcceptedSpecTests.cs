@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>What is in force in the middle of a change is what git said under that blob's id, whatever the record says.</summary>
+/// <summary>During a change, the accepted spec must match the Git blob that the record references, even if the record was edited.</summary>
 public sealed class AcceptedSpecTests
 {
     private static readonly EtcdDesired Four = Scene.Desired(4);
@@ -33,7 +33,9 @@ public sealed class AcceptedSpecTests
         Assert.Equal(8, Enumerable.Range(1, 20).Aggregate(Four, (before, n) => Blob(n).After(before)).Earlier.Length);
     }
 
-    /// <summary>Where the document in git cannot be read, the record is all there is: it proves nothing of itself.</summary>
+    /// <summary>
+    /// If the manifest in Git is unreadable, the spec is loaded from the record. That spec cannot be used to verify the same record.
+    /// </summary>
     [Fact]
     public void Spec_loaded_from_the_record_is_not_trusted_as_a_reference()
     {

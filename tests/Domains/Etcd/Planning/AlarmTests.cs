@@ -7,7 +7,10 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>While an alarm is raised etcd takes no writes: it is said, cured where that is certain, and taken back.</summary>
+/// <summary>
+/// etcd rejects writes while an alarm is active. The operator reports the alarm, fixes the cause if a safe fix exists, and then disarms the
+/// alarm.
+/// </summary>
 public sealed class AlarmTests
 {
     private const ulong Gone = 0xdead;
@@ -72,7 +75,9 @@ public sealed class AlarmTests
         Assert.Equal("corrupt", Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(size), live)).By.Rule);
     }
 
-    /// <summary>3.4 and 3.5 never say whose data is wrong, and later releases only where a majority agrees.</summary>
+    /// <summary>
+    /// etcd 3.4 and 3.5 never identify the corrupt member. Later releases identify it only if a majority of the hashes match.
+    /// </summary>
     [Theory]
     [InlineData(3, new uint[] { 7, 8, 7 }, new[] { 0, 2, 3 })]
     [InlineData(3, new uint[] { 8, 7, 7 }, new[] { 1, 2, 3 })]
@@ -117,7 +122,7 @@ public sealed class AlarmTests
         Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), live));
     }
 
-    /// <summary>No other member can take its place before the alarm is taken back, and it will never say anything.</summary>
+    /// <summary>A lost member never returns a hash, and it cannot be replaced until the alarm is disarmed.</summary>
     [Fact]
     public void Hash_comparison_does_not_wait_for_a_lost_member()
     {
@@ -132,7 +137,9 @@ public sealed class AlarmTests
         Assert.Empty(after.Alarms);
     }
 
-    /// <summary>Hashes of different stretches say nothing of each other: what was compacted otherwise is other data.</summary>
+    /// <summary>
+    /// Hashes are comparable only if they cover the same revision range. A different compact revision means that the data differs.
+    /// </summary>
     [Fact]
     public void Member_whose_compact_revision_differs_from_the_quorum_is_replaced()
     {
@@ -182,7 +189,7 @@ public sealed class AlarmTests
         Assert.Empty(after.Alarms);
     }
 
-    /// <summary>Such as by the revert of the commit that has raised it.</summary>
+    /// <summary>For example, a user reverts the commit that raised the quota.</summary>
     [Theory]
     [InlineData(3000, "quota-too-small")]
     [InlineData(1900, "quota-too-small")]

@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Users and roles of etcd's authentication, on the model.</summary>
+/// <summary>Tests the planning of etcd users and roles against the cluster model.</summary>
 public sealed class AuthPlanningTests
 {
     private static readonly EtcdRole Billing = new("billing", [new(PermissionType.ReadWrite, KeyRange.Below("/billing/"))]);
@@ -15,7 +15,10 @@ public sealed class AuthPlanningTests
     private static readonly EtcdAuth Everybody = Alone with { Users = [.. Alone.Users, new("client", ["root"])] };
     private static readonly EtcdLive Nothing = Scene.Nothing with { Certificates = new() };
 
-    /// <summary>Those have other names, and kubelets need minutes to bring applications the operator's.</summary>
+    /// <summary>
+    /// External certificates do not identify etcd users, and kubelets take minutes to deliver the operator-issued certificates to
+    /// applications.
+    /// </summary>
     [Fact]
     public void Enabling_auth_while_leaving_external_certificates_is_rejected()
     {
@@ -52,7 +55,7 @@ public sealed class AuthPlanningTests
         Assert.True(steps.FindLastIndex(step => step is EtcdStep.ApplyRole or EtcdStep.ApplyUser or EtcdStep.IssueCertificate) < on);
     }
 
-    /// <summary>etcd 3.4 has no answer to whether its authentication is on.</summary>
+    /// <summary>etcd 3.4 cannot report whether authentication is enabled.</summary>
     [Fact]
     public void Members_on_3_4_are_upgraded_before_auth_is_configured()
     {
@@ -100,7 +103,9 @@ public sealed class AuthPlanningTests
         Assert.Contains(new EtcdStep.SwitchAuthentication(On: false), steps);
     }
 
-    /// <summary>Of the record that was there nothing is known, but that it was there.</summary>
+    /// <summary>
+    /// After the record is lost, the operator cannot know whether it enabled authentication, so it must assume that it did.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -125,7 +130,7 @@ public sealed class AuthPlanningTests
         Assert.Equal(2, reduced.Members.Count(MemberHealth.IsHealthyVoter));
     }
 
-    /// <summary>The newcomer may be waited for for days.</summary>
+    /// <summary>A learner can remain unschedulable for days.</summary>
     [Fact]
     public void Permissions_are_revoked_while_a_learner_is_unschedulable()
     {
@@ -151,7 +156,9 @@ public sealed class AuthPlanningTests
         Assert.True(first.Auth!.IsOn);
     }
 
-    /// <summary>The data of a snapshot may be of a time when it was on; whether it was, is noted with the snapshot.</summary>
+    /// <summary>
+    /// Authentication may have been enabled when the snapshot was taken. The snapshot's verification result records whether it was.
+    /// </summary>
     [Theory]
     [InlineData(null, true)]
     [InlineData(true, true)]
@@ -200,7 +207,7 @@ public sealed class AuthPlanningTests
         Assert.Equal(isRefused, refused);
     }
 
-    /// <summary>With a certificate that others have made for it this operator is none of etcd's users.</summary>
+    /// <summary>An externally issued certificate does not identify the operator as an etcd user.</summary>
     [Fact]
     public void Operator_keeps_its_root_certificate_until_auth_is_disabled()
     {

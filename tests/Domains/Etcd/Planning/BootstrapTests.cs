@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 /// <summary>
-/// Until something is founded nothing can be lost: the first document may be as wrong as it likes, the next one mends it.
+/// A cluster has no data to lose before it is bootstrapped, so a new manifest can correct any mistake in the first manifest.
 /// </summary>
 public sealed class BootstrapTests
 {
@@ -66,7 +66,7 @@ public sealed class BootstrapTests
         );
     }
 
-    /// <summary>An old record that somebody puts back says that nothing is founded yet.</summary>
+    /// <summary>A user may restore an old record that incorrectly shows the cluster as not yet bootstrapped.</summary>
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -77,7 +77,10 @@ public sealed class BootstrapTests
         Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Scene.Desired(3), old));
     }
 
-    /// <summary>It is well, and its labels have a NetworkPolicy keep the operator out: it may have founded the cluster.</summary>
+    /// <summary>
+    /// The seed is healthy, but a NetworkPolicy that matches its labels blocks the operator. The seed may already have bootstrapped the
+    /// cluster.
+    /// </summary>
     [Fact]
     public void Unreachable_running_seed_restarts_with_the_new_manifest_and_keeps_its_volume()
     {

@@ -9,7 +9,9 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>A change that cuts clients off is listed in the plan, says whom, and is never safe.</summary>
+/// <summary>
+/// If a change disconnects clients, the plan must list the change, identify the affected clients and report an outage risk.
+/// </summary>
 public sealed class ClientEffectsTests
 {
     private const string Shop = """{"namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"shop"}}}""";

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>A new member is announced, and each voter refuses it for want of a connection to another one.</summary>
+/// <summary>Tests a pending member addition that every voter rejects because the voter has no connection to one of its peers.</summary>
 public sealed class ConnectionTests
 {
     private const string Waiting = "waiting for the voting members to reconnect so that a new member can be added";
@@ -12,7 +12,10 @@ public sealed class ConnectionTests
     private const string Ring =
         "orders-0 has no connection to orders-1, orders-1 has no connection to orders-2, orders-2 has no connection to orders-0";
 
-    /// <summary>Voters, restarts before, whether the storage is ephemeral, whether a restart is due; and what is answered.</summary>
+    /// <summary>
+    /// Each row contains the voter count, the number of earlier restarts, whether storage is ephemeral, whether a restart is due, and the
+    /// expected decision.
+    /// </summary>
     public static TheoryData<int, int, bool, bool, string> Answers =>
         new()
         {
@@ -43,7 +46,7 @@ public sealed class ConnectionTests
         Assert.StartsWith(answer, DecisionText.Format(decision, step => step.Describe(live).Sentence), StringComparison.Ordinal);
     }
 
-    /// <summary>The cure is known, and costs what only people may decide on.</summary>
+    /// <summary>Deleting a pod fixes the connection but interrupts writes, so a user must make that decision.</summary>
     [Theory]
     [InlineData(2, false, "delete pod orders-1-0.* with its data.* cannot accept writes")]
     [InlineData(2, true, "resumes automatically$")]
@@ -64,7 +67,7 @@ public sealed class ConnectionTests
         Assert.IsType<EtcdStep.AddLearner>(Step(Scene.Next(Scene.Desired(5), one)));
     }
 
-    /// <summary>The pod goes though it is as desired, and only that one: its successor is back.</summary>
+    /// <summary>The operator deletes the pod even though it is up to date. The replacement pod must not be deleted again.</summary>
     [Fact]
     public void Single_follower_restarts_before_the_new_member_joins()
     {
@@ -73,7 +76,7 @@ public sealed class ConnectionTests
         var announced = model.ApplyTo(Refused(3), Step(Scene.Next(desired, Refused(3))));
         Assert.Equal(new EtcdIntent.Update(1, MemberHealth.VersionOf(announced.Members[1])) { Pod = "pod-1" }, announced.Record!.Intent);
 
-        // A quorum of five would keep all three.
+        // A disruption budget for five members requires three pods, which would block the eviction.
         Assert.Equal(new EtcdStep.ApplyShared(2), Step(Scene.Next(desired, announced)));
         var allowed = model.ApplyTo(announced, new EtcdStep.ApplyShared(2));
         var update = Assert.IsType<EtcdStep.UpdateMember>(Step(Scene.Next(desired, allowed)));
@@ -109,7 +112,7 @@ public sealed class ConnectionTests
         Assert.Equal(3, Scene.AtRest(desired, freed).Members.Length);
     }
 
-    /// <summary>What git says meanwhile may ask for a snapshot before any member is restarted with it.</summary>
+    /// <summary>The new manifest may require a snapshot before any member restarts with the new version.</summary>
     [Fact]
     public void Version_change_is_accepted_after_the_reconnect_restart_finishes()
     {
@@ -122,7 +125,9 @@ public sealed class ConnectionTests
         Assert.Equal((null, true), (accepted.Record!.Intent, accepted.Record.SnapshotDue));
     }
 
-    /// <summary>Growing to five, with the next member announced; each voter lacks the one after it.</summary>
+    /// <summary>
+    /// Returns a cluster that is scaling up to five members and has a pending addition. Each voter has no connection to the next voter.
+    /// </summary>
     private static EtcdLive Refused(int voters, bool ephemeral = false, bool due = true)
     {
         var announced = Scene.Until(

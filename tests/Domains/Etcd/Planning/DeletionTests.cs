@@ -8,7 +8,10 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>A cluster goes only by a tombstone that names just this life of it, and with its volumes only where git says so, too.</summary>
+/// <summary>
+/// A cluster is deleted only if its tombstone matches the current incarnation. Its volumes are deleted only if the manifest also requests
+/// their deletion.
+/// </summary>
 public sealed class DeletionTests
 {
     private const string Incarnation = "incarnation-1";
@@ -118,11 +121,11 @@ public sealed class DeletionTests
         Assert.Equal("incarnation-2", anew.Record!.Incarnation);
         Assert.Equal(3, anew.Members.Count(MemberHealth.IsHealthyVoter));
 
-        // The tombstone of the first life, left behind or put back, is none for the second.
+        // A leftover or restored tombstone for the first incarnation does not apply to the second incarnation.
         Assert.IsType<Decision<EtcdStep>.Blocked>(EtcdPlanner.Decide(Dead(3, volumes: true), anew, Scene.Hashes).Decision);
     }
 
-    /// <summary>Records of older operators say nothing of the seed then.</summary>
+    /// <summary>Older operator versions do not keep the bootstrap intent in the record of a deleted cluster.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -141,7 +144,7 @@ public sealed class DeletionTests
         Assert.All(steps.OfType<EtcdStep.DeleteClaim>(), step => Assert.Equal(RiskClass.None, step.Describe(end).Risk));
     }
 
-    /// <summary>The data that somebody has approved is on the volume already.</summary>
+    /// <summary>The seed's volume already contains the data from the approved restore.</summary>
     [Fact]
     public void Restored_cluster_deleted_during_bootstrap_comes_back_with_its_data()
     {
@@ -162,7 +165,7 @@ public sealed class DeletionTests
         Assert.Equal([3, 4, 5], back.Voters.Select(voter => voter.Index));
     }
 
-    /// <summary>An etcd on a copy of all data would run on, and keep the claim.</summary>
+    /// <summary>Otherwise, an etcd process with a full copy of the data would keep running and block the deletion of its PVC.</summary>
     [Fact]
     public void Snapshot_and_restore_pods_are_deleted_before_the_members()
     {
@@ -185,7 +188,7 @@ public sealed class DeletionTests
         );
     }
 
-    /// <summary>Such as another version than the data can be read by.</summary>
+    /// <summary>For example, the manifest may specify an etcd version that cannot read the retained data.</summary>
     [Fact]
     public void Rejected_manifest_does_not_revive_a_deleted_cluster()
     {

@@ -8,13 +8,15 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Back to the minor release before, and what may come in between. No release that can go back is run by the tests.</summary>
+/// <summary>
+/// Tests downgrades to the previous minor release, including interrupted downgrades. These tests use the cluster model and do not run etcd.
+/// </summary>
 public sealed class DowngradeTests
 {
     private static readonly EtcdDesired Newer = Scene.Desired(3, version: "3.6.12");
     private static readonly EtcdDesired Older = Scene.Desired(3, version: "3.5.33");
 
-    /// <summary>One of three members has gone back.</summary>
+    /// <summary>A three-member cluster in which one member has been downgraded.</summary>
     internal static EtcdLive HalfWay =>
         Scene.Until(
             Older,
@@ -66,7 +68,7 @@ public sealed class DowngradeTests
         Assert.Contains("cancel the downgrade to etcd 3.5", blocked.Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>A member says nothing of its data until the cluster has a version.</summary>
+    /// <summary>A member does not report its storage version until etcd has determined the cluster version.</summary>
     [Fact]
     public void Plan_completes_if_members_report_no_storage_version()
     {
@@ -135,7 +137,9 @@ public sealed class DowngradeTests
         Assert.EndsWith("3.6.12", restored.Members[1].StatefulSet!.Image, StringComparison.Ordinal);
     }
 
-    /// <summary>That is no downgrade: its data was never opened by the newer release, and the cluster's version has not risen.</summary>
+    /// <summary>
+    /// No downgrade is needed, because the newer release never opened this member's data and the cluster version has not increased.
+    /// </summary>
     [Fact]
     public void Last_member_of_an_upgrade_rolls_back_without_a_downgrade_if_it_fails_to_start()
     {
@@ -184,7 +188,9 @@ public sealed class DowngradeTests
         Assert.IsType<EtcdStep.WriteRecord>(Act(Older, restarting));
     }
 
-    /// <summary>Else members whose StatefulSets are made again while none answers would start with the release that git has left.</summary>
+    /// <summary>
+    /// Otherwise, StatefulSets that are recreated while all members are unresponsive would use a release that Git no longer specifies.
+    /// </summary>
     [Theory]
     [InlineData("3.6.12", null)]
     [InlineData("3.5.33", "3.6.12")]
@@ -219,7 +225,7 @@ public sealed class DowngradeTests
 
     private static string?[] Versions(EtcdLive live) => [.. live.Members.Select(m => MemberHealth.Status(m)?.Version)];
 
-    /// <summary>All that the operator does until it has nothing more to do.</summary>
+    /// <summary>Returns the steps that the operator runs until the cluster converges.</summary>
     private static List<EtcdStep> StepsTo(EtcdDesired desired, EtcdLive live, out EtcdLive end)
     {
         var steps = new List<EtcdStep>();

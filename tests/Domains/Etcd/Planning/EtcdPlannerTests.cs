@@ -7,7 +7,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>One case for each rule: given this world, who answers and what.</summary>
+/// <summary>
+/// Covers every planner rule. Each scenario specifies a cluster state, the rule that must match and the expected decision.
+/// </summary>
 public sealed class EtcdPlannerTests
 {
     private static readonly Dictionary<string, Case> Worlds = new()
@@ -717,8 +719,7 @@ public sealed class EtcdPlannerTests
     [Fact]
     public void Every_planner_rule_has_a_test_case()
     {
-        // A removal in flight, an unrecorded learner and mode report are walked through by the tests below, a reviewed change, a deletion,
-        // a snapshot that was asked for, certificates, users, a way back and clusters of others by those of their own.
+        // The rules in this list are covered by the other tests in this class or by the test class for their feature.
         var covered = Worlds
             .Values.Select(c => c.Rule)
             .Concat([
@@ -854,7 +855,10 @@ public sealed class EtcdPlannerTests
         Assert.Matches("^stop quorum-after: .*1 of 2 .*quorum requires 2$", verdict.Checks.Single(c => c.Id == "quorum-after").ToString());
     }
 
-    /// <summary>What crashes does so soon, so that the first one is given time. The others follow as soon as all is well.</summary>
+    /// <summary>
+    /// A bad update usually crashes soon after startup, so the operator waits after the first restart. Later members restart as soon as the
+    /// cluster is healthy.
+    /// </summary>
     [Theory]
     [InlineData(0, "Progress")]
     [InlineData(1, "Progress")]
@@ -889,7 +893,7 @@ public sealed class EtcdPlannerTests
             Endpoint = new EndpointLive.Reachable(change(MemberHealth.Status(member)!)),
         };
 
-    /// <summary>The annotation that is asked for is the one that counts, and for no other member and no other volume.</summary>
+    /// <summary>The suggested approval applies only to the reported member and its current volume.</summary>
     [Fact]
     public void Member_on_a_lost_node_is_replaced_after_approval()
     {
@@ -907,7 +911,10 @@ public sealed class EtcdPlannerTests
         Assert.Equal([0, 2, 3], after.Members.Select(m => m.Index));
     }
 
-    /// <summary>The story of a healthy majority that was deleted with its volumes: who follows whom is said, and nothing goes.</summary>
+    /// <summary>
+    /// This check prevents the deletion of a healthy majority and its volumes. The operator reports each member's leader and deletes no
+    /// data.
+    /// </summary>
     [Fact]
     public void Diverged_histories_are_reported_with_member_state_and_approval_options()
     {
@@ -926,7 +933,8 @@ public sealed class EtcdPlannerTests
     }
 
     /// <summary>
-    /// One of two cannot prove that the other was removed and not left behind, so somebody says so, of this volume alone.
+    /// In a two-member cluster, the remaining member cannot prove that its peer was removed rather than cut off. A user must confirm the
+    /// removal, and the approval applies only to that peer's current volume.
     /// </summary>
     [Fact]
     public void Member_with_an_unconfirmed_removal_is_cleaned_up_after_approval()
@@ -1013,7 +1021,7 @@ public sealed class EtcdPlannerTests
 
     private static EtcdLive Recorded(EtcdLive live, Func<EtcdRecord, EtcdRecord> change) => live with { Record = change(live.Record!) };
 
-    /// <summary>Three members, and a document of another size accepted, its shared objects applied.</summary>
+    /// <summary>Returns a three-member cluster that has accepted a manifest with the given size and applied the shared objects.</summary>
     private static EtcdLive Accepted(int size, Func<EtcdRecord, EtcdRecord> change)
     {
         var desired = Scene.Desired(size);
@@ -1021,15 +1029,15 @@ public sealed class EtcdPlannerTests
         return accepted with { Shared = Scene.Hashes.Shared(desired, Quorum.Majority(Math.Max(3, size))) };
     }
 
-    /// <summary>The member's pod has been told to end, and its process answers still.</summary>
+    /// <summary>Marks the member's pod as terminating while its etcd process still responds.</summary>
     private static EtcdLive Ending(EtcdLive live, int index) =>
         live.With(index, m => m with { Pod = m.Pod! with { Terminating = true, Ready = false } });
 
-    /// <summary>Another version accepted, and nothing done about it yet.</summary>
+    /// <summary>Records a new version as accepted without starting the upgrade.</summary>
     private static EtcdLive Upgrading(EtcdLive live, int size = 3) =>
         Recorded(live, r => r with { Accepted = Scene.Desired(size, version: "3.5.30").Source });
 
-    /// <summary>The restart of the first member stands in the record and has not been begun.</summary>
+    /// <summary>Returns the state in which the first member's restart is recorded but has not started.</summary>
     private static EtcdLive Announced(EtcdLive live) =>
         Scene.Until(Scene.Desired(3, version: "3.5.30"), live, l => l.Record!.Intent is EtcdIntent.Update { Index: 1 }) with
         {
@@ -1090,7 +1098,9 @@ public sealed class EtcdPlannerTests
             Members = [.. live.Members.Select(m => m.OutOfReach(beyondGrace: true) with { Entry = null })],
         };
 
-    /// <summary>orders-1 was lost and is out of etcd's list, its StatefulSet is deleted, and its pod is still known.</summary>
+    /// <summary>
+    /// Returns a cluster in which orders-1 was lost and removed from the member list. Its StatefulSet is deleted, but its pod still exists.
+    /// </summary>
     private static EtcdLive Leaving(Func<PodLive, PodLive> pod)
     {
         var id = Scene.Running(3).Members[1].Entry!.Id;
@@ -1098,16 +1108,19 @@ public sealed class EtcdPlannerTests
             .With(1, m => m with { StatefulSet = null, Boot = null, Pod = pod(m.Pod!) });
     }
 
-    /// <summary>Three members of which one lists itself alone, and is believed; the others are as given.</summary>
+    /// <summary>
+    /// Returns a three-member cluster whose observed member list comes from one member that lists only itself. <paramref name="others"/>
+    /// sets the state of the other members.
+    /// </summary>
     private static EtcdLive Alone(int index, Func<MemberLive, MemberLive> others) => Proofs.Moves.SeenBy(Scene.Running(3), index, others);
 
     private static MemberLive CannotStart(MemberLive member) =>
         member.HeldUp(pod => pod with { Phase = PodPhase.Pending, WaitingReason = "ErrImagePull" });
 
-    /// <summary>A fourth member is being added to three; its pod is there.</summary>
-    /// <summary>No newcomer comes up, and the disruption budget is that of the three voters there are.</summary>
+    /// <summary>Sets the disruption budget for the three existing voters, as the operator does when a new member cannot start.</summary>
     private static EtcdLive HeldUp(EtcdLive live) => live with { Shared = Scene.Hashes.Shared(Scene.Desired(4), 2) };
 
+    /// <summary>Returns a three-member cluster that is adding a fourth member whose pod already exists.</summary>
     private static EtcdLive Joining(Func<MemberLive, MemberLive> newcomer) =>
         Scene.Until(Scene.Desired(4), Scene.Running(3), l => l.Members.Any(m => m is { Index: 3, Pod: not null })).With(3, newcomer) with
         {
@@ -1117,7 +1130,7 @@ public sealed class EtcdPlannerTests
     private static bool IsReadyToVote(EtcdLive live) =>
         Scene.Next(Scene.Desired(4), live) is Decision<EtcdStep>.Act { Step: EtcdStep.PromoteLearner };
 
-    /// <summary>The removal of orders-1 stands in the record and has not been sent.</summary>
+    /// <summary>Returns the state in which the removal of orders-1 is recorded but has not been sent to etcd.</summary>
     private static EtcdLive Leaves(RemovalReason reason, Func<MemberLive, MemberLive> member)
     {
         var three = Scene.Running(3);
@@ -1129,7 +1142,9 @@ public sealed class EtcdPlannerTests
             new EtcdModel(Scene.Desired(3), Scene.Hashes).ApplyTo(live, new EtcdStep.RemoveMember(index, live.Members[index].Entry!.Id))
         );
 
-    /// <summary>A quorum of five would keep all three, and none could ever be evicted to be restarted.</summary>
+    /// <summary>
+    /// A disruption budget for five members requires three pods, so none of the three existing members could be evicted for a restart.
+    /// </summary>
     [Fact]
     public void Disruption_budget_follows_the_current_voter_count_during_restarts()
     {
@@ -1143,7 +1158,7 @@ public sealed class EtcdPlannerTests
 
     private sealed record Case(int Size, EtcdLive Live, string Rule, string Answer, string Version = "3.5.16");
 
-    /// <summary>A second member was joining when all of the first went, its volume too.</summary>
+    /// <summary>Returns a cluster that lost its first member, including the volume, while the second member was still a learner.</summary>
     private static EtcdLive OnlyLearner()
     {
         var joining = EtcdModel.Blind(
@@ -1159,7 +1174,7 @@ public sealed class EtcdPlannerTests
     private static MemberLive OnNoNode(MemberLive member) =>
         member.HeldUp(pod => pod with { Phase = PodPhase.Pending, NodeNotReadyReason = "no node takes its pod" });
 
-    /// <summary>Silent for long, which its node is to blame for.</summary>
+    /// <summary>Makes the member unresponsive for a long time because its node is not ready.</summary>
     private static MemberLive NodeLost(MemberLive member) =>
         member.HeldUp(pod => pod with { Node = "node-2", NodeNotReadyReason = "its node node-2 is not ready" });
 }

@@ -9,7 +9,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>What a policy refuses of a recalled document does not keep the rest from being done.</summary>
+/// <summary>
+/// If the repository policy forbids part of a manifest that was loaded from the record, the operator still applies the permitted parts.
+/// </summary>
 public sealed class EtcdPolicyTests
 {
     private static readonly DocumentPolicy Narrow = new()
@@ -149,7 +151,7 @@ public sealed class EtcdPolicyTests
         Assert.Equal("deletion-not-allowed", new EtcdPolicy(Narrow, dead, live).FindViolation(delete)?.Rule);
         Assert.Null(new EtcdPolicy(DocumentPolicy.Everything, dead, live).FindViolation(delete));
 
-        // The volume of a member that was replaced is no deletion of the cluster's data.
+        // Deleting the volume of a replaced member does not count as deleting the cluster's data.
         Assert.Null(new EtcdPolicy(Narrow, Recall(live), live).FindViolation(delete));
     }
 
@@ -164,7 +166,7 @@ public sealed class EtcdPolicyTests
     private static EtcdDesired Recall(EtcdLive live) =>
         EtcdDesired.FromRecord(Scene.Orders, Allowed.Owner, Allowed.Repository, live.Record!, wasSuspended: false, "incarnation-2")!;
 
-    /// <summary>Follows the recalled document until nothing is left to do. No step on the way may be forbidden.</summary>
+    /// <summary>Applies the manifest from the record until no steps remain, and asserts that the policy permits every step.</summary>
     private static (EtcdLive Live, Decision<EtcdStep> Last) Run(EtcdLive live)
     {
         var recalled = Recall(live);

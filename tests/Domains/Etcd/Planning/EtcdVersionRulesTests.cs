@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>3.6 and 3.7 are tested here only: the table, not the releases.</summary>
+/// <summary>Tests the version compatibility table, including the entries for 3.6 and 3.7. These tests do not run etcd.</summary>
 public sealed class EtcdVersionRulesTests
 {
     [Theory]

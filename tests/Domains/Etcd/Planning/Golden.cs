@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Tests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Texts kept in golden-plans/, compared to the letter.</summary>
+/// <summary>Compares text with a file in <c>golden-plans/</c> and requires an exact match.</summary>
 internal static class Golden
 {
     public static void Matches(string file, string actual)

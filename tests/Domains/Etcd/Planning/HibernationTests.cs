@@ -31,7 +31,7 @@ public sealed class HibernationTests
         Assert.Equal(3, awake.Members.Count(MemberHealth.IsHealthyVoter));
     }
 
-    /// <summary>It may wait for its maintenance window for days.</summary>
+    /// <summary>Hibernation can wait days for a maintenance window.</summary>
     [Fact]
     public void Backups_continue_until_the_members_stop()
     {
@@ -64,7 +64,7 @@ public sealed class HibernationTests
         Assert.Contains(plan.Steps, step => step.Risk == RiskClass.Outage);
     }
 
-    /// <summary>Its members have each other's addresses in their data, and listen where they did.</summary>
+    /// <summary>Members store their peers' URLs in their data, so each member must listen on its previous URL.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -85,7 +85,7 @@ public sealed class HibernationTests
         Assert.Single(Addresses(Until(to, restored, _ => false)).Select(url => url.Split(':')[0]).Distinct());
     }
 
-    /// <summary>Members with certificates of two authorities would refuse each other.</summary>
+    /// <summary>Members whose certificates come from different CAs would reject each other's connections.</summary>
     [Fact]
     public void Certificates_replaced_during_hibernation_are_distributed_before_members_start()
     {
@@ -110,7 +110,7 @@ public sealed class HibernationTests
         Assert.All(started.Certificates!.Members.Values, one => Assert.Equal("2", one.Serial));
     }
 
-    /// <summary>A version, a restore or a way of connecting that a rule refuses: nothing of such a document is applied.</summary>
+    /// <summary>If a rule rejects the version, restore or TLS settings of a manifest, no part of that manifest is applied.</summary>
     [Fact]
     public void Rejected_manifest_does_not_resume_a_hibernated_cluster()
     {
@@ -119,7 +119,7 @@ public sealed class HibernationTests
         Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Tls(Scene.Desired(3), new()), asleep));
     }
 
-    /// <summary>Backups and certificates of a cluster that sleeps are nobody's to miss.</summary>
+    /// <summary>Backups and certificates must not be reported as overdue while a cluster is hibernated.</summary>
     [Fact]
     public void Hibernated_cluster_reports_no_backup_status()
     {
@@ -145,7 +145,7 @@ public sealed class HibernationTests
 
         Assert.True(asleep.Record is { Hibernates: true, DowngradedFrom: null });
 
-        // As an earlier operator has left it.
+        // Simulate a record that an older operator version wrote.
         asleep = asleep with
         {
             Record = asleep.Record with { DowngradedFrom = FormerRelease.FromSpec(newer.Spec) },
@@ -179,7 +179,7 @@ public sealed class HibernationTests
         Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Sleeping, unsaid));
     }
 
-    /// <summary>It has waited for its maintenance window since.</summary>
+    /// <summary>The snapshot became stale while hibernation waited for a maintenance window.</summary>
     [Fact]
     public void Stale_snapshot_is_retaken_before_the_members_stop()
     {

@@ -8,12 +8,12 @@ using GitOpsOperator.Reconcile.Plans;
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 /// <summary>
-/// Of two histories of one cluster a person names the one that is kept; the other one's members are stopped, leave, and lose their
-/// volumes, in this order.
+/// If a cluster has two Raft histories, a user chooses the history to keep. The operator stops the members of the other history, removes
+/// them from the cluster, and then deletes their volumes.
 /// </summary>
 public sealed class HistoryChoiceTests
 {
-    /// <summary>orders-0 runs on an old copy of its volume, and lists itself alone.</summary>
+    /// <summary>A cluster in which orders-0 runs on an old copy of its volume and lists only itself as a member.</summary>
     private static readonly EtcdLive OldVolume = Scene.Running(3) is var three
         ? three with
         {
@@ -21,7 +21,10 @@ public sealed class HistoryChoiceTests
         }
         : throw new InvalidOperationException();
 
-    /// <summary>orders-2 was forced to be alone, which tells the others that they are no members, and they end.</summary>
+    /// <summary>
+    /// A cluster in which orders-2 was forced into a single-member cluster. The other members exited after orders-2 reported them as
+    /// removed.
+    /// </summary>
     private static EtcdLive Forced => Moves.SeenBy(Scene.Running(3), 2, m => m.Silent(beyondGrace: true));
 
     [Fact]
@@ -43,7 +46,7 @@ public sealed class HistoryChoiceTests
         Assert.Null(end.Record!.Discarded);
     }
 
-    /// <summary>What is left to do stands in the cluster's status while it is done.</summary>
+    /// <summary>The cluster status shows the remaining steps while the change is in progress.</summary>
     [Fact]
     public void Plan_for_an_approved_history_includes_the_replacement_member()
     {
@@ -62,7 +65,9 @@ public sealed class HistoryChoiceTests
         Assert.Equal([0, 3, 4], end.Members.Select(m => m.Index));
     }
 
-    /// <summary>Each is announced until it has gone: taking turns, neither ever would.</summary>
+    /// <summary>
+    /// Each removal must keep its intent until it completes. If the two intents alternated, neither removal would finish.
+    /// </summary>
     [Fact]
     public void Wiped_member_and_discarded_member_are_both_replaced()
     {
@@ -73,7 +78,7 @@ public sealed class HistoryChoiceTests
         Assert.Equal([2, 3, 4, 5, 6], end.Members.Select(m => m.Index));
     }
 
-    /// <summary>etcd takes one change at a time, so the removal would be refused for as long as somebody joins.</summary>
+    /// <summary>etcd allows one membership change at a time, so the removal is rejected while another member is joining.</summary>
     [Fact]
     public void Pending_join_and_removal_of_a_discarded_member_both_complete()
     {
@@ -89,7 +94,7 @@ public sealed class HistoryChoiceTests
         Assert.Equal([1, 2, 3, 4], end.Members.Select(m => m.Index));
     }
 
-    /// <summary>That it is further back was decided with it, and is not asked about again.</summary>
+    /// <summary>The approval already covers the older log position, so no second approval is required.</summary>
     [Fact]
     public void Approved_history_may_be_behind_the_recorded_log_position()
     {
@@ -100,7 +105,7 @@ public sealed class HistoryChoiceTests
         Assert.Equal(new LogPosition(1, 1000), end.Record!.Reached);
     }
 
-    /// <summary>While members are unlisted or list others, which history a leader's log is of is not known.</summary>
+    /// <summary>While the member lists disagree, the operator cannot determine which history the leader's log belongs to.</summary>
     [Fact]
     public void Log_position_is_not_recorded_while_histories_diverge()
     {
@@ -109,7 +114,7 @@ public sealed class HistoryChoiceTests
         Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), forced));
     }
 
-    /// <summary>Nobody knows what the silent ones list until they are back, so no volume goes before.</summary>
+    /// <summary>The member lists of the stopped members are unknown until those members respond again.</summary>
     [Fact]
     public void Keeping_the_history_of_stopped_members_deletes_no_volume_until_they_return()
     {
@@ -133,7 +138,9 @@ public sealed class HistoryChoiceTests
         Assert.Equal([0, 1, 3], end.Members.Select(m => m.Index));
     }
 
-    /// <summary>Those that answer have less than the record knows of, so nobody is asked to give up the others.</summary>
+    /// <summary>
+    /// The responding members are missing recorded log entries, so the operator does not offer an approval to discard the other members.
+    /// </summary>
     [Fact]
     public void Members_behind_the_recorded_log_position_cannot_confirm_a_removal()
     {
@@ -149,7 +156,6 @@ public sealed class HistoryChoiceTests
         Assert.Equal(Annotation(Forced, 1), blocked.By.Remediation.Split('"')[1]);
     }
 
-    /// <summary>Of these volumes alone, and for as long as the approval stands in git.</summary>
     [Fact]
     public void Approval_is_void_if_a_volume_changes_or_the_approval_is_withdrawn()
     {
@@ -164,7 +170,7 @@ public sealed class HistoryChoiceTests
         Assert.Empty(HistoryChoice.Apply(approved, chosen).OtherLists);
     }
 
-    /// <summary>Who may edit the record, and not git, discards nobody.</summary>
+    /// <summary>A user who can edit the record but not the Git repository must not be able to discard a member.</summary>
     [Fact]
     public void Edited_record_cannot_discard_a_member_without_approval()
     {
@@ -183,7 +189,9 @@ public sealed class HistoryChoiceTests
         );
     }
 
-    /// <summary>All of them run on older volumes: they agree, and are behind what the record knows.</summary>
+    /// <summary>
+    /// All members run on older copies of their volumes. They agree with each other but are behind the recorded log position.
+    /// </summary>
     [Theory]
     [InlineData(2, 1000)]
     [InlineData(1, 1001)]
@@ -201,7 +209,9 @@ public sealed class HistoryChoiceTests
         Assert.Equal(new LogPosition(1, 1000), Scene.AtRest(approved, older).Record!.Reached);
     }
 
-    /// <summary>The lead goes to a member that was restarted, which is no older history.</summary>
+    /// <summary>
+    /// The plan moves leadership to a restarted member. The planner must not mistake that member's log for an older history.
+    /// </summary>
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
@@ -225,7 +235,10 @@ public sealed class HistoryChoiceTests
         Assert.Equal(PlanVerdict.Changes, EtcdForecast.Unfold(Scene.Desired(size, version: "3.5.33"), later, Scene.Hashes).Verdict);
     }
 
-    /// <summary>A later term is further on, whatever was written since: such a position is never written, so it is not begun to.</summary>
+    /// <summary>
+    /// Log positions are ordered by term first. A position with an older term is never recorded, so the planner must not attempt that
+    /// write.
+    /// </summary>
     [Fact]
     public void Leader_with_an_older_term_is_behind_regardless_of_its_index()
     {
@@ -247,7 +260,6 @@ public sealed class HistoryChoiceTests
         Assert.Equal(new LogPosition(1, 4002), written.Record.Reached);
     }
 
-    /// <summary>The volume of a voter that is replaced is there until the one in its place votes.</summary>
     [Fact]
     public void Volume_of_a_replaced_voter_is_deleted_after_its_replacement_is_promoted()
     {
@@ -259,7 +271,7 @@ public sealed class HistoryChoiceTests
         Assert.Empty(end.RetainedVolumes);
     }
 
-    /// <summary>It is neither a member nor in anybody's way while the newcomer does not come up.</summary>
+    /// <summary>The retained volume must not count as a member or block other steps while the replacement fails to start.</summary>
     [Fact]
     public void Retained_volume_is_not_a_member_and_is_deleted_with_the_cluster()
     {
@@ -280,7 +292,10 @@ public sealed class HistoryChoiceTests
         Assert.Empty(deleting.RetainedVolumes);
     }
 
-    /// <summary>What the annotations in the remediation of two histories, or of an unconfirmed departure, are: in their order.</summary>
+    /// <summary>
+    /// Returns an approval value from the remediation for diverged histories or an unconfirmed removal. <paramref name="which"/> is the
+    /// value's zero-based position in the text.
+    /// </summary>
     private static string Annotation(EtcdLive live, int which) =>
         Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), live)).By.Remediation.Split('"')[(2 * which) + 1];
 

@@ -8,12 +8,12 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>New clusters that take over one of somebody else's.</summary>
+/// <summary>Tests new clusters that import an externally managed etcd cluster.</summary>
 public sealed class ImportTests
 {
     private static readonly EtcdDesired Three = Scene.Desired(3).Importing();
 
-    /// <summary>What keeps a cluster from being taken over, with the rule and a part of the reason.</summary>
+    /// <summary>The conditions that block an import, each with the expected rule and a fragment of the expected reason.</summary>
     private static readonly Dictionary<string, (EtcdLive Live, string Rule, string Why)> Hindrances = new()
     {
         ["nobody answers"] = (
@@ -109,7 +109,7 @@ public sealed class ImportTests
         Assert.Equal(["orders-0", "orders-1", "orders-2"], end.Membership!.Entries.Select(entry => entry.Name).Order());
         Assert.DoesNotContain(steps, step => step is EtcdStep.StartSeed);
 
-        // Nothing about it is special any more, whatever the document goes on to say.
+        // After the import, the cluster behaves like any other cluster, whether or not the manifest keeps the import setting.
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Three, end));
         Assert.All(Steps(Scene.Desired(3), end, out _), step => Assert.IsType<EtcdStep.WriteRecord>(step));
     }
@@ -202,7 +202,7 @@ public sealed class ImportTests
         Assert.Contains("etcd/shop/carts", blocked.By.Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>A review says what it does not know, and keeps nobody from merging.</summary>
+    /// <summary>The pull request plan reports the missing information as a warning and does not block the merge.</summary>
     [Fact]
     public void Plan_for_an_unmerged_import_warns_that_the_source_was_not_queried()
     {
@@ -229,7 +229,7 @@ public sealed class ImportTests
         Assert.DoesNotContain(end.Members, member => member.StatefulSet is not null);
         Assert.NotNull(end.Record!.Deleted);
 
-        // Where the tombstone is taken away again, it begins once more, and not empty.
+        // If the tombstone is removed, the operator repeats the import instead of creating an empty cluster.
         Steps(Three with { NewIncarnation = "incarnation-2" }, Scene.Foreign(3) with { Record = end.Record }, out var again);
         Assert.Equal((3, (ulong?)0xf), (again.Voters.Count(), again.Record!.ClusterId));
     }

@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>The record is gone, with its cluster or without it.</summary>
+/// <summary>Tests the loss of the cluster record, both with and without the loss of the members.</summary>
 public sealed class LossTests
 {
     private static readonly EtcdLive Running = Tokens(Scene.Running(3));
@@ -20,7 +20,9 @@ public sealed class LossTests
         Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), Gone(Running) with { Settled = false }));
     }
 
-    /// <summary>What git says otherwise than live is a change like any other, with its snapshot and its rules.</summary>
+    /// <summary>
+    /// A difference between Git and the live cluster is a normal change, so the usual snapshot and validation rules apply.
+    /// </summary>
     [Fact]
     public void Manifest_change_is_accepted_only_after_the_record_is_rebuilt()
     {
@@ -31,7 +33,7 @@ public sealed class LossTests
         Assert.True(Written(Scene.Next(desired, Gone(Running) with { Record = written })).SnapshotDue);
     }
 
-    /// <summary>Whoever deletes the record has approved nothing.</summary>
+    /// <summary>Deleting the record does not count as an approval.</summary>
     [Theory]
     [InlineData("storage", "storage-change")]
     [InlineData("version", "version-downgrade")]
@@ -60,12 +62,14 @@ public sealed class LossTests
         Assert.Equal(rule, Scene.Next(desired, Gone(Running) with { Record = written }).Blocker?.Rule);
     }
 
-    /// <summary>A record that says no would have its members ask everybody for a user, for ever.</summary>
+    /// <summary>
+    /// If the rebuilt record wrongly showed authentication as disabled, the operator would never disable it on the members.
+    /// </summary>
     [Fact]
     public void Record_is_not_rebuilt_while_the_auth_state_is_unknown() =>
         Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Scene.Desired(3), Gone(Tokens(Scene.Running(3))) with { Auth = null }));
 
-    /// <summary>The seed is 0, and the index of a member that has left is not used again where anything of it is left.</summary>
+    /// <summary>The seed has index 0. The index of a removed member is not reused while any of its objects remain.</summary>
     [Fact]
     public void Rebuilt_next_index_exceeds_all_existing_member_indexes()
     {
@@ -74,7 +78,7 @@ public sealed class LossTests
         Assert.Equal(4, Written(Scene.Next(Scene.Desired(3), Gone(later) with { RecordGone = null })).NextIndex);
     }
 
-    /// <summary>Of members that were removed nothing is left to tell their index but git's status, or the memory of the operator.</summary>
+    /// <summary>The index of a fully removed member is known only from the status in Git or from the operator's memory.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -106,7 +110,7 @@ public sealed class LossTests
         }
     }
 
-    /// <summary>A status of another life, of an older version or of somebody's own making.</summary>
+    /// <summary>The status may belong to another incarnation, come from an older operator version, or be forged.</summary>
     [Theory]
     [InlineData("another", 9)]
     [InlineData("incarnation-1", null)]
@@ -128,7 +132,9 @@ public sealed class LossTests
         Assert.Equal(3, Written(Scene.Next(unread, Gone(Running))).NextIndex);
     }
 
-    /// <summary>Nobody starts its members then, so that no quorum could ever say what they are.</summary>
+    /// <summary>
+    /// Without a record, the operator does not start the members. They could therefore never form the quorum that a rebuild requires.
+    /// </summary>
     [Fact]
     public void Hibernated_cluster_that_lost_its_record_starts_after_approval()
     {
@@ -140,7 +146,7 @@ public sealed class LossTests
         Assert.DoesNotContain("annotation", Scene.Next(sleeping, seen).Blocker!.Remediation, StringComparison.Ordinal);
         var approved = Scene.Desired(3) with { Approvals = [RestoreTests.Approval(refused)], KnownUid = "incarnation-1" };
 
-        // Made from such a document they would start without their volumes.
+        // Members created from a manifest with ephemeral storage would start without their volumes.
         var ephemeral = Scene.Next(Scene.Desired(3, ephemeral: true) with { Approvals = approved.Approvals }, seen);
         Assert.DoesNotContain("annotation", ephemeral.Blocker!.Remediation, StringComparison.Ordinal);
 
@@ -214,7 +220,9 @@ public sealed class LossTests
         Assert.DoesNotContain("empty", blocker.Remediation, StringComparison.Ordinal);
     }
 
-    /// <summary>Its namespace was deleted and made again, and git's status, or this operator itself, knows that it was there.</summary>
+    /// <summary>
+    /// The namespace was deleted and recreated. The status in Git or the operator's memory shows that the cluster existed.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -245,7 +253,6 @@ public sealed class LossTests
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(unread, Scene.Running(3)));
     }
 
-    /// <summary>The record is there and nothing else is.</summary>
     [Fact]
     public void Cluster_with_only_its_record_left_is_recreated_after_approval()
     {

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Several members at once are without their nodes, and the cluster can spare them.</summary>
+/// <summary>Tests clusters that keep quorum while several members have lost their nodes.</summary>
 public sealed class LostNodeTests
 {
     private static readonly EtcdDesired Five = Scene.Desired(5);
@@ -92,7 +92,7 @@ public sealed class LostNodeTests
         var after = Scene.AtRest(desired with { Approvals = [Digests(blocked)], NewIncarnation = "incarnation-2" }, gone);
         Assert.Equal(("incarnation-2", 3), (after.Record!.Incarnation, after.Voters.Count(MemberHealth.IsHealthyVoter)));
 
-        // One that is left alone may come back, and is waited for.
+        // A member that is only unresponsive may return with its data, so the operator waits for it.
         var one = EtcdModel.Blind(Scene.Running(3, ephemeral: true).With(1, m => m.Wiped()).With(2, m => m.Silent(true)));
         Assert.Equal("quorum-lost", Blocked(desired, one).Rule);
     }

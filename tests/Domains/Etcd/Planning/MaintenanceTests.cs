@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Members give back room that they hold and do not need.</summary>
+/// <summary>Tests the compaction and defragmentation that reclaim unused database space.</summary>
 public sealed class MaintenanceTests
 {
     private const long Mebibyte = 1 << 20;
@@ -13,7 +13,7 @@ public sealed class MaintenanceTests
     [Fact]
     public void NOSPACE_recovery_compacts_first_and_defragments_the_leader_last()
     {
-        // The quota of a volume of 1 GiB is 640 MiB.
+        // A 1 GiB volume has a quota of 640 MiB.
         var full = Holding(Scene.Running(3), size: 640, inUse: 10, MemberAlarm.NoSpace) with
         {
             HasHistory = true,
@@ -22,7 +22,7 @@ public sealed class MaintenanceTests
         Assert.Equal(["Compact", "Defragment 1", "Defragment 2", "Defragment 0", "DisarmAlarm", "DisarmAlarm", "DisarmAlarm"], Steps(full));
     }
 
-    /// <summary>No node may take it for weeks, and until there is room nobody can write.</summary>
+    /// <summary>The learner can remain unschedulable for weeks, and clients cannot write until space is reclaimed.</summary>
     [Fact]
     public void NOSPACE_recovery_removes_an_unschedulable_learner()
     {
@@ -40,7 +40,7 @@ public sealed class MaintenanceTests
         }
     }
 
-    /// <summary>Its volume has no room for a second copy, and it would fail again and again.</summary>
+    /// <summary>The member's volume has no space for a second copy of the database, so every retry would fail.</summary>
     [Fact]
     public void Failed_defragmentation_is_reported_and_other_members_still_proceed()
     {
@@ -54,7 +54,7 @@ public sealed class MaintenanceTests
         Assert.Contains("no space left on device", blocked.By.Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>The document's own time for it counts as much as a maintenance window, for a leader, too.</summary>
+    /// <summary>The maintenance schedule in the manifest counts as a maintenance window, even for defragmenting the leader.</summary>
     [Fact]
     public void Scheduled_defragmentation_does_not_wait_for_a_maintenance_window()
     {
@@ -93,7 +93,7 @@ public sealed class MaintenanceTests
         Assert.Empty(Steps(live));
     }
 
-    /// <summary>Its volume has no room for a second copy of its data, and it fails each time.</summary>
+    /// <summary>The member's volume has no space for a second copy of the database, so every attempt fails.</summary>
     [Fact]
     public void Member_that_was_already_attempted_does_not_block_defragmenting_the_others()
     {
@@ -115,7 +115,7 @@ public sealed class MaintenanceTests
         Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Maintained, live));
     }
 
-    /// <summary>etcd waits for whoever reads a snapshot, with all its locks held.</summary>
+    /// <summary>During defragmentation, etcd holds all of its locks while it waits for snapshot readers to finish.</summary>
     [Fact]
     public void Defragmentation_waits_while_a_snapshot_is_being_saved()
     {
@@ -130,7 +130,7 @@ public sealed class MaintenanceTests
         Assert.Equal("Defragment 1", Steps(live with { Snapshot = live.Snapshot with { Taken = Night } })[0]);
     }
 
-    /// <summary>The operator was replaced meanwhile.</summary>
+    /// <summary>The operator was restarted during the defragmentation.</summary>
     [Fact]
     public void Defragmentation_marker_is_cleared_when_the_member_responds()
     {
@@ -145,11 +145,11 @@ public sealed class MaintenanceTests
     [InlineData("2026-12-20T03:59:00Z", null, null)]
     [InlineData("2026-12-20T04:00:00Z", null, "2026-12-20T04:00:00Z")]
     [InlineData("2026-12-20T04:59:00Z", null, "2026-12-20T04:00:00Z")]
-    [InlineData("2026-12-20T05:01:00Z", null, null)] // The operator was not there: the quiet time is over.
+    [InlineData("2026-12-20T05:01:00Z", null, null)] // The operator was down for the entire maintenance hour.
     [InlineData("2026-12-20T04:30:00Z", "2026-12-20T04:00:00Z", null)]
     [InlineData("2026-12-27T04:30:00Z", "2026-12-20T04:00:00Z", "2026-12-27T04:00:00Z")]
-    [InlineData("2026-12-27T04:30:00Z", "2027-12-20T04:00:00Z", "2026-12-27T04:00:00Z")] // The clock was a year ahead then.
-    [InlineData("2026-12-20T04:30:07Z", "2026-12-20T03:50:00Z", "2026-12-20T04:30:00Z", "* * * * *")] // One makes up for all.
+    [InlineData("2026-12-27T04:30:00Z", "2027-12-20T04:00:00Z", "2026-12-27T04:00:00Z")] // The recorded time is a year ahead.
+    [InlineData("2026-12-20T04:30:07Z", "2026-12-20T03:50:00Z", "2026-12-20T04:30:00Z", "* * * * *")] // One run covers all missed runs.
     [InlineData("2026-12-20T04:30:07Z", null, "2026-12-20T04:30:00Z", "@every_second")]
     [InlineData("2026-12-20T04:30:07Z", "2026-12-20T04:30:00Z", null, "@every_second")]
     public void Maintenance_is_due_once_within_an_hour_of_its_scheduled_time(

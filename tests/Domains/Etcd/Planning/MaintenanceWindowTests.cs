@@ -6,14 +6,14 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Outside of a maintenance window the operator takes no step that is disruptive, and nobody notices what waits.</summary>
+/// <summary>Outside a maintenance window, the operator runs no disruptive steps, and pending changes do not affect clients.</summary>
 public sealed class MaintenanceWindowTests
 {
     public static TheoryData<string> Changes => ["another version", "a smaller size", "a deletion"];
 
     /// <summary>
-    /// What is announced takes effect at once: a member that is to be restarted gets the newer version with its next pod, and one that is
-    /// to leave gets no clients.
+    /// A recorded intent takes effect immediately. A member marked for restart gets the new version with its next pod, and a member marked
+    /// for removal stops receiving client traffic.
     /// </summary>
     [Theory]
     [MemberData(nameof(Changes))]
@@ -34,7 +34,7 @@ public sealed class MaintenanceWindowTests
         Assert.Equal(before.Members, waiting.Members);
     }
 
-    /// <summary>What has begun is finished outside of the window; another change waits for it.</summary>
+    /// <summary>A started change continues outside the window, but a different change waits for the next window.</summary>
     [Theory]
     [InlineData(3, "3.5.33", false)]
     [InlineData(3, "3.5.16", true)]
@@ -56,7 +56,7 @@ public sealed class MaintenanceWindowTests
     public void Postponed_rule_lists_contain_only_existing_rule_IDs() =>
         Assert.Empty(PostponedRules.Independent.Union(PostponedRules.Stopping).Except(EtcdPlanner.RuleIds));
 
-    /// <summary>It only adds, and does not bring the newer version early.</summary>
+    /// <summary>Adding members is not disruptive. The new members must run the current version until the window opens.</summary>
     [Fact]
     public void Cluster_scales_up_while_its_restarts_wait_for_the_window()
     {
@@ -92,7 +92,7 @@ public sealed class MaintenanceWindowTests
             Tombstone = live.Record!.Incarnation,
         };
 
-    /// <summary>Where it gets to without a step that waits for a window.</summary>
+    /// <summary>Returns the state that the cluster reaches without running any step that requires a maintenance window.</summary>
     private static EtcdLive WithoutDisruption(EtcdDesired desired, EtcdLive live)
     {
         var model = new EtcdModel(desired, Scene.Hashes);

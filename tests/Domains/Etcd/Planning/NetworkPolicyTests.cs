@@ -7,7 +7,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Who may connect to members.</summary>
+/// <summary>Tests the NetworkPolicy that controls which pods can connect to members.</summary>
 public sealed class NetworkPolicyTests
 {
     private const string Shop = """[{"namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"shop"}}}]""";
@@ -34,7 +34,7 @@ public sealed class NetworkPolicyTests
         Assert.IsType<Decision<EtcdStep>.Converged>(EtcdPlanner.Next(Scene.Desired(3), Scene.AtRestAsRendered(Scene.Desired(3))));
     }
 
-    /// <summary>The connections that a cluster lives by, and the one that nobody else is to have.</summary>
+    /// <summary>The policy must allow the connections that the cluster needs and keep other pods away from the peer port.</summary>
     [Fact]
     public void Policy_restricts_the_peer_port_to_members_and_the_client_port_to_allowed_pods()
     {
@@ -53,7 +53,7 @@ public sealed class NetworkPolicyTests
         );
     }
 
-    /// <summary>A label is anybody's to give, and a namespace is not.</summary>
+    /// <summary>Any user can set the operator's label on a pod, but access to the operator's namespace is restricted.</summary>
     [Fact]
     public void Policy_admits_operator_pods_only_from_the_operator_namespace()
     {
@@ -62,7 +62,9 @@ public sealed class NetworkPolicyTests
         Assert.Equal("operators", Operator(desired).NamespaceSelector.MatchLabels["kubernetes.io/metadata.name"]);
     }
 
-    /// <summary>A policy of an older operator names no namespace. It is applied once, and no member is restarted for it.</summary>
+    /// <summary>
+    /// Policies from older operator versions do not specify a namespace. The operator updates such a policy once and restarts no members.
+    /// </summary>
     [Fact]
     public void Outdated_policy_is_updated_by_the_operator_but_not_by_a_CLI_command()
     {
@@ -77,7 +79,7 @@ public sealed class NetworkPolicyTests
         Assert.Equal("operators", Operator(For(Shop).InForce(after)).NamespaceSelector.MatchLabels["kubernetes.io/metadata.name"]);
     }
 
-    /// <summary>Shards may have a namespace each, and the first one asks the clusters of all.</summary>
+    /// <summary>Each shard can run in its own namespace, and the first shard queries the clusters of all shards.</summary>
     [Fact]
     public void Policy_admits_operator_pods_from_all_namespaces_when_sharding_is_enabled()
     {

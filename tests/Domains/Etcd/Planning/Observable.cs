@@ -3,12 +3,12 @@ using GitOpsOperator.Domains.Etcd.Live;
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 /// <summary>
-/// Refuses states that no observer can give: whatever is computed from other facts has to follow from them, or a test proves something
-/// about a cluster that cannot be.
+/// Rejects states that the observer could never produce. Derived values must be consistent with their inputs, or a test would verify an
+/// impossible cluster.
 /// </summary>
 internal static class Observable
 {
-    /// <exception cref="ArgumentException">Nobody could have seen it.</exception>
+    /// <exception cref="ArgumentException">The observer could never produce this state.</exception>
     public static EtcdLive Checked(EtcdLive live) =>
         FaultOf(live) is { } fault ? throw new ArgumentException($"No observer can say that {fault}", nameof(live)) : live;
 

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 /// <summary>
-/// What a reviewer reads. To accept new wording: run with UPDATE_GOLDEN=1 and review the diff.
+/// Tests the plan output that reviewers read. To accept new wording, run the tests with <c>UPDATE_GOLDEN=1</c> and review the diff.
 /// </summary>
 public sealed class PlanGoldenTests
 {

@@ -9,8 +9,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 /// <summary>
-/// Mode <c>report</c> leaves what somebody has changed, for months if need be. What the operator owes the cluster is done all the same,
-/// also beside such a change.
+/// In <c>report</c> mode, manual changes can remain uncorrected for months. The operator must still perform routine work, such as
+/// certificate renewal.
 /// </summary>
 public sealed class ReportModeTests
 {
@@ -36,7 +36,7 @@ public sealed class ReportModeTests
         Assert.Equal(3, Scene.AtRest(Reporting, Scene.AtRest(dead, Scene.Running(3))).Voters.Count(MemberHealth.IsHealthyVoter));
     }
 
-    /// <summary>Somebody has deleted the clients' Service, and nobody puts it back.</summary>
+    /// <summary>A user has deleted the client Service, and report mode does not recreate it.</summary>
     [Fact]
     public void Uncorrected_drift_does_not_block_certificate_renewal()
     {
@@ -52,7 +52,7 @@ public sealed class ReportModeTests
         Assert.Equal("report-only", Decide(encrypted, live with { Shared = due.Shared }).Blocker?.Rule);
     }
 
-    /// <summary>Members are restarted for it, so all is carried out as for a change of git.</summary>
+    /// <summary>Removing the CA restarts the members, so the operator applies it in the same way as a change from Git.</summary>
     [Fact]
     public void Previous_CA_is_removed_from_members_when_the_overlap_ends()
     {
@@ -77,7 +77,7 @@ public sealed class ReportModeTests
         Assert.False(end.Record!.Unreached);
     }
 
-    /// <summary>Members trust the key already, and turn everybody away once the certificate that they have of it has expired.</summary>
+    /// <summary>Members already trust the key, but they reject all connections when their copy of the CA certificate expires.</summary>
     [Fact]
     public void CA_renewed_with_the_same_key_is_rolled_out_to_members()
     {

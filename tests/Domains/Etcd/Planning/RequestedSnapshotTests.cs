@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>A snapshot that a person asks for.</summary>
+/// <summary>Tests manual and scheduled snapshot requests.</summary>
 public sealed class RequestedSnapshotTests
 {
     private const string File = "by-hand-20261129-213000.db";
@@ -21,7 +21,7 @@ public sealed class RequestedSnapshotTests
         Assert.Equal(File, taken.File);
         Assert.NotEqual(Asked.Members.Single(member => MemberHealth.Status(member)!.LeaderId == member.Entry!.Id).Index, taken.Index);
 
-        // While it is being taken nothing waits for it, and nothing ends it.
+        // A snapshot in progress does not block convergence, and the operator does not cancel it.
         var underWay = Asked with
         {
             Snapshot = new("pod", File, SnapshotState.UnderWay, Terminating: false),
@@ -78,7 +78,7 @@ public sealed class RequestedSnapshotTests
         Assert.Contains("ephemeral", Assert.IsType<EtcdStep.WriteRecord>(step).Record.Answered!.Fault, StringComparison.Ordinal);
     }
 
-    /// <summary>What cannot be carried out may stay so for weeks.</summary>
+    /// <summary>A change can remain blocked for weeks.</summary>
     [Theory]
     [InlineData("a newcomer that does not start")]
     [InlineData("a member that leaves")]
@@ -98,7 +98,7 @@ public sealed class RequestedSnapshotTests
         Assert.Equal(live.Record!.Intent ?? kept.Record.Intent, kept.Record.Intent);
         Assert.Contains(KeptSnapshot.AllOf(kept.Record), snapshot => snapshot.For == "scheduled-20261221-0300");
 
-        // An etcd runs in its pod on a copy of all data.
+        // The snapshot pod must be deleted, because it runs etcd on a full copy of the data.
         Assert.Equal(new EtcdStep.EndSnapshot(kept.Snapshot!.Uid), Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, kept)).Step);
     }
 
@@ -113,7 +113,7 @@ public sealed class RequestedSnapshotTests
         Assert.NotEqual(live.Record.Intent.Index, Assert.IsType<EtcdStep.TakeSnapshot>(taken).Index);
     }
 
-    /// <summary>With a schedule of each minute none but those would ever be taken.</summary>
+    /// <summary>Otherwise, a backup schedule that runs every minute would prevent the upgrade snapshot from ever being taken.</summary>
     [Fact]
     public void Upgrade_snapshot_takes_priority_over_a_scheduled_snapshot()
     {
@@ -148,7 +148,7 @@ public sealed class RequestedSnapshotTests
         );
         Assert.Equal(("snapshot-2.db", "snapshot-1.db"), (taking.Snapshot!.Place, Assert.Single(Files(taking))));
 
-        // Fewer are to be kept from now on: nobody deletes the others.
+        // Lowering the retention count does not delete the extra files, so they remain in the list.
         var more = live with
         {
             Record = live.Record! with
@@ -159,7 +159,7 @@ public sealed class RequestedSnapshotTests
         var after = Answered(Scene.Desired(3), more with { AskedSnapshot = "by-hand-5.db" });
         Assert.Equal(["snapshot-2.db", "snapshot-1.db", "snapshot-7.db"], Files(after));
 
-        // Nothing of what was on a claim that is gone is on the one in its place.
+        // A replacement PVC does not contain the snapshots from the deleted PVC.
         var replaced = Answered(
             Scene.Desired(3),
             after with
@@ -215,7 +215,7 @@ public sealed class RequestedSnapshotTests
             Spec = source.Spec with { Backup = new(new("0 3 * * *"), 7) },
         };
 
-    /// <summary>Three members, and a change of them that goes no further.</summary>
+    /// <summary>Returns a three-member cluster with a change that cannot make progress.</summary>
     private static (EtcdDesired Desired, EtcdLive Live) Busy(string what)
     {
         var running = Scene.Running(3);
@@ -243,7 +243,7 @@ public sealed class RequestedSnapshotTests
         static EtcdLive Restarting(EtcdLive live) => live.With(live.Record!.Intent!.Index, member => member.Silent(beyondGrace: true));
     }
 
-    /// <summary>Carries out what the planner says until it has noted what became of the snapshot, and nobody else does anything.</summary>
+    /// <summary>Runs the planner's steps until the snapshot result is recorded. Only the snapshot advances between steps.</summary>
     private static EtcdLive Answered(EtcdDesired desired, EtcdLive live)
     {
         var model = new EtcdModel(desired, Scene.Hashes);

@@ -9,14 +9,15 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 /// <summary>
-/// The operator is started anew, and the document of a cluster cannot be used: it has an error, a rule of a newer release refuses it, or it
-/// is held back. Then the record is all there is, and it changes nothing: what rests, rests; what is under way continues or waits.
+/// Tests an operator restart while the cluster's manifest is invalid, rejected by a rule in a newer operator version, or on hold. The
+/// operator then relies only on the record and must not start new work. An idle cluster remains idle, and a change in progress continues or
+/// waits.
 /// </summary>
 public sealed class RestartTests
 {
     private const string Incarnation = "incarnation-1";
 
-    /// <summary>Changes of a cluster, each from where it begins.</summary>
+    /// <summary>The cluster changes to test, each with its initial state.</summary>
     private static readonly Dictionary<string, (EtcdLive Start, EtcdDesired Desired)> Changes = new()
     {
         ["is founded"] = (Scene.Nothing, Scene.Desired(3)),
@@ -72,7 +73,7 @@ public sealed class RestartTests
         var end = SeenWalk.Until(desired, start, Scene.Hashes, look: (seen, decision) => states.Add((seen, decision)));
         var steps = states.Select(state => Words(state.Decision)).ToHashSet();
 
-        // A document that is not in force yet, and a snapshot that nobody waits for, are no part of the change.
+        // Skip states whose next step writes the record, because the manifest may not be accepted yet. Snapshot cleanup is always allowed.
         foreach (
             var (seen, _) in states.Where(state =>
                 state is { Truth.Record: not null, Decision: not Decision<EtcdStep>.Act { Step: EtcdStep.WriteRecord } }
@@ -91,7 +92,7 @@ public sealed class RestartTests
         );
     }
 
-    /// <summary>Records of older operators do not say whether a cluster is suspended.</summary>
+    /// <summary>Records from older operator versions do not store whether the cluster is suspended.</summary>
     [Theory]
     [InlineData(false, "converged")]
     [InlineData(true, "suspended")]
@@ -125,7 +126,7 @@ public sealed class RestartTests
             Tombstone = Incarnation,
         };
 
-    /// <summary>With the approval that the cluster's status asks for.</summary>
+    /// <summary>Adds the approval that the cluster status requests.</summary>
     private static (EtcdLive Start, EtcdDesired Desired) Approved(EtcdDesired desired, EtcdLive live) =>
         (live, desired with { Approvals = [RestoreTests.Approval(Scene.Next(desired, live))], NewIncarnation = "incarnation-2" });
 

@@ -9,7 +9,7 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Clusters that begin with a snapshot, be it as new ones, or in the place of what they were.</summary>
+/// <summary>Tests restoring a snapshot into a new cluster and over an existing cluster.</summary>
 public sealed partial class RestoreTests
 {
     private static readonly EtcdRestore Backup = new(null, "snapshot-1.db");
@@ -31,7 +31,9 @@ public sealed partial class RestoreTests
         Assert.Null(end.Restore);
     }
 
-    /// <summary>3.5 starts on data of 3.7 without a word, and could then never be upgraded; 3.6 does not start.</summary>
+    /// <summary>
+    /// etcd 3.5 starts on 3.7 data without an error but can then never be upgraded. etcd 3.6 fails to start on that data.
+    /// </summary>
     [Theory]
     [InlineData("3.5.33")]
     [InlineData("3.6.14")]
@@ -93,7 +95,7 @@ public sealed partial class RestoreTests
         Assert.Single(end.Voters);
     }
 
-    /// <summary>Its image may not exist, no node may fit, or a Secret may have another name.</summary>
+    /// <summary>The restore pod can be stuck because of a missing image, a lack of suitable nodes or a wrong Secret name.</summary>
     [Theory]
     [InlineData(SnapshotState.UnderWay)]
     [InlineData(SnapshotState.Failed)]
@@ -112,7 +114,9 @@ public sealed partial class RestoreTests
         Assert.Equal(3, end.Voters.Count());
     }
 
-    /// <summary>An older release does not start on what a newer one has served; another size is no reason to begin again.</summary>
+    /// <summary>
+    /// An older release cannot start on data that a newer release has opened. A size change does not require a new restore.
+    /// </summary>
     [Theory]
     [InlineData("3.5.30", true)]
     [InlineData("3.5.16", false)]
@@ -194,7 +198,7 @@ public sealed partial class RestoreTests
 
         var steps = Steps(approved, running, out var end);
 
-        // All is there before anything stops, and all has stopped before anything starts.
+        // The restore completes before any old member stops, and all old members stop before the new seed starts.
         Assert.Equal(
             ["RestoreSnapshot", "DeleteMember", "DeleteMember", "DeleteMember", "StartSeed"],
             steps
@@ -209,7 +213,7 @@ public sealed partial class RestoreTests
         Assert.Contains(EtcdForecast.Unfold(approved, running).Steps, step => step.Risk == RiskClass.Data);
     }
 
-    /// <summary>Files are written in turn: by the time that an approval is merged, the name may be that of another snapshot.</summary>
+    /// <summary>Snapshot file names rotate, so the file may contain a different snapshot by the time the approval is merged.</summary>
     [Theory]
     [InlineData(null)]
     [InlineData("shop-snapshots")]
@@ -224,7 +228,7 @@ public sealed partial class RestoreTests
         Assert.Equal("needs-approval", refused.Rule);
         Assert.Contains("2026-12-23 03:00 UTC", refused.Reason, StringComparison.Ordinal);
 
-        // It may be written over as long as it is being restored.
+        // The file can also be overwritten while the restore is in progress.
         var restoring = Scene.Until(approved, Holding(then), live => live.Restore is not null);
         var steps = Steps(approved, Holding(then.AddDays(2), restoring), out var end);
         Assert.DoesNotContain(steps, step => step is EtcdStep.DeleteMember);
@@ -241,7 +245,7 @@ public sealed partial class RestoreTests
         }
     }
 
-    /// <summary>Its first member may take long to open much data, and nobody waits with commits for that.</summary>
+    /// <summary>The seed can take a long time to open a large database, and new commits can arrive during that time.</summary>
     [Theory]
     [InlineData(false, 0)]
     [InlineData(true, 1)]
@@ -283,7 +287,7 @@ public sealed partial class RestoreTests
         Assert.Equal("needs-approval", (Scene.Next(Restoring(1), without) as Decision<EtcdStep>.Refused)?.By.Rule);
     }
 
-    /// <summary>Once it is found out later, the members that there were have stopped.</summary>
+    /// <summary>If the incompatibility were detected later, the existing members would already be stopped.</summary>
     [Theory]
     [InlineData("tls", "spec.tls")]
     [InlineData("networkPolicy", "spec.networkPolicy")]
@@ -353,7 +357,9 @@ public sealed partial class RestoreTests
         Assert.Equal(running.Record!.Incarnation, end.Record.Incarnation);
     }
 
-    /// <summary>Its approval is still in the document: people are told to take the field out, or to name another file.</summary>
+    /// <summary>
+    /// The manifest still contains the approval, because the remediation only instructs users to remove the field or specify another file.
+    /// </summary>
     [Theory]
     [InlineData(null, false)]
     [InlineData(null, true)]
@@ -377,7 +383,7 @@ public sealed partial class RestoreTests
         Assert.Equal(running.Record!.Incarnation, end.Record.Incarnation);
     }
 
-    /// <summary>The operator was started anew, and has only the record, which does not say what git asks for.</summary>
+    /// <summary>The operator has restarted and has only the record, which does not contain the current manifest from Git.</summary>
     [Fact]
     public void Approved_restore_from_another_cluster_continues_without_a_readable_manifest()
     {
@@ -396,7 +402,10 @@ public sealed partial class RestoreTests
         Assert.Equal(desired.Spec.Restore, end.Record!.Accepted!.Spec.Restore);
     }
 
-    /// <summary>A pass is a moment, but the operator may be stopped between the two.</summary>
+    /// <summary>
+    /// The seed can start responding after the new manifest is accepted, for example if the operator is stopped between two reconcile
+    /// passes.
+    /// </summary>
     [Theory]
     [InlineData("snapshot-1.db", "fast")]
     [InlineData("snapshot-2.db", null)]
@@ -480,7 +489,10 @@ public sealed partial class RestoreTests
         static IEnumerable<string> Sentences(PlanForecast plan) => plan.Steps.Select(step => step.Sentence);
     }
 
-    /// <summary>A snapshot that nobody has approved, and other credentials for the one that the cluster has once begun with.</summary>
+    /// <summary>
+    /// The restore field either specifies an unapproved snapshot or has new credentials for the snapshot that originally created the
+    /// cluster.
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -559,7 +571,7 @@ public sealed partial class RestoreTests
         Assert.Null(end.Record!.Successor);
     }
 
-    /// <summary>Whoever may edit ConfigMaps may write it there.</summary>
+    /// <summary>Any user who can edit ConfigMaps can forge the record.</summary>
     [Fact]
     public void Forged_record_cannot_trigger_a_restore_or_deletion()
     {
@@ -581,7 +593,7 @@ public sealed partial class RestoreTests
         }
     }
 
-    /// <summary>The accepted version has failed its trial, or is the older one of a downgrade that has not begun.</summary>
+    /// <summary>The accepted version either failed verification or is the target of a downgrade that has not started.</summary>
     [Theory]
     [InlineData("3.7.4")]
     [InlineData("3.5.33")]
@@ -614,7 +626,7 @@ public sealed partial class RestoreTests
         Assert.NotNull(end.Members.Single(member => member.Index == 3).Claim);
         Assert.Equal("restore-failed", Scene.Next(approved, end).Blocker?.Rule);
 
-        // The member that has joined meanwhile is of the life before, though its index is higher than the seed's.
+        // The member that joined during the restore belongs to the previous incarnation, although its index is higher than the seed's.
         _ = Steps(approved, end with { Restore = null }, out var restored);
         Assert.Equal([3, 5, 6], restored.Voters.Select(voter => voter.Index));
         Assert.Equal([0, 2, 4], restored.FormerVolumes.Select(kept => kept.Index));
@@ -630,7 +642,7 @@ public sealed partial class RestoreTests
         Assert.Contains("overwrite snapshot-1.db", end.Record!.Answered!.Fault, StringComparison.Ordinal);
     }
 
-    /// <summary>Admission lets each step pass while a removal or a restart is announced.</summary>
+    /// <summary>Admission allows every step while the record contains a removal or restart intent.</summary>
     [Fact]
     public void Repairs_run_while_a_restore_waits_and_do_not_trigger_it()
     {
@@ -699,7 +711,7 @@ public sealed partial class RestoreTests
         Assert.Equal(isTold, reason.Contains($"{file} on that PVC (known snapshots: snapshot-1.db)", StringComparison.Ordinal));
     }
 
-    /// <summary>A running cluster beside which the pod of an approved restore has ended.</summary>
+    /// <summary>Returns a running cluster with an approved restore whose pod has finished in the given state.</summary>
     private static (EtcdDesired Approved, EtcdLive Live) Restored(EtcdRestore from, SnapshotState state)
     {
         var running = Scene.Running(3) with { SnapshotClaim = Snapshots };
@@ -708,7 +720,7 @@ public sealed partial class RestoreTests
         return (approved, restoring with { Restore = restoring.Restore! with { State = state } });
     }
 
-    /// <summary>Of three members the first alone answers.</summary>
+    /// <summary>Returns a three-member cluster in which only the first member responds.</summary>
     internal static EtcdLive WithoutMajority(EtcdLive live) =>
         live.With(1, member => member.Silent(beyondGrace: true))
             .With(2, member => member.Silent(beyondGrace: true))
@@ -740,7 +752,7 @@ public sealed partial class RestoreTests
 
     private static string Reason(EtcdDesired desired, EtcdLive live) => Remediation(Scene.Next(desired, live));
 
-    /// <summary>What a decision asks to be approved, the first where it names several ways.</summary>
+    /// <summary>Returns the approval value that a decision requests, or the first value if the decision offers several.</summary>
     internal static string Approval(Decision<EtcdStep> decision) => Digest(Remediation(decision));
 
     private static string Remediation(Decision<EtcdStep> decision) =>
@@ -753,7 +765,7 @@ public sealed partial class RestoreTests
 
     private static string Digest(string remediation) => Annotation().Match(remediation).Groups[1].Value;
 
-    /// <summary>What is done until nothing is left to do.</summary>
+    /// <summary>Returns the steps that the operator runs until no work remains.</summary>
     internal static List<EtcdStep> Steps(EtcdDesired desired, EtcdLive live, out EtcdLive end)
     {
         var steps = new List<EtcdStep>();

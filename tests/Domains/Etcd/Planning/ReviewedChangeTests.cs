@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>A change that was reviewed, and the live cluster as it is when the change is merged.</summary>
+/// <summary>Tests how the operator compares a reviewed plan with the state of the live cluster at merge time.</summary>
 public sealed class ReviewedChangeTests
 {
     private const string Where = "pull request 7";
@@ -69,7 +69,7 @@ public sealed class ReviewedChangeTests
         var write = Assert.IsType<EtcdStep.WriteRecord>(Act(desired, live));
         Assert.Equal((live.Record!.Accepted, desired.Spec), (write.Record.Accepted, write.Record.Held!.Spec));
 
-        // As by an operator that was started anew, and has read no pull request.
+        // Simulate a restarted operator that has not read the pull request.
         var (decision, rule) = EtcdPlanner.Decide(desired with { Reviewed = null }, live with { Record = write.Record }, Scene.Hashes);
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(decision);
         Assert.Equal((ReconcileBlockers.WorseThanReviewed.Id, ReconcileBlockers.WorseThanReviewed.Id), (rule, blocked.By.Rule));
@@ -91,7 +91,9 @@ public sealed class ReviewedChangeTests
         Assert.Equal((4, null), (write.Record.Accepted!.Spec.Size, write.Record.Held));
     }
 
-    /// <summary>That is what the operator tells people to do. Another label is enough, and the spec stays as it is.</summary>
+    /// <summary>
+    /// The operator's remediation recommends a new commit. Changing a label is sufficient, so the spec can remain unchanged.
+    /// </summary>
     [Fact]
     public void Same_spec_in_a_new_commit_releases_the_hold()
     {

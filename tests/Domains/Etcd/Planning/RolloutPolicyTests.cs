@@ -10,7 +10,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Another version of the operator that renders the same documents differently.</summary>
+/// <summary>Tests an upgrade to an operator version that renders the same manifests differently.</summary>
 public sealed class RolloutPolicyTests
 {
     private static readonly EtcdHashes Newer = Scene.Hashes with

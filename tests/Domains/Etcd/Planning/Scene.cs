@@ -10,12 +10,18 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Worlds to plan in. None is written down by hand: each was reached from nothing by the planner and the model.</summary>
+/// <summary>
+/// Builds cluster states for planner tests. Running clusters are produced by applying the planner's steps to the model, starting from an
+/// empty state.
+/// </summary>
 internal static class Scene
 {
     public static readonly ClusterKey Orders = new("etcd", "default", "orders");
 
-    /// <summary>Hashes that differ where a rendering would, without rendering.</summary>
+    /// <summary>
+    /// Fake hashes that change with the version, image repository, member index or disruption budget. They avoid the cost of rendering
+    /// objects.
+    /// </summary>
     public static readonly EtcdHashes Hashes = new(
         (desired, index) => string.Create(CultureInfo.InvariantCulture, $"{desired.Spec.Version}/{desired.Spec.ImageRepository}/{index}"),
         (desired, _) => $"{desired.Spec.Version}/{desired.Spec.ImageRepository}",
@@ -54,7 +60,7 @@ internal static class Scene
             "incarnation-1"
         );
 
-    /// <summary>The same after a commit that changes the document.</summary>
+    /// <summary>Returns the desired state after a commit that changes the manifest.</summary>
     public static EtcdDesired Changed(this EtcdDesired desired, Func<EtcdSpec, EtcdSpec> change) =>
         desired with
         {
@@ -65,21 +71,23 @@ internal static class Scene
             },
         };
 
-    /// <summary>Where the cluster is right after a document is accepted.</summary>
+    /// <summary>Returns the cluster state immediately after the manifest is accepted.</summary>
     public static EtcdLive Accepting(EtcdDesired desired, EtcdLive live, EtcdHashes? hashes = null) =>
         Until(desired, live, at => at.Record!.Accepted == desired.Source, hashes);
 
-    /// <summary>What <see cref="Foreign"/> is found at.</summary>
+    /// <summary>The endpoint of the cluster that <see cref="Foreign"/> returns.</summary>
     public static readonly ExternalEtcd Shop = new("http://shop.default.svc:2379", null);
 
-    /// <summary>The same for a new cluster that takes over <see cref="Foreign"/>.</summary>
+    /// <summary>Returns the desired state for a new cluster that imports <see cref="Foreign"/>.</summary>
     public static EtcdDesired Importing(this EtcdDesired desired) =>
         desired with
         {
             Source = desired.Source with { Spec = desired.Spec with { ImportFrom = Shop } },
         };
 
-    /// <summary>Nothing of ours, and a healthy cluster of that size that somebody else has made; its first member leads.</summary>
+    /// <summary>
+    /// Returns a healthy, externally managed cluster whose first member is the leader. The operator has not created any objects yet.
+    /// </summary>
     public static EtcdLive Foreign(int size, string version = "3.5.16")
     {
         const ulong First = 0xf0;
@@ -109,25 +117,25 @@ internal static class Scene
         };
     }
 
-    /// <summary>With a member of somebody else's changed.</summary>
+    /// <summary>Applies a change to one member of the externally managed cluster.</summary>
     public static EtcdLive WithForeign(this EtcdLive live, int at, Func<ForeignMemberLive, ForeignMemberLive> change) =>
         live with
         {
             Import = live.Import! with { Members = live.Import.Members.SetItem(at, change(live.Import.Members[at])) },
         };
 
-    /// <summary>A healthy cluster of that size, idle.</summary>
+    /// <summary>Returns a healthy, idle cluster of the given size.</summary>
     public static EtcdLive Running(int size, bool ephemeral = false, string version = "3.5.16") =>
         AtRest(Desired(size, ephemeral, version), Nothing);
 
-    /// <summary>Carries out what the planner says, nominally, until it has nothing more to say.</summary>
+    /// <summary>Applies the planner's steps until no work remains, assuming that every step succeeds.</summary>
     public static EtcdLive AtRest(EtcdDesired desired, EtcdLive live) => Until(desired, live, _ => false);
 
-    /// <summary>As <see cref="AtRest"/>, with objects hashed as they are really rendered.</summary>
+    /// <summary>Works like <see cref="AtRest"/>, but starts from an empty state and hashes the real rendered objects.</summary>
     public static EtcdLive AtRestAsRendered(EtcdDesired desired) =>
         Until(desired, Nothing with { Certificates = new() }, _ => false, EtcdHashes.Rendered);
 
-    /// <summary>As <see cref="AtRest"/>, but stops as soon as <paramref name="stop"/> holds.</summary>
+    /// <summary>Works like <see cref="AtRest"/>, but stops as soon as <paramref name="stop"/> returns true.</summary>
     public static EtcdLive Until(EtcdDesired desired, EtcdLive live, Func<EtcdLive, bool> stop, EtcdHashes? hashes = null)
     {
         hashes ??= Hashes;
@@ -159,21 +167,23 @@ internal static class Scene
 
     public static EtcdLive Without(this EtcdLive live, int index) => live with { Members = live.Members.RemoveAll(m => m.Index == index) };
 
-    /// <summary>Down, which its kubelet sees as well.</summary>
+    /// <summary>Makes the member unresponsive and marks its pod as not ready.</summary>
     public static MemberLive Silent(this MemberLive member, bool beyondGrace = false) =>
         member.OutOfReach(beyondGrace) with
         {
             Pod = member.Pod is { } pod ? pod with { Ready = false } : null,
         };
 
-    /// <summary>Well, and not to be reached from where the operator is.</summary>
+    /// <summary>Makes the member unreachable from the operator without changing its pod.</summary>
     public static MemberLive OutOfReach(this MemberLive member, bool beyondGrace = false) =>
         member with
         {
             Endpoint = new EndpointLive.Unreachable(beyondGrace),
         };
 
-    /// <summary>Silent for long, which is Kubernetes' doing; without its pod where no reason is given.</summary>
+    /// <summary>
+    /// Marks the member as down for a long time because Kubernetes cannot run it. Removes the pod if <paramref name="reason"/> is null.
+    /// </summary>
     public static MemberLive HeldUp(this MemberLive member, Func<PodLive, PodLive>? reason = null) =>
         member with
         {

@@ -7,15 +7,15 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 /// <summary>
-/// Carries out what the planner decides on what an observer can see. Without a majority, as of a cluster that sleeps, nobody reads etcd's
-/// member list, and the word of members that are discarded does not count.
+/// Runs the planner on only the state that the observer can see. The etcd member list is unavailable without quorum, for example during
+/// hibernation. Responses from discarded members are ignored.
 /// </summary>
 internal static class SeenWalk
 {
     private const int MostTurns = 1000;
 
-    /// <summary>Returns the state in which nothing is left to do, or that <paramref name="stop"/> is true of.</summary>
-    /// <param name="look">Called with each state that is seen, and what is decided on it.</param>
+    /// <summary>Runs the planner until no work remains or <paramref name="stop"/> returns true, and returns the resulting state.</summary>
+    /// <param name="look">A callback that receives each observed state and the planner's decision for it.</param>
     public static EtcdLive Until(
         EtcdDesired desired,
         EtcdLive live,

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 /// <summary>
-/// The snapshot that comes before another version: nothing but a person may go on without it, and it must not wait in silence.
+/// Tests the snapshot that precedes a version change. Only a user can choose to skip this snapshot, and the operator must report any delay.
 /// </summary>
 public sealed class SnapshotFirstTests
 {
@@ -45,7 +45,7 @@ public sealed class SnapshotFirstTests
         Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(approved, Waiting(heldUp: false)));
     }
 
-    /// <summary>Its image was started on a copy of the data: whatever is wrong with it is known before the first member has it.</summary>
+    /// <summary>The operator tests the new image on a copy of the data, so it detects failures before any member runs that image.</summary>
     [Theory]
     [InlineData(SnapshotState.Failed, "serve: panic: invalid downgrade", null)]
     [InlineData(SnapshotState.UnderWay, null, "its container is not started: ErrImagePull")]
@@ -81,7 +81,8 @@ public sealed class SnapshotFirstTests
     }
 
     /// <summary>
-    /// The restart may be for something else, and then nothing was saved before it. So the member comes back with what it ran first.
+    /// The restart may belong to a different change that took no snapshot. The member must therefore restart with its previous version
+    /// first.
     /// </summary>
     [Theory]
     [InlineData(1, null)]
@@ -137,7 +138,7 @@ public sealed class SnapshotFirstTests
         Assert.Equal(first, KeptSnapshot.FileAfter(new("c0ffee03-before-3.5.30.db", Newer.Spec.Version), 2));
     }
 
-    /// <summary>The first restart has waited for its maintenance window since.</summary>
+    /// <summary>The snapshot became stale while the first restart waited for a maintenance window.</summary>
     [Fact]
     public void Stale_snapshot_is_retaken_only_before_the_first_restart()
     {

@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>From one kind of connection to another, member by member, on the model.</summary>
+/// <summary>Tests member-by-member changes of the TLS settings against the cluster model.</summary>
 public sealed class TlsPlanningTests
 {
     private static readonly EtcdTls BothForClients = new() { Clients = TlsMode.Allowed };
@@ -48,7 +48,7 @@ public sealed class TlsPlanningTests
         Assert.Equal(("change-refused", "clients-cut-off"), (rule, decision.Blocker?.Rule));
     }
 
-    /// <summary>Of a record that is gone nobody knows how clients were to connect, but their members say how they do.</summary>
+    /// <summary>The previous client TLS mode is lost with the record, so the operator derives it from the running members.</summary>
     [Fact]
     public void Client_lockout_is_still_prevented_after_the_record_is_lost()
     {
@@ -78,7 +78,7 @@ public sealed class TlsPlanningTests
         var live = AtRest(Desired(3, new()), Nothing);
         var desired = Desired(3, new() { Rotate = "2026-12-19" });
 
-        // Clients have certificates of the one before for as long as git says.
+        // The previous CA remains trusted for the configured overlap, because clients still use its certificates.
         var both = AtRest(desired, live);
         Assert.Equal(2, both.Certificates!.Authority!.Trusted.Split(',').Length);
         Assert.All(both.Certificates.Members.Values, one => Assert.Equal(both.Certificates.Authority.KeyId, one.Issuer));
@@ -101,7 +101,7 @@ public sealed class TlsPlanningTests
         Assert.IsType<Decision<EtcdStep>.Converged>(Decide(desired, rotated).Decision);
     }
 
-    /// <summary>Whoever rotates because a key has leaked must not wait until clients have changed over to the leaked one.</summary>
+    /// <summary>If a key has leaked, the next rotation must not wait for clients to finish switching to the leaked key.</summary>
     [Theory]
     [InlineData(null)]
     [InlineData(0)]
@@ -120,7 +120,8 @@ public sealed class TlsPlanningTests
     }
 
     /// <summary>
-    /// Nobody has the key of the authority before, and no member can be restarted: newcomers get the certificate of another one.
+    /// The previous CA's key is unavailable, and ephemeral members cannot be restarted. The replacement members get certificates from the
+    /// new CA.
     /// </summary>
     [Fact]
     public void Ephemeral_members_are_replaced_when_the_CA_changes_without_its_old_key()
@@ -143,7 +144,7 @@ public sealed class TlsPlanningTests
         }
     }
 
-    /// <summary>A cluster that is left alone ends with its certificates, so these are renewed.</summary>
+    /// <summary>Without renewal, a suspended or blocked cluster would fail when its certificates expire.</summary>
     [Theory]
     [InlineData("suspended")]
     [InlineData("network-policies-not-managed")]
@@ -231,7 +232,7 @@ public sealed class TlsPlanningTests
 
         Assert.Equal(("certificates", "authority-unusable"), (rule, decision.Blocker?.Rule));
 
-        // One that is renewed is given to all once, and then no more.
+        // A renewed certificate is distributed to each member exactly once.
         var renewed = live with
         {
             Certificates = live.Certificates with
@@ -248,7 +249,7 @@ public sealed class TlsPlanningTests
         Assert.Contains("(missing: orders-2-0.orders-peers.default.svc.cluster.local)", decision.Blocker!.Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>Somebody else has renewed it, and left out a name.</summary>
+    /// <summary>The certificate was renewed externally and is now missing a required hostname.</summary>
     [Fact]
     public void Unusable_external_certificate_does_not_block_member_replacement()
     {
@@ -313,7 +314,7 @@ public sealed class TlsPlanningTests
         };
         Assert.Equal("authority-spoilt", Decide(Desired(3, new()), lost).Rule);
 
-        // One has to be renewed, and the cluster goes on.
+        // A certificate is due for renewal, but member repairs must continue.
         var due = lost with
         {
             Certificates = lost.Certificates with { Clients = lost.Certificates.Clients! with { IsDue = true } },
@@ -332,7 +333,7 @@ public sealed class TlsPlanningTests
     private static EtcdLive AtRest(EtcdDesired desired, EtcdLive live) => Until(desired, live, _ => false);
 
     /// <summary>
-    /// Each state on the way is looked at: a member whose address is encrypted is reached only by those that have certificates.
+    /// Runs the planner and checks every intermediate state. If any member has an HTTPS peer URL, all members must have peer certificates.
     /// </summary>
     private static EtcdLive Until(EtcdDesired desired, EtcdLive live, Func<EtcdLive, bool> stop) =>
         Scene.Until(
@@ -349,7 +350,7 @@ public sealed class TlsPlanningTests
                     );
                 }
 
-                // Whatever a member shows, all others that run know who has signed it.
+                // Every running member must trust the issuer of every member certificate.
                 foreach (var issuer in now.Certificates?.Members.Values.Select(one => one.Issuer).Distinct() ?? [])
                 {
                     Assert.All(listed, member => Assert.Contains(issuer, member.Pod?.Trusted ?? issuer, StringComparison.Ordinal));

@@ -8,7 +8,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>Volumes of another size than before.</summary>
+/// <summary>Tests changes to the volume size and storage class.</summary>
 public sealed class VolumeTests
 {
     private static readonly EtcdLive Running = Scene.AtRestAsRendered(Scene.Desired(3));
@@ -40,7 +40,7 @@ public sealed class VolumeTests
     [Fact]
     public void Size_increase_can_be_reverted_before_any_volume_has_expanded()
     {
-        // No volume of this class can grow: the way back is open.
+        // If the storage class does not support expansion, the user must be able to revert the change.
         var accepted = Scene.Until(Of("2Gi"), Running, live => live.Record!.Accepted == Of("2Gi").Source, EtcdHashes.Rendered);
         Assert.Equal("converged", EtcdPlanner.Decide(Scene.Desired(3), Scene.AtRestAsRendered(Scene.Desired(3)), EtcdHashes.Rendered).Rule);
         Assert.Null(EtcdPlanner.Next(Scene.Desired(3), accepted).Blocker);
@@ -76,7 +76,7 @@ public sealed class VolumeTests
         Assert.Equal("storage-change", EtcdPlanner.Next(Of("512Mi"), full).Blocker?.Rule);
     }
 
-    /// <summary>A volume never changes its class, so none is enlarged for a while and then kept.</summary>
+    /// <summary>A volume cannot change its storage class. The old volumes are replaced anyway, so they are not expanded first.</summary>
     [Fact]
     public void Changing_size_and_class_together_replaces_members_without_expansion()
     {
@@ -90,7 +90,9 @@ public sealed class VolumeTests
         Assert.All(end.Members, member => Assert.Equal((Size("2Gi"), "fast"), (member.Claim!.Size, member.StatefulSet!.StorageClass)));
     }
 
-    /// <summary>The claim says of which class the volume is, whatever the StatefulSet asks for by now.</summary>
+    /// <summary>
+    /// The operator reads the current storage class from the PVC, because a recreated StatefulSet may already specify the new class.
+    /// </summary>
     [Fact]
     public void Storage_class_migration_survives_a_recreated_StatefulSet()
     {
@@ -121,7 +123,7 @@ public sealed class VolumeTests
         Assert.All(end.Members, member => Assert.Equal(Size("4Gi"), member.Claim!.Size));
     }
 
-    /// <summary>The class cannot enlarge them: that is said, and everything else is done.</summary>
+    /// <summary>The storage class does not support expansion. The operator reports the failure and applies the other changes.</summary>
     [Fact]
     public void Failed_volume_expansion_does_not_block_other_changes()
     {
@@ -136,7 +138,7 @@ public sealed class VolumeTests
         Assert.Contains("the class cannot", blocker.Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>With a larger volume would come a larger quota, and the data would outgrow the volume that there is.</summary>
+    /// <summary>A restart would apply the quota for the larger size, and the data could then outgrow the existing volume.</summary>
     [Fact]
     public void Failed_volume_expansion_restarts_no_members()
     {
@@ -146,7 +148,7 @@ public sealed class VolumeTests
         Assert.Empty(plan.MajorSteps);
     }
 
-    /// <summary>What else git asks for comes with a restart, and the quota stays that of the volume.</summary>
+    /// <summary>The upgrade restarts the members, but their quota must still match the existing volume size.</summary>
     [Fact]
     public void Upgrade_proceeds_with_the_current_volume_size_if_expansion_fails()
     {

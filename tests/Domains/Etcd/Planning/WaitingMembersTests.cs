@@ -7,14 +7,16 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
-/// <summary>A StatefulSet that is made again is what its member ran, and not what git says for its next restart.</summary>
+/// <summary>
+/// A recreated StatefulSet must use the spec that its member last ran, even if Git specifies a newer spec for the next restart.
+/// </summary>
 public sealed class WaitingMembersTests
 {
     private static readonly EtcdLive Running = Scene.AtRestAsRendered(Scene.Desired(3));
 
     public static TheoryData<string> Changes => ["version", "options", "image", "resources", "storage", "podAnnotations"];
 
-    /// <summary>Whatever takes the StatefulSets away: a person, hibernation, or a tombstone that is taken back.</summary>
+    /// <summary>StatefulSets can be deleted by a user, by hibernation or by a tombstone that is later removed.</summary>
     [Theory]
     [MemberData(nameof(Changes))]
     public void Recreated_member_keeps_its_previous_version(string change)
@@ -34,7 +36,7 @@ public sealed class WaitingMembersTests
         Assert.Null(end.Record!.Waiting);
     }
 
-    /// <summary>One that was restarted already has data that the former version may not start on.</summary>
+    /// <summary>The previous version may be unable to start on the data of an upgraded member.</summary>
     [Fact]
     public void Member_recreated_after_its_upgrade_uses_the_new_version()
     {
@@ -60,7 +62,7 @@ public sealed class WaitingMembersTests
         );
     }
 
-    /// <summary>Another member with a version that does not start would be no better than the one that it replaces.</summary>
+    /// <summary>If the new version cannot start, a replacement that uses it would not repair the cluster.</summary>
     [Fact]
     public void Replacement_member_runs_the_current_version_until_the_new_one_is_verified()
     {
@@ -77,7 +79,9 @@ public sealed class WaitingMembersTests
         Assert.Equal(Scene.Desired(3).Spec.Image, replaced.Members.Single(member => member.Index == 3).StatefulSet!.Image);
     }
 
-    /// <summary>An admission policy allows no longer what the member ran. Another version has to be tried first all the same.</summary>
+    /// <summary>
+    /// An admission policy now rejects the member's previous spec. A new etcd version must still be verified before it is used.
+    /// </summary>
     [Theory]
     [InlineData("podAnnotations")]
     [InlineData("version")]
@@ -94,7 +98,7 @@ public sealed class WaitingMembersTests
         Assert.Equal(EtcdRendering.DesiredHash(corrected, 1), back.Members[1].StatefulSet!.DesiredHash);
     }
 
-    /// <summary>Nobody wakes with what Kubernetes refuses, so the correction must not wait until they have.</summary>
+    /// <summary>Members cannot start with a spec that Kubernetes rejects, so the corrected manifest must not wait for quorum.</summary>
     [Fact]
     public void Newer_manifest_is_accepted_without_quorum_if_Kubernetes_rejects_the_old_one()
     {
@@ -107,7 +111,9 @@ public sealed class WaitingMembersTests
         Assert.Equal(desired.Source, Assert.IsType<EtcdStep.WriteRecord>(accepted).Record.Accepted);
     }
 
-    /// <summary>It runs the former release, and so would any other in its place.</summary>
+    /// <summary>
+    /// The new member runs the previous release. Replacing it would not help, because the replacement would run the same release.
+    /// </summary>
     [Fact]
     public void Unschedulable_new_member_is_not_replaced_until_the_manifest_changes()
     {
@@ -134,7 +140,7 @@ public sealed class WaitingMembersTests
     private static EtcdStep Next(EtcdDesired desired, EtcdLive live) =>
         Assert.IsType<Decision<EtcdStep>.Act>(EtcdPlanner.Decide(desired, live, EtcdHashes.Rendered).Decision).Step;
 
-    /// <summary>From one member to three, with another version.</summary>
+    /// <summary>Returns a manifest that scales a single-member cluster to three members and changes its version.</summary>
     private static EtcdDesired Growing(string pods)
     {
         var desired = Scene.Desired(3, version: "3.5.30");
@@ -144,7 +150,7 @@ public sealed class WaitingMembersTests
         };
     }
 
-    /// <summary>Whoever may edit ConfigMaps must not have members started with what no policy has seen.</summary>
+    /// <summary>A user who can edit ConfigMaps must not be able to start members with a spec that bypassed the repository policy.</summary>
     [Fact]
     public void Previous_spec_is_taken_from_Git_and_not_from_an_edited_record()
     {
