@@ -2,12 +2,17 @@ using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>From a rule in git by way of a real Prometheus and real Alertmanagers to a receiver that counts.</summary>
+/// <summary>
+/// Follows alerts from a rule in Git through real Prometheus and Alertmanager processes to a receiver that counts notifications.
+/// </summary>
 public sealed class AlertDeliveryTests
 {
     private const string StatusPath = "status/default/alertmanager-main.yaml";
 
-    /// <summary>Each replica gets its alerts again (10 s), and waits for their group (1 s) and for the others (30 s).</summary>
+    /// <summary>
+    /// The time to wait for a duplicate notification. It is the sum of the resend delay (10 s), the group wait (1 s), and the time that the
+    /// last replica waits for its peers (30 s).
+    /// </summary>
     private static readonly TimeSpan Repeats = TimeSpan.FromSeconds(41);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -29,7 +34,7 @@ public sealed class AlertDeliveryTests
         await run.CommitAsync("alerts.yaml", AlertDeliveryCheck.Rule, Token);
         await check.NotifiedAsync(4, Token);
 
-        // By hand, and by a change in git.
+        // Restart one replica manually, and then restart all replicas with a commit.
         var before = await UidsAsync(run);
         await run.KubectlAsync(["delete", "pod", "alertmanager-main-0"], Token);
         await run.UntilAsync("the replica another", async _ => await ChangedAsync() == 1, Token);

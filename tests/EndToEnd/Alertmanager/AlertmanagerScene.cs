@@ -3,13 +3,13 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Alertmanagers of a run, and a receiver that writes down each alert that it is told of.</summary>
+/// <summary>Provides helpers for Alertmanager tests, including a webhook receiver that logs every alert that it receives.</summary>
 internal static class AlertmanagerScene
 {
     public const string StatusPath = "status/default/alertmanager-main.yaml";
     public const int Members = 3;
 
-    /// <summary>An alert goes out at once, and again only after hours.</summary>
+    /// <summary>With these intervals, Alertmanager sends a notification after one second and does not repeat it during the test.</summary>
     private const string Intervals = "group_wait: 1s, group_interval: 5s, repeat_interval: 4h";
 
     public const string Base = $$"""
@@ -82,7 +82,7 @@ internal static class AlertmanagerScene
             Token
         );
 
-    /// <summary>What the receiver was told, a line for each alert.</summary>
+    /// <summary>Returns one line of the receiver's log for each firing alert that it received.</summary>
     public static async Task<IReadOnlyList<string>> SentAsync(PrometheusRun run) =>
         [
             .. (await run.KubectlAsync(["logs", "receiver"], Token))
@@ -137,7 +137,7 @@ internal static class AlertmanagerScene
         }
     }
 
-    /// <summary>A member that is not there gets nothing.</summary>
+    /// <summary>Posts a request to a member's API. Skips a member that has no pod IP, and ignores failed requests.</summary>
     private static async Task PostAsync(PrometheusRun run, int member, string what, string body)
     {
         if (await run.AddressAsync($"alertmanager-main-{member}", Token) is { } address)
@@ -153,11 +153,11 @@ internal static class AlertmanagerScene
         }
     }
 
-    /// <summary>How many members know an active silence.</summary>
+    /// <summary>Counts the members that have an active silence.</summary>
     public static async Task<int> SilencedAsync(PrometheusRun run) =>
         (await GetAsync(run, "silences")).Count(answer => answer.Contains("\"active\"", StringComparison.Ordinal));
 
-    /// <summary>Whether every member has the alert.</summary>
+    /// <summary>Returns true if every member has the alert <c>Loud</c>.</summary>
     public static async Task<bool> KnownAsync(PrometheusRun run) =>
         (await GetAsync(run, "alerts")).Count(answer => answer.Contains("Loud", StringComparison.Ordinal)) == Members;
 

@@ -3,7 +3,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Alertmanagers that encrypt, and some that answer inside their pods alone.</summary>
+/// <summary>Tests Alertmanager replicas that use TLS or listen only on localhost.</summary>
 public sealed class AlertmanagerServingTests
 {
     private const int Two = 2;
@@ -17,7 +17,7 @@ public sealed class AlertmanagerServingTests
             client: { {{Pair}}, ca: {secret: {name: web, key: ca.crt} }, serverName: {{Host}} }
         """;
 
-    /// <summary>In Prometheus' own document.</summary>
+    /// <summary>The <c>alerting</c> section of the Prometheus manifest.</summary>
     private const string Alerting = $$"""
           alerting:
             alertmanagers:
@@ -53,7 +53,7 @@ public sealed class AlertmanagerServingTests
         await run.CommitAsync("main.yaml", Alertmanager(Volumes, Two, role), Token);
         await ConvergedAsync(run, Two);
 
-        // A pod whose Secret is missing would wait for it for ever, so none is restarted before.
+        // A pod cannot start without its Secret, so the operator must not restart any pod until the Secret exists.
         var before = await UidsAsync(run);
         await run.CommitAsync("main.yaml", Alertmanager($"{Volumes}\n{Encrypted}", Two, role), Token);
         await run.UntilFileAsync(
@@ -71,7 +71,7 @@ public sealed class AlertmanagerServingTests
         var encrypted = await UidsAsync(run);
         Assert.Equal(Two, (await HeardOfAsync(run, authority)).Count(answer => answer.Split("\"address\"").Length == Two + 1));
 
-        // It is loaded and confirmed over TLS, and nobody is restarted for it.
+        // The operator reloads and confirms the new configuration over TLS, without restarting a pod.
         await run.ApplyAsync(SecretOf("alertmanager-main", new() { ["alertmanager.yaml"] = $"{Base}\n- name: second" }), Token);
         await run.UntilAsync(
             "the second receiver at work",
@@ -150,7 +150,7 @@ public sealed class AlertmanagerServingTests
             stringData = entries,
         };
 
-    /// <summary>What each replica says of itself to somebody who trusts the authority alone.</summary>
+    /// <summary>Queries each replica's status over HTTPS, with a client that trusts only the given CA.</summary>
     private static async Task<IReadOnlyList<string>> HeardOfAsync(PrometheusRun run, CompanyAuthority authority)
     {
         var file = Path.GetTempFileName();

@@ -3,7 +3,7 @@ using static GitOpsOperator.EndToEnd.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>An Alertmanager moves from prometheus-operator to this operator as docs/monitoring/migration.md says, and back.</summary>
+/// <summary>Migrates an Alertmanager from prometheus-operator and back, following docs/monitoring/migration.md.</summary>
 public sealed class AlertmanagerTakeoverTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -54,7 +54,8 @@ public sealed class AlertmanagerTakeoverTests
         await run.UntilAsync("the alert sent", async _ => (await SentAsync(run)).Contains("firing Loud by web"), Token);
         var ours = await UidsAsync(run);
 
-        // As docs/monitoring/migration.md says, with another document in the folder; the last is what prometheus-operator does then.
+        // Roll back as described in docs/monitoring/migration.md, which requires another manifest to remain in the folder. The last step
+        // simulates the response of prometheus-operator.
         await run.CommitAsync("other.yaml", PrometheusDocuments.Rule("other", "vector(1)"), Token);
         await run.CommitAsync("main.yaml", null, Token);
         await run.UntilFileAsync(StatusPath, "no document", status => status.Contains("phase: Orphaned", StringComparison.Ordinal), Token);
@@ -69,7 +70,7 @@ public sealed class AlertmanagerTakeoverTests
         Assert.Equal(["firing Loud by web"], await SentAsync(run));
         Assert.Equal(Members, await SilencedAsync(run));
 
-        // A document that comes back does not begin a fight.
+        // Adding the manifest to Git again must not make the two operators compete for the pods.
         var theirs = await UidsAsync(run);
         await run.CommitAsync("main.yaml", Alertmanager(), Token);
         await run.UntilFileAsync(
@@ -81,8 +82,8 @@ public sealed class AlertmanagerTakeoverTests
         Assert.Equal(theirs, await UidsAsync(run));
     }
 
-    /// <summary>What prometheus-operator has in a cluster, with pods that serve.</summary>
-    /// <returns>Id of its object.</returns>
+    /// <summary>Creates the objects that prometheus-operator would create, and waits until all members are ready.</summary>
+    /// <returns>The UID of the Alertmanager object.</returns>
     private static async Task<string> MakeAsync(PrometheusRun run)
     {
         await run.ApplyAsync(MonitoringDefinitions.Of("Alertmanager"), Token);

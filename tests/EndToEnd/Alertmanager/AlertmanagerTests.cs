@@ -2,12 +2,12 @@ using static GitOpsOperator.EndToEnd.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Real Alertmanagers, and a receiver that writes down each alert that it is told of.</summary>
+/// <summary>Tests real Alertmanager processes with a webhook receiver that logs every alert that it receives.</summary>
 public sealed class AlertmanagerTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Without volumes: what is known then is known by the others alone.</summary>
+    /// <summary>Without a volume, a restarted replica can recover its silences and notification log only from its peers.</summary>
     [Fact]
     public async Task Rolling_restart_without_volumes_keeps_silences_and_sends_no_duplicates()
     {
@@ -16,7 +16,7 @@ public sealed class AlertmanagerTests
         await ConvergedAsync(run);
         await SilenceAsync(run);
 
-        // As a Prometheus does: to every member, again and again while it fires.
+        // Send the alert to every member repeatedly, as Prometheus does while an alert is firing.
         using var resolved = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var firing = FireAsync(run, resolved.Token);
         await run.UntilAsync("the alert sent", async _ => (await SentAsync(run)).Contains("firing Loud by web"), Token);
@@ -117,14 +117,16 @@ public sealed class AlertmanagerTests
         await resolved.CancelAsync();
         await firing;
 
-        // The base's own receiver is for what no route has taken.
+        // The receiver of the base configuration gets only the alerts that match no other route.
         Assert.Equal(["firing Loud by default/good/web", "firing Loud by default/more/web"], await LoudAsync());
 
         async Task<string[]> LoudAsync() =>
             [.. (await SentAsync(run)).Where(line => line.Contains("Loud", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Kubernetes evicts no pod that has two disruption budgets, so ours gives way to somebody else's.</summary>
+    /// <summary>
+    /// Kubernetes cannot evict a pod that two PodDisruptionBudgets select, so the operator removes its budget if another one exists.
+    /// </summary>
     [Fact]
     public async Task Disruption_budget_exists_only_while_no_other_budget_covers_the_pods()
     {
@@ -134,7 +136,7 @@ public sealed class AlertmanagerTests
         await run.UntilAsync("a budget", async _ => await BudgetsAsync() == "alertmanager-main=1 ", Token);
         await run.DidAsPlannedAsync(Token);
 
-        // As kube-prometheus brings it.
+        // kube-prometheus installs a similar budget.
         await run.ApplyAsync(
             new
             {

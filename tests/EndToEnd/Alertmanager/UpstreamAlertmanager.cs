@@ -1,9 +1,9 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// What prometheus-operator 0.93 makes of an Alertmanager <c>main</c> with three replicas and no volumes
-/// (https://github.com/prometheus-operator/prometheus-operator/blob/v0.93.0/pkg/alertmanager/statefulset.go), without its reloader: nothing
-/// is reloaded there.
+/// Provides the objects that prometheus-operator 0.93 creates for an Alertmanager named <c>main</c> with three replicas and no volumes
+/// (https://github.com/prometheus-operator/prometheus-operator/blob/v0.93.0/pkg/alertmanager/statefulset.go). The config-reloader sidecar
+/// is omitted, because these pods never reload their configuration.
 /// </summary>
 internal static class UpstreamAlertmanager
 {
@@ -15,8 +15,8 @@ internal static class UpstreamAlertmanager
             spec: {replicas: 3, paused: {{(paused ? "true" : "false")}}}
             """;
 
-    /// <param name="uid">Of its object.</param>
-    /// <param name="configuration">What it has made of all documents.</param>
+    /// <param name="uid">The UID of the Alertmanager object.</param>
+    /// <param name="configuration">The merged configuration that prometheus-operator would generate.</param>
     public static string Objects(string uid, string version, string configuration) =>
         $$"""
             apiVersion: v1

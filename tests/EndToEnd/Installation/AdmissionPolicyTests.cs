@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// The operator as <c>deploy/</c> deploys it, on a real kube-apiserver: roles and admission policies are enforced by Kubernetes itself,
-/// which the sandbox's own API server cannot do.
+/// Installs the operator from <c>deploy/</c> on a real kube-apiserver, so that Kubernetes enforces the roles and admission policies. The
+/// sandbox's own API server cannot run this check.
 /// </summary>
 public sealed class AdmissionPolicyTests
 {
@@ -39,7 +39,7 @@ public sealed class AdmissionPolicyTests
         kubectl patch statefulset orders-0 $as --type merge --patch '{"spec": {"template": {"spec": {"hostNetwork": true}}}}' 2>&1 || true
         """;
 
-    /// <summary>The sandbox has other releases of promtool than the component names.</summary>
+    /// <summary>The script replaces the promtool versions in the Kustomize component with the versions that the sandbox provides.</summary>
     private const string Monitoring = """
         echo 'components: [prometheus, alertmanager, admission]' >>deploy/kustomization.yaml
         sed -i -E 's/2\.[0-9]+\.[0-9]+/RELEASE_2/g; s/([v/])3\.[0-9]+\.[0-9]+/\1RELEASE_3/g' deploy/prometheus/promtool.yaml

@@ -7,8 +7,7 @@ using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>What <c>make demo</c> and <c>make demo-in-cluster</c> show, with nobody watching: every step checks for itself what it
-/// claims.</summary>
+/// <summary>Runs <c>make demo</c> and <c>make demo-in-cluster</c> unattended. Each demo step verifies its own result.</summary>
 public sealed partial class DemoTests
 {
     [Theory(Timeout = 900_000)]
@@ -31,7 +30,9 @@ public sealed partial class DemoTests
         );
     }
 
-    /// <summary>A sandbox stands in for somebody's cluster: of it the demo knows a kubeconfig and an image, as of any.</summary>
+    /// <summary>
+    /// A sandbox simulates a user's Kubernetes cluster. As with a real cluster, the demo receives only a kubeconfig and an image name.
+    /// </summary>
     [Fact(Timeout = 900_000)]
     public async Task Demo_leaves_an_existing_Kubernetes_cluster_unchanged()
     {
@@ -61,7 +62,7 @@ public sealed partial class DemoTests
         await SucceedsAsync(arguments, cancellationToken);
         Assert.Equal(before, await ObjectsAsync(environment, cancellationToken));
 
-        // What is somebody's own is not taken for the demo's.
+        // The demo must not reuse or delete objects that already exist.
         await environment.KubectlAsync(["apply", "-f", Path.Combine(Checkout.Deploy, "namespace.yaml")], cancellationToken);
         var refusal = await RunAsync(arguments, cancellationToken);
         Assert.Equal(1, refusal.ExitCode);
@@ -123,7 +124,7 @@ public sealed partial class DemoTests
         );
         var planned = await PlannedChange.ReadAsync(plan, kubernetes, TestContext.Current.CancellationToken);
 
-        // Kubernetes lists them by name.
+        // Kubernetes lists Events by name, not in chronological order.
         events.Insert(0, EventOf(100, "Converged", "converged at c0ffee0"));
         events.AddRange(done.Split(',').Select((step, index) => EventOf(9 + index, "Step", step)));
         var differences = await planned.CompareAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);

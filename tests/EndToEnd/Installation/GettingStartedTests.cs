@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>The page that a new user reads first is carried out as it stands.</summary>
+/// <summary>Runs the commands in docs/getting-started.md as they are written.</summary>
 public sealed partial class GettingStartedTests
 {
-    /// <summary>It builds the programs, which were built with this test.</summary>
+    /// <summary>The test skips the first code block. That block builds the programs, which were already built with the tests.</summary>
     private const int FirstAfterBuilding = 1;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -16,7 +16,7 @@ public sealed partial class GettingStartedTests
         var commands = Shell().Matches(await File.ReadAllTextAsync(Checkout.File("docs", "getting-started.md"), Token));
         Assert.Equal(9, commands.Count);
 
-        // The page takes away what it has made.
+        // The script ends with a check that the guide has removed its working folder.
         var script = string.Join('\n', commands.Skip(FirstAfterBuilding).Select(match => match.Groups["commands"].Value))
             .Replace(".cache/binaries/etcd", Path.Combine(Binaries.Folder, "etcd"), StringComparison.Ordinal);
         var said = await SandboxShell.RunAsync($"{script}\n[ ! -e try ]", Token);

@@ -2,7 +2,10 @@ using GitOpsOperator.TestKit.Image;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>The whole path, from a commit to real members and back to git, by an operator that has only the files of its image.</summary>
+/// <summary>
+/// Runs an operator that can access only the files in its image. The test covers the full path from a commit to running members and back to
+/// the status in Git.
+/// </summary>
 public sealed class ImageTests
 {
     private const string Overlay = """

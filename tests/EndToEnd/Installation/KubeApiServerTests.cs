@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// The story on a real kube-apiserver whose own controllers make the pods: what the other stories found on the sandbox's API server is
-/// held to the truth here.
+/// Resizes a cluster with a real kube-apiserver and real controllers. This confirms the results that other tests obtain with the sandbox's
+/// API server.
 /// </summary>
 public sealed class KubeApiServerTests
 {
@@ -27,7 +27,7 @@ public sealed class KubeApiServerTests
             cancellationToken
         );
 
-        // Only Kubernetes' own controller keeps revisions as objects, so this says whose pods these are.
+        // Only the real StatefulSet controller creates ControllerRevisions, so their presence proves that it created the pods.
         await UntilListedAsync(
             run,
             "controllerrevisions",
@@ -41,7 +41,8 @@ public sealed class KubeApiServerTests
             StringComparison.Ordinal
         );
 
-        // Controllers that nobody here needs must be at ease with this node too: they look pods up on it.
+        // Controllers that the operator does not need also look up the pods on each node. They must not report errors for the sandbox's
+        // nodes.
         Assert.DoesNotContain(
             "not found",
             await run.KubectlAsync(["get", "events", "-o", "jsonpath={.items[*].message}"], cancellationToken),
@@ -90,7 +91,7 @@ public sealed class KubeApiServerTests
             cancellationToken
         );
 
-    /// <summary>One line for each object in the order of the names.</summary>
+    /// <summary>Returns one line for each object, sorted by name.</summary>
     private static async Task<string> NamesAsync(EtcdRun run, string kind, string line, CancellationToken cancellationToken)
     {
         var all = await run.KubectlAsync(["get", kind, "-o", $"jsonpath={{range .items[*]}}{line}{{\"\\n\"}}{{end}}"], cancellationToken);

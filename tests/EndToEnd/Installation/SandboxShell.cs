@@ -3,12 +3,13 @@ using GitOpsOperator.Demo;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// Runs a script as somebody would type it, in a folder that has <c>deploy</c>, <c>examples</c> and the built programs in <c>out</c>. What
-/// it leaves running ends with it.
+/// Runs a shell script in a temporary folder that contains <c>deploy</c>, <c>examples</c> and the built programs in <c>out</c>. Background
+/// jobs are terminated when the script exits.
 /// </summary>
 internal static class SandboxShell
 {
-    /// <returns>What it printed. The test fails where it does not end with 0.</returns>
+    /// <summary>Runs a script, and fails the test if the exit code is not 0.</summary>
+    /// <returns>The script's standard output.</returns>
     public static async Task<string> RunAsync(string script, CancellationToken cancellationToken)
     {
         await SandboxSupport.SkipUnlessAvailableAsync();

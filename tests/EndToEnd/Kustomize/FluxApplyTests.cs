@@ -5,8 +5,8 @@ using static GitOpsOperator.EndToEnd.Tests.Kustomize.KustomizeManifests;
 namespace GitOpsOperator.EndToEnd.Tests.Kustomize;
 
 /// <summary>
-/// Flux applies the manifests that the operator reads from Git. kubectl stands in for Flux, with the same field manager, labels and forced
-/// server-side apply. The API server is real and enforces the CRD and the admission policies.
+/// Tests a setup in which Flux applies the same manifests that the operator reads from Git. kubectl simulates Flux by using the same field
+/// manager, labels and forced server-side apply. A real API server enforces the CRD and the admission policies.
 /// </summary>
 public sealed class FluxApplyTests
 {
@@ -50,7 +50,7 @@ public sealed class FluxApplyTests
         await WaitForObjectAsync(run, "orders", item => $"{item["status"]?["phase"]}" == "Converged");
         var workloads = await run.ListWorkloadsAsync();
 
-        // Flux is at another commit than the operator, and applies other sizes.
+        // Flux is at a different commit than the operator, so it applies different sizes.
         await ApplyAsFluxAsync(run, Prometheus("  replicas: 2"));
         await ApplyAsFluxAsync(run, Etcd(size: 3, more: Quota));
         var applied = await WaitForObjectAsync(run, "orders", IsObserved);

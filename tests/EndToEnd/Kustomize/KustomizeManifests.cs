@@ -4,7 +4,7 @@ internal static class KustomizeManifests
 {
     public static string EtcdVersion => Binaries.Etcd(Binaries.Newer);
 
-    /// <param name="more">Further fields of the spec in flow style, each after a comma.</param>
+    /// <param name="more">Additional spec fields in YAML flow style. Each field must be preceded by a comma.</param>
     public static string Etcd(string name = "orders", int size = 1, string more = "") =>
         $$"""
             apiVersion: gitops-operator.dev/v1alpha1
@@ -13,7 +13,7 @@ internal static class KustomizeManifests
             spec: {size: {{size}}, version: {{EtcdVersion}}, storage: {size: 1Gi}{{more}} }
             """;
 
-    /// <param name="more">Further lines of the spec, indented by two spaces.</param>
+    /// <param name="more">Additional spec lines, indented by two spaces.</param>
     public static string Prometheus(string more = "") =>
         $$"""
             apiVersion: monitoring.coreos.com/v1

@@ -5,7 +5,9 @@ using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.EndToEnd.Tests.Kustomize;
 
-/// <summary>A sandbox whose operator follows the folder <c>clusters</c> of a repository with any layout.</summary>
+/// <summary>
+/// Runs a sandbox whose operator watches the <c>clusters</c> folder of a repository. Each test defines the repository's layout.
+/// </summary>
 internal sealed class KustomizeRun : IAsyncDisposable
 {
     private readonly string _folder;
@@ -72,7 +74,9 @@ internal sealed class KustomizeRun : IAsyncDisposable
         StartOperator();
     }
 
-    /// <summary>Removes the <c>render</c> setting and the stored choice. A release without Kustomize has neither.</summary>
+    /// <summary>
+    /// Removes the <c>render</c> setting and the stored render mode, to simulate an upgrade from a release without Kustomize support.
+    /// </summary>
     public async Task RemoveRenderChoiceAsync()
     {
         var file = Path.Combine(_folder, "environment", "operator.yaml");
@@ -85,8 +89,8 @@ internal sealed class KustomizeRun : IAsyncDisposable
         await KubectlAsync("-n", "gitops-operator-system", "patch", Record, "--type", "json", "-p", Patch);
     }
 
-    /// <summary>Writes files, with paths from the repository's root, and pushes them.</summary>
-    /// <returns>The commit.</returns>
+    /// <summary>Writes, commits and pushes files. Paths are relative to the repository root.</summary>
+    /// <returns>The hash of the commit.</returns>
     public async Task<string> CommitAsync(params (string Path, string Content)[] files)
     {
         foreach (var (path, content) in files)
@@ -114,7 +118,7 @@ internal sealed class KustomizeRun : IAsyncDisposable
 
     public Task<string> KubectlAsync(params string[] arguments) => _sandbox.KubectlAsync(arguments, Token);
 
-    /// <summary>Applies manifests on the server side, and takes over conflicting fields.</summary>
+    /// <summary>Applies manifests with server-side apply, and takes ownership of conflicting fields.</summary>
     public async Task<string> ApplyAsync(string manifests, params string[] arguments)
     {
         var file = Path.Combine(_folder, "applied.yaml");
@@ -139,7 +143,7 @@ internal sealed class KustomizeRun : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks etcd itself for the number of started voting members of the cluster <c>orders</c>.</summary>
+    /// <summary>Queries etcd directly for the number of started voting members in the cluster <c>orders</c>.</summary>
     public async Task<int> CountVotersAsync(string @namespace)
     {
         var endpoint = $"http://orders-0-0.orders-peers.{@namespace}.svc:2379";
@@ -169,7 +173,7 @@ internal sealed class KustomizeRun : IAsyncDisposable
     public Task<string> WaitForStatusAsync(string file, Func<string, bool> condition) =>
         WaitAsync(async () => await _clone.StatusAsync(file, Token) ?? "", condition);
 
-    /// <summary>Waits for a text in the log of the current operator process.</summary>
+    /// <summary>Waits until the log of the current operator process contains the given text.</summary>
     public Task WaitForLogAsync(string text) => WaitForTextAsync(() => Task.FromResult(string.Join('\n', _log)), text);
 
     public Task WaitForCommentAsync(GitHubStandIn forge, int number, string text) =>

@@ -3,7 +3,7 @@ using static GitOpsOperator.EndToEnd.Tests.Kustomize.KustomizeManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests.Kustomize;
 
-/// <summary>Real etcd and Prometheus processes follow a repository that uses Kustomize and Flux.</summary>
+/// <summary>Tests real etcd and Prometheus processes with a repository that uses Kustomize and Flux.</summary>
 public sealed class OverlayTests
 {
     private const int PullRequest = 7;
@@ -45,7 +45,7 @@ public sealed class OverlayTests
         await run.RestartOperatorAsync();
         await run.WaitForLogAsync(BuildError);
 
-        // The new grace period restarts no member, and shows that the repaired build is in force.
+        // Changing the grace period proves that the operator applied the repaired build, and it restarts no member.
         var repaired = await run.CommitAsync(SizePatch("orders", "size: 3, grace: 5m"));
         await run.WaitForConvergedAsync(Status, repaired, members: 3);
         await run.WaitForStatusAsync(Summary, text => !text.Contains(BuildError, StringComparison.Ordinal));
@@ -102,7 +102,7 @@ public sealed class OverlayTests
         await run.RestartOperatorAsync(whileStopped: run.RemoveRenderChoiceAsync);
         await run.WaitForLogAsync($"revision {first}");
 
-        // Only a build sees these patches, and neither of them needs a restart.
+        // These patches take effect only if the operator runs a Kustomize build. Neither patch requires a restart.
         var patched = await run.CommitAsync(
             (
                 "clusters/kustomization.yaml",

@@ -5,14 +5,14 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// Somebody is woken at night and looks at one place: whichever it is, it says what is wrong, since when, what the operator does and what
-/// is left to do, and no two of them say different things.
+/// Tests that all of the operator's outputs describe a failure consistently, because an on-call engineer may check only one of them. Each
+/// output must report the problem, its start time, the operator's response and any required manual action.
 /// </summary>
 public sealed class FaultReportingTests
 {
     private const string Options = "  options: {quotaBackendBytes: 16Mi}";
 
-    /// <summary>Places that have room for all of it.</summary>
+    /// <summary>The outputs that show the full details.</summary>
     private static readonly string[] Whole =
     [
         "status CLUSTER",
@@ -24,7 +24,7 @@ public sealed class FaultReportingTests
         "status branch",
     ];
 
-    /// <summary>Places that have a line for each cluster.</summary>
+    /// <summary>The outputs that show one line for each cluster.</summary>
     private static readonly string[] Lines = ["status", "page of all", "status branch, all"];
 
     private static readonly string Version = Binaries.Etcd(Binaries.Newer);
@@ -37,7 +37,7 @@ public sealed class FaultReportingTests
         await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen, grace: TimeSpan.FromMinutes(10));
         await run.ResizeAsync(3, Token);
 
-        // The kubelet starts it again after a minute. Where that comes between two places, all are asked anew.
+        // The kubelet restarts the paused member after a minute. If that happens while the test reads the outputs, the test starts over.
         SeenPlaces seen;
         string restarts;
         do
@@ -139,7 +139,7 @@ public sealed class FaultReportingTests
         await run.ReturnNodeAsync(node, Token);
         await WellAsync(run);
 
-        // The version stays the same. The operator would try a new version on a copy of the data, and no member would fail.
+        // Keep the version unchanged. Otherwise, the operator would test the new version on a copy of the data, and no member would fail.
         await run.CommitAsync(3, Version, Token, $"{Options[..^1]}, extraFlags: {{cipher-suites: NONE}}}}");
         var seen = await BlockedAsync(
             run,
@@ -149,7 +149,7 @@ public sealed class FaultReportingTests
             "Revert or correct the change in Git"
         );
 
-        // Its container is started again and again meanwhile, which is no news.
+        // The container keeps crashing, but further crashes must not produce new commits or warnings.
         await CrashesAgainAsync(run);
         var later = await SeenPlaces.LookAsync(run, Token);
         Assert.Equal(seen["commits"], later["commits"]);
@@ -193,10 +193,10 @@ public sealed class FaultReportingTests
         await run.KeptItsPlansAsync(Token);
     }
 
-    /// <summary>Waits until nothing is done for the cluster by a rule, and finds it at every place.</summary>
-    /// <param name="summary">How the cluster is.</param>
-    /// <param name="reason">What is wrong, and what the operator does.</param>
-    /// <param name="remedy">What a person does.</param>
+    /// <summary>Waits until a rule blocks the cluster, and verifies that every output reports the rule.</summary>
+    /// <param name="summary">The expected summary of the cluster's health.</param>
+    /// <param name="reason">The expected description of the problem and the operator's response.</param>
+    /// <param name="remedy">The expected instructions for the user.</param>
     /// <param name="blocksPlan">False if the rule only postpones the steps. <c>plan</c> then lists the steps instead of the rule.</param>
     private static async Task<SeenPlaces> BlockedAsync(
         EtcdRun run,

@@ -113,7 +113,7 @@ public sealed class FencingTests
                 )
             ).Split('_')[0];
 
-            // Mostly the active one: it is where harm could come from. At times another as well.
+            // Usually target the leader, because only the leader can make a harmful write. Sometimes target a second replica as well.
             var victims = new List<string> { names.Contains(holder) && random.Next(5) > 0 ? holder : names[random.Next(names.Count)] };
             if (random.Next(3) == 0)
             {
@@ -141,7 +141,8 @@ public sealed class FencingTests
             }
         }
 
-        // One that was stopped for long is ended by its liveness probe, and one that ends again and again is started later and later.
+        // Returns false if the pod has no running container. The liveness probe terminates a container that was paused for too long, and
+        // the kubelet backs off after repeated restarts.
         async Task<bool> DoneAsync(string fault, string pod)
         {
             try
@@ -175,9 +176,10 @@ public sealed class FencingTests
     }
 
     /// <summary>
-    /// The writes that arrived when the Lease was another's already, by the order of the API server's own revisions. What was under way
-    /// when the network broke arrives when it is whole again, whatever its sender thinks by then: of those only a write that names the
-    /// version it replaces (the record) is harmless, and one of an object that only shows a cluster.
+    /// Returns the harmful writes that arrived after another replica had acquired the Lease, in the order of the API server's revisions. A
+    /// request that was in flight during a partition can arrive after the partition heals, even if its sender has stepped down. Such a
+    /// write is harmless in only two cases. It is either an update with a resource version, as for the record, or a write to an object that
+    /// only displays a cluster.
     /// </summary>
     private static List<string> Evaluate(string[] audit, Dictionary<string, string> pods, out int writes, out int guarded, out int leaders)
     {

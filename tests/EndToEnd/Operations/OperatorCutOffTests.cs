@@ -4,17 +4,17 @@ using GitOpsOperator.Demo.Environments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// The operator, in a pod, is cut off from the API server or from members, while clients reach them as ever. It does nothing that it would
-/// regret, and goes on where it was once it is connected again.
+/// Partitions the operator's pod from the API server or from the members, while clients can still reach the members. The operator must take
+/// no harmful action, and must resume the change after it reconnects.
 /// </summary>
 public sealed class OperatorCutOffTests
 {
     private const string ApiServer = "10.128.0.1:6443";
 
-    /// <summary>Whatever address a member has, or will have after a restart.</summary>
+    /// <summary>The client port on the whole pod network, because a member's IP address can change when it restarts.</summary>
     private const string Members = "10.128.0.0/16:2379";
 
-    /// <summary>Longer than a leader may act without having renewed its lease.</summary>
+    /// <summary>A duration that exceeds the time for which a leader may act without renewing its Lease.</summary>
     private static readonly TimeSpan Unrenewed = TimeSpan.FromSeconds(15);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -82,7 +82,7 @@ public sealed class OperatorCutOffTests
 
         var meanwhile = await run.IdentitiesAsync(Token);
 
-        // The step that was under way ends by itself; an upgrade's is that this pod is recreated.
+        // The current step can still complete. During an upgrade, that step recreates one pod.
         Assert.DoesNotContain(
             identities.Except(meanwhile),
             gone => !(how.Upgrades && gone.StartsWith($"Pod/{how.Held!.Split('/')[1]}-", StringComparison.Ordinal))
@@ -102,7 +102,7 @@ public sealed class OperatorCutOffTests
         await NothingIsLostAsync(run);
     }
 
-    /// <summary>By the API server's word: the lease is as it was for longer than its holder may act.</summary>
+    /// <summary>Polls the API server until the Lease has not been renewed for longer than its holder may act.</summary>
     private static async Task UntilUnrenewedAsync(EtcdRun run)
     {
         var seen = "";

@@ -5,8 +5,8 @@ using GitOpsOperator.Sandbox.Api;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// The operator is killed with SIGKILL while it waits for the answer of one certain write, so that it is killed between two steps and
-/// not somewhere near. Every test first asks etcd and Kubernetes themselves that the step before has taken effect and the next has not.
+/// Kills the operator with SIGKILL while it waits for the response to a specific write, so that the crash occurs exactly between two steps.
+/// Each test first queries etcd and Kubernetes to confirm that the previous step has taken effect and the next step has not.
 /// </summary>
 public sealed partial class OperatorKilledTests
 {
@@ -21,7 +21,7 @@ public sealed partial class OperatorKilledTests
         KilledAsync(
             async (run, commit) =>
             {
-                // The commit is accepted in the record first, which is a write of its own.
+                // The operator first writes the record to accept the commit. Skip writes until the record contains the join intent.
                 while (true)
                 {
                     using var hold = await run.HoldAsync(HoldPoint.After, Record, Token);
@@ -89,8 +89,8 @@ public sealed partial class OperatorKilledTests
                 await commit();
                 await hold.UntilHeldAsync(Token);
 
-                // The seal is the next write of the same object, and the last before the promote; the learner catches up while it stands
-                // still.
+                // Sealing is the next write to this ConfigMap and the last write before the promotion. The learner catches up while that
+                // write is held.
                 using var seal = await run.HoldAsync(HoldPoint.After, Boot, Token);
                 hold.Dispose();
                 await seal.UntilHeldAsync(Token);
@@ -122,7 +122,9 @@ public sealed partial class OperatorKilledTests
         Assert.Empty(account.History.Lost(account.Stored));
     }
 
-    /// <summary>Learners that were ever added: a change is told by the member that was asked for it, which may be any.</summary>
+    /// <summary>
+    /// Counts all learners that were ever added. Only the member that received a request logs it, so the method reads every member's log.
+    /// </summary>
     private static async Task<int> AddsAsync(EtcdRun run, int size)
     {
         var logs = await Task.WhenAll(Enumerable.Range(0, size).Select(index => run.LogAsync($"orders-{index}", Token)));

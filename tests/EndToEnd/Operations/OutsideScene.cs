@@ -5,7 +5,8 @@ using GitOpsOperator.Demo.Environments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// An operator in its pod, as deploy/ deploys it, and somebody on another machine: with a clone of the repository and a kubeconfig.
+/// Runs the operator in a pod, installed from deploy/. Also simulates a user on another machine, who has a clone of the repository and a
+/// kubeconfig.
 /// </summary>
 internal sealed class OutsideScene : IAsyncDisposable
 {
@@ -18,7 +19,7 @@ internal sealed class OutsideScene : IAsyncDisposable
 
     public OutsideCommands Commands { get; }
 
-    /// <summary>Where the documents are edited.</summary>
+    /// <summary>The folder in the clone that contains the manifests.</summary>
     public string Documents => Path.Combine(_clone.Folder, "clusters");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -54,7 +55,7 @@ internal sealed class OutsideScene : IAsyncDisposable
 
     public Task<string> PushAsync(string subject) => _clone.PushAsync(subject, Token);
 
-    /// <summary>Pushes what was edited as the head of a pull request, and leaves the branch as it was.</summary>
+    /// <summary>Pushes the local edits as the head of a pull request, without changing the main branch.</summary>
     public async Task ProposeAsync(int number)
     {
         await _clone.BranchAsync($"pull-{number}", Token);
@@ -63,7 +64,7 @@ internal sealed class OutsideScene : IAsyncDisposable
         await _clone.SwitchAsync("main", Token);
     }
 
-    /// <summary>The steps that the operator has carried out of a cluster, as it remembers them, the newest last.</summary>
+    /// <summary>Returns the steps that the operator reports having run for a cluster, oldest first.</summary>
     public async Task<IReadOnlyList<string>> StepsAsync(string kubeconfig, string cluster)
     {
         var events = await Commands.RunAsync(kubeconfig, ["events", cluster, "--output", "json"], Token);

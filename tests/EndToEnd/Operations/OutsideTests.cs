@@ -5,8 +5,8 @@ using GitOpsOperator.Demo.Environments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// What people on laptops and jobs on hosted runners are told: they have a kubeconfig and the documents, and no way into the cluster's
-/// network. It is compared with what the operator then does.
+/// Runs commands as a user on a laptop or a hosted CI runner would, with a kubeconfig and the manifests but without access to the pod
+/// network. The tests compare the output with the operator's subsequent actions.
 /// </summary>
 public sealed class OutsideTests
 {
@@ -25,7 +25,7 @@ public sealed class OutsideTests
         Write(scene, members: 1, replicas: 1);
         await ConvergeAsync(scene, few);
 
-        // Without the right to read Secrets nothing is said of what lies in them.
+        // Without permission to read Secrets, the command cannot plan clusters that depend on Secrets.
         var unread = await RunAsync(scene, few, 2, "plan", scene.Documents);
         Assert.Contains($"cannot inspect {Etcd}: its certificates are in Secrets", unread.Error, StringComparison.Ordinal);
         Assert.Contains($"cannot inspect {Prometheus}: its configuration is in Secrets", unread.Error, StringComparison.Ordinal);
@@ -47,7 +47,7 @@ public sealed class OutsideTests
         Assert.Contains($"{Etcd}: matches the desired state", (await RunAsync(scene, few, 0, "diff")).Output, StringComparison.Ordinal);
         Assert.StartsWith($"{Etcd}: Converged", (await RunAsync(scene, few, 0, "explain", Etcd)).Output, StringComparison.Ordinal);
 
-        // The plan is a promise.
+        // The operator must run exactly the planned steps.
         Write(scene, members: 3, replicas: 2);
         var planned = StepsOf((await RunAsync(scene, account, 1, "plan", scene.Documents, "--output", "json")).Output);
         var before = await DoneAsync(scene, few);
@@ -75,7 +75,7 @@ public sealed class OutsideTests
         await scene.PushAsync("Three members");
         const string Settings = "etcd: {tls: true, networkPolicies: true}";
 
-        // A missing permission needs a person, so the cluster is blocked after a few failed passes.
+        // Only a user can grant a missing permission, so the cluster is blocked after a few failed reconcile passes.
         string[] sync = ["sync", "--timeout", "20"];
         var without = await scene.Commands.RunOnRepositoryAsync(await scene.Commands.OperatorAccountAsync(Token), sync, Token, Settings);
         Assert.True(without.ExitCode == 4, $"exit code {without.ExitCode}: {without.Output}{without.Error}");
@@ -86,14 +86,14 @@ public sealed class OutsideTests
         Assert.Contains("etcd/orders: Converged: 3/3 healthy", pass.Output, StringComparison.Ordinal);
     }
 
-    /// <summary>A member that does not answer is told apart from one that the command cannot reach.</summary>
+    /// <summary>Verifies that <c>plan</c> distinguishes an unresponsive member from a member that the command cannot reach.</summary>
     private static async Task IsToldOfSilenceAsync(OutsideScene scene, string account)
     {
         await scene.FaultAsync("stop", "orders-1-0");
         var silent = await scene.Commands.RunAsync(account, ["plan", scene.Documents], Token);
         Assert.Contains("orders-1 is not responding to requests forwarded", silent.Output, StringComparison.Ordinal);
 
-        // Nobody is left to be asked, and this account may not forward ports.
+        // The command can no longer query the members through the operator, and this account has no permission to forward ports.
         await scene.KubectlAsync("-n", OperatorAccess.Namespace, "delete", "deployment", "gitops-operator", "--wait");
         var closed = await RunAsync(scene, await scene.Commands.OperatorAccountAsync(Token), 2, "plan", scene.Documents);
         Assert.Equal("", closed.Output);
@@ -119,7 +119,7 @@ public sealed class OutsideTests
         scene.Write("main.yaml", PrometheusDocuments.Prometheus(Binaries.Prometheus(Binaries.Newest), replicas));
     }
 
-    /// <summary>Commits what was written, and waits until the operator says that it is so.</summary>
+    /// <summary>Pushes the edited manifests, and waits until the operator reports that both clusters have converged.</summary>
     private static async Task ConvergeAsync(OutsideScene scene, string kubeconfig)
     {
         var commit = await scene.PushAsync("As wanted");
@@ -140,7 +140,7 @@ public sealed class OutsideTests
         return done;
     }
 
-    /// <summary>The steps of each cluster that its plan lists for people.</summary>
+    /// <summary>Returns the planned steps of each cluster, excluding minor steps.</summary>
     private static Dictionary<string, List<string>> StepsOf(string json)
     {
         using var plan = JsonDocument.Parse(json);

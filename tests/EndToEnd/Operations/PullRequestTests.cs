@@ -5,8 +5,8 @@ using GitOpsOperator.TestKit.GitHub;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// A pull request from its opening to the result, by the operator's own process: real git, real etcd, and a stand-in of GitHub that is
-/// held to GitHub's published description.
+/// Follows a pull request from its creation to the reported result, with a real operator process, Git and etcd. A fake GitHub server
+/// validates requests against GitHub's published API description.
 /// </summary>
 public sealed class PullRequestTests
 {
@@ -50,8 +50,9 @@ public sealed class PullRequestTests
     }
 
     /// <summary>
-    /// A member loses its data when nobody can be told any more, and the change is merged on the word of a plan that is no longer true. Two
-    /// writes are held, so that the merge is read before the member is replaced, and the operator is killed while it is.
+    /// A member loses its data while GitHub is unavailable, so the pull request is merged with an outdated plan. The test holds two writes.
+    /// The first hold makes the operator read the merge before it replaces the member. The second hold lets the test kill the operator
+    /// during the replacement.
     /// </summary>
     [GitHubFact]
     public async Task Change_worse_than_reviewed_is_held_until_repair_even_across_an_operator_restart()
@@ -109,7 +110,7 @@ public sealed class PullRequestTests
         Assert.Empty(account.History.Lost(account.Stored));
     }
 
-    /// <summary>Waits until the operator's comment on a pull request holds these words, or has held them.</summary>
+    /// <summary>Waits until any version of the operator's comment on a pull request contains the given text.</summary>
     private static Task CommentAsync(GitHubStandIn forge, int number, string words, CancellationToken cancellationToken)
     {
         return EventuallyAsync(

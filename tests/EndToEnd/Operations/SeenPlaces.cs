@@ -4,10 +4,10 @@ using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>What a person sees of the cluster orders at one moment, at each place where people look.</summary>
+/// <summary>Captures how each of the operator's outputs describes the cluster <c>orders</c> at one point in time.</summary>
 internal sealed partial class SeenPlaces
 {
-    /// <summary>Where the operator has to serve its page for this.</summary>
+    /// <summary>The address on which the operator must serve its web UI.</summary>
     public const string Listen = "127.0.0.1:18080";
 
     private const string Health = "127.0.0.1:18081";
@@ -50,7 +50,7 @@ internal sealed partial class SeenPlaces
         Task<string> GetAsync(string url) => run.InsideAsync(["curl", "-sS", $"http://{url}"], cancellationToken);
     }
 
-    /// <summary>Asks again where the machine took longer than a command waits for the operator.</summary>
+    /// <summary>Retries a command that timed out while waiting for the operator, which can happen on a busy machine.</summary>
     private static async Task<string> AnswerAsync(Func<Task<string>> look)
     {
         while (true)
@@ -66,7 +66,7 @@ internal sealed partial class SeenPlaces
         }
     }
 
-    /// <summary>YAML and pages break lines where they like; of a page the text counts.</summary>
+    /// <summary>Matches whitespace and HTML tags, so that line breaks and markup do not affect comparisons.</summary>
     [GeneratedRegex(@"(?:\s|</?[a-z][^<>]*>)+")]
     private static partial Regex OneLine();
 }

@@ -5,8 +5,8 @@ using GitOpsOperator.Demo.Environments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// Two operators were given one operator id and a lease each, so neither waits for the other, and two repositories that contradict each
-/// other: a cluster of three, and the same one of five.
+/// Runs two operators that share an operator ID but use separate Leases, so both are active. Their repositories declare the same cluster
+/// with three and five members, respectively.
 /// </summary>
 public sealed class TwoOperatorsTests
 {
@@ -56,7 +56,7 @@ public sealed class TwoOperatorsTests
                 first
                     .Replace("/state\n", "/state-2\n", StringComparison.Ordinal)
                     .Replace("/recording.jsonl", "/recording-2.jsonl", StringComparison.Ordinal)
-                    // The repository has moved, it says, and the operator of the former one still runs.
+                    // The second operator is configured as if the repository had moved, but the first operator is still running.
                     .Replace(
                         $"url: {environment.GitInside}",
                         $"url: {environment.GitInside.Replace("/clusters.git", "/others.git", StringComparison.Ordinal)}\n"
@@ -104,7 +104,9 @@ public sealed class TwoOperatorsTests
         return StatusFile.Parse(text!);
     }
 
-    /// <summary>What an operator changes of a cluster: its objects, as they are asked for, and what the record says.</summary>
+    /// <summary>
+    /// Returns the state that an operator could change: the identity and generation of each object, and the contents of the record.
+    /// </summary>
     private static Task<string> SeenAsync(SandboxEnvironment environment) =>
         environment.KubectlAsync(
             [

@@ -1,15 +1,15 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A commit that changes a fleet and is wrong for some of it.</summary>
+/// <summary>Tests a commit that changes many clusters and breaks some of them.</summary>
 public sealed class WavesTests
 {
     private static readonly string Version = Binaries.Etcd(Binaries.Newer);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <param name="canaries">Clusters of the first wave.</param>
-    /// <param name="second">Of the second, where the commit is wrong.</param>
-    /// <param name="rest">Of the last.</param>
+    /// <param name="canaries">The number of clusters in the first wave.</param>
+    /// <param name="second">The number of clusters in the second wave. The commit breaks these clusters.</param>
+    /// <param name="rest">The number of clusters in the last wave.</param>
     [Theory]
     [InlineData(1, 1, 2)]
     [InlineData(6, 18, 36)]
@@ -37,7 +37,7 @@ public sealed class WavesTests
             Token
         );
 
-        // Or what follows that, where the machine was busy meanwhile.
+        // On a busy machine, the rollout may already have stopped when the test reads the status.
         await run.FileUntilAsync(
             StatusOf("c0"),
             "a wave to come",

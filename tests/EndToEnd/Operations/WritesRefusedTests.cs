@@ -4,7 +4,8 @@ using GitOpsOperator.Demo;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// Days on which every member runs and clients cannot write: each is told in git, and cured by a commit, or by the operator itself.
+/// Tests failures in which all members run but clients cannot write. The operator must report each failure in Git, and the cluster must
+/// recover automatically or after the user fixes the cause.
 /// </summary>
 public sealed class WritesRefusedTests
 {
@@ -17,7 +18,7 @@ public sealed class WritesRefusedTests
         await run.CommitAsync(3, Binaries.Etcd(Binaries.Newer), Token, "  options: {quotaBackendBytes: 16Mi}");
         await run.UntilAsync("three members", status => status is { Phase: "Converged", HealthyVoters: 3 }, Token);
 
-        // etcd raises this one itself where a member's data differs from the others'.
+        // Simulate the CORRUPT alarm that etcd raises when a member's data differs from its peers' data.
         var corrupt = (await run.MembersAsync(Token)).Single(member => member.Name == "orders-1");
         await run.RaiseAlarmAsync("orders-0", ulong.Parse(corrupt.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture), Token);
         var replaced = await run.UntilAsync(
@@ -52,7 +53,8 @@ public sealed class WritesRefusedTests
     }
 
     /// <summary>
-    /// etcd's own check finds that data differs, and says nothing of whose is wrong up to 3.5. It is the operator that compares.
+    /// Up to version 3.5, etcd's corruption check detects a mismatch but does not identify the corrupted member. The operator compares the
+    /// members to find it.
     /// </summary>
     [Theory]
     [InlineData(Binaries.Newer)]
@@ -79,7 +81,9 @@ public sealed class WritesRefusedTests
         Assert.Equal(Value, (await run.EtcdctlAsync(["get", "key", "--print-value-only"], Token)).Trim());
     }
 
-    /// <summary>Writes until keys alone fill the quota; gives how often the operator has made room before.</summary>
+    /// <summary>
+    /// Writes until live keys fill the quota. Returns the number of times that the operator reclaimed space before that point.
+    /// </summary>
     private static async Task<int> FillAsync(EtcdRun run)
     {
         const string Full = "blocked by no-space";

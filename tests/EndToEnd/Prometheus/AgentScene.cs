@@ -1,13 +1,13 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Agents <c>edge</c> of a run, and the Prometheus <c>main</c> that they send to.</summary>
+/// <summary>Provides a PrometheusAgent named <c>edge</c>, and a Prometheus named <c>main</c> that receives its samples.</summary>
 internal static class AgentScene
 {
     public const string Status = "status/default/prometheusagent-edge.yaml";
 
     public static string Newest => Binaries.Prometheus(Binaries.Newest);
 
-    /// <summary>Keeps what agents send, and scrapes nothing itself.</summary>
+    /// <summary>The manifest of a Prometheus that stores the agents' samples and scrapes no targets.</summary>
     public static string Store =>
         $$"""
             apiVersion: monitoring.coreos.com/v1

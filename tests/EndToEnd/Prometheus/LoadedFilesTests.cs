@@ -5,8 +5,8 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// While the operator is away somebody edits what a Prometheus reads, and its pod is started with that. The edited files bear the digests
-/// that they were written with, as everything beside the edit does.
+/// Edits a Prometheus's files while the operator is down, and restarts the pod so that it loads the edit. The edited files keep their
+/// original digests, so the digests do not reveal the change.
 /// </summary>
 public sealed class LoadedFilesTests
 {
@@ -40,7 +40,7 @@ public sealed class LoadedFilesTests
         await run.ConvergedAsync(1, Token);
     }
 
-    /// <summary>Nothing but the process tells of it.</summary>
+    /// <summary>After the ConfigMap is restored, only the running Prometheus process shows the edit.</summary>
     [Fact]
     public async Task Edit_that_a_pod_loaded_is_replaced_even_if_the_ConfigMap_was_restored()
     {
@@ -58,7 +58,7 @@ public sealed class LoadedFilesTests
         await run.ConvergedAsync(1, Token);
     }
 
-    /// <summary>A job is renamed, in a configuration that is the same otherwise.</summary>
+    /// <summary>The edit renames one job and leaves the rest of the configuration unchanged.</summary>
     [Fact]
     public async Task Manually_edited_configuration_is_restored_and_reloaded()
     {
@@ -113,7 +113,7 @@ public sealed class LoadedFilesTests
     private static Task<string> PatchAsync(PrometheusRun run, string what, object patch) =>
         run.KubectlAsync(["patch", what, "--type=merge", "--patch", JsonSerializer.Serialize(patch)], Token);
 
-    /// <summary>Its pod is deleted, and another one has started with what is there now.</summary>
+    /// <summary>Deletes the pod, and waits until its replacement is ready and has loaded the edit.</summary>
     private static async Task RestartedAsync(PrometheusRun run, Func<CancellationToken, Task<bool>> hasLoadedTheEdit)
     {
         await run.KubectlAsync(["delete", "pod", Pod], Token);

@@ -5,7 +5,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Agents move from prometheus-operator to this operator as docs/monitoring/migration.md says, and back.</summary>
+/// <summary>Migrates a PrometheusAgent from prometheus-operator and back, following docs/monitoring/migration.md.</summary>
 public sealed class PrometheusAgentTakeoverTests
 {
     private const string Selector = "operator.prometheus.io/name=edge";
@@ -27,7 +27,7 @@ public sealed class PrometheusAgentTakeoverTests
         var claims = await run.KubectlAsync(["get", "pvc", "-o", Claims], Token);
         var pods = await PodsAsync(run);
 
-        // Nothing is touched while the other operator looks after them.
+        // The operator must not change the agents while prometheus-operator manages them.
         await run.CommitAsync("itself.yaml", onEachNode ? AgentMonitor : OwnMonitor, Token);
         await run.CommitAsync("edge.yaml", onEachNode ? OnEachNode() : Agent(Storage), Token);
         Assert.Contains("kubectl -n default patch prometheusagent edge", await BlockedAsync(run), StringComparison.Ordinal);
@@ -50,7 +50,7 @@ public sealed class PrometheusAgentTakeoverTests
             Assert.Equal(count - 1, await serving);
         }
 
-        // Whoever deletes the object now loses nothing by it.
+        // After the takeover, the PrometheusAgent object can be deleted safely.
         await run.KubectlAsync(["delete", "prometheusagent", "edge"], Token);
         await run.UntilAsync(
             "a Service of ours",
@@ -64,7 +64,8 @@ public sealed class PrometheusAgentTakeoverTests
         Assert.Equal(count, (await PodsAsync(run)).Split("operator.prometheus.io/name").Length - 1);
         await HasAllSinceAsync(run, since);
 
-        // As docs/monitoring/migration.md says; the last is what prometheus-operator does once its object is there and not paused.
+        // Roll back as described in docs/monitoring/migration.md. ApplyAsync simulates the response of prometheus-operator to an unpaused
+        // object.
         await run.CommitAsync("edge.yaml", null, Token);
         await run.UntilFileAsync(Status, "no document", status => status.Contains("phase: Orphaned", StringComparison.Ordinal), Token);
         using (var over = CancellationTokenSource.CreateLinkedTokenSource(Token))
@@ -89,14 +90,16 @@ public sealed class PrometheusAgentTakeoverTests
         Assert.Equal(claims, await run.KubectlAsync(["get", "pvc", "-o", Claims], Token));
         await HasAllSinceAsync(run, since);
 
-        // A document that comes back does not begin a fight.
+        // Adding the manifest to Git again must not make the two operators compete for the pods.
         pods = await PodsAsync(run);
         await run.CommitAsync("edge.yaml", onEachNode ? OnEachNode() : Agent(Storage), Token);
         await BlockedAsync(run);
         Assert.Equal(pods, await PodsAsync(run));
     }
 
-    /// <summary>Their configuration is a Secret without an owner then, where ours would have to go.</summary>
+    /// <summary>
+    /// The old configuration Secret remains without an owner, and it has the name that the operator needs for its own Secret.
+    /// </summary>
     [Fact]
     public async Task Agents_are_recreated_on_orphaned_upstream_volumes()
     {
@@ -113,7 +116,7 @@ public sealed class PrometheusAgentTakeoverTests
         Assert.Equal(claims, await run.KubectlAsync(["get", "pvc", "-o", Claims], Token));
     }
 
-    /// <summary>A Prometheus of ours that keeps what agents of prometheus-operator send.</summary>
+    /// <summary>Starts agents as prometheus-operator would, and a Prometheus from Git that stores their samples.</summary>
     private static async Task MakeAsync(PrometheusRun run, UpstreamAgent upstream, int count)
     {
         await run.CommitAsync("main.yaml", Store, Token);
@@ -127,7 +130,7 @@ public sealed class PrometheusAgentTakeoverTests
         );
     }
 
-    /// <summary>What prometheus-operator makes, whether some of it is there or not.</summary>
+    /// <summary>Creates or updates the objects that prometheus-operator would create.</summary>
     private static async Task ApplyAsync(PrometheusRun run, UpstreamAgent upstream)
     {
         await run.ApplyAsync(upstream.Custom(paused: false), Token);
@@ -150,7 +153,9 @@ public sealed class PrometheusAgentTakeoverTests
             Token
         );
 
-    /// <summary>At each second the store knows what an agent had scraped at most ten seconds before.</summary>
+    /// <summary>
+    /// Waits until Prometheus has the agents' samples for the whole period since <paramref name="since"/>, with no gap over ten seconds.
+    /// </summary>
     private static async Task HasAllSinceAsync(PrometheusRun run, DateTimeOffset since)
     {
         var start = since.ToUnixTimeSeconds();

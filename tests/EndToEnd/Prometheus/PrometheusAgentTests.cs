@@ -3,10 +3,10 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Agents that send what they scrape to a Prometheus, all from git.</summary>
+/// <summary>Tests agents that remote-write their samples to a Prometheus. Both are declared in Git.</summary>
 public sealed class PrometheusAgentTests
 {
-    /// <summary>Prometheus takes no configuration with such an expression.</summary>
+    /// <summary>Prometheus rejects any configuration that contains this monitor's regular expression.</summary>
     private const string BadMonitor = """
         apiVersion: monitoring.coreos.com/v1
         kind: ServiceMonitor
@@ -100,7 +100,7 @@ public sealed class PrometheusAgentTests
         await run.CommitAsync("edge.yaml", OnEachNode(), cancellationToken);
         await ConvergedAsync(run, 3, cancellationToken);
 
-        // Each finds all three by their labels, and scrapes one: itself.
+        // The monitor selects all three agents, but each agent must scrape only the pod on its own node.
         var pods = await PodsAsync();
         Assert.Equal(3, pods.Select(pod => pod.Node).Distinct().Count());
         foreach (var (pod, _, address) in pods)

@@ -3,7 +3,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Monitors and rules that a chart has put into the cluster, beside those of git.</summary>
+/// <summary>Tests monitors and rules that exist in Kubernetes instead of Git, such as those that a Helm chart installs.</summary>
 public sealed class PrometheusClusterObjectsTests
 {
     private const string Job = "serviceMonitor/default/by-chart/0";
@@ -39,7 +39,7 @@ public sealed class PrometheusClusterObjectsTests
         await run.ConvergedAsync(1, cancellationToken);
         var uid = await Uid();
 
-        // In a namespace that does not count, until it does.
+        // Prometheus does not select these resources until their namespace has the required label.
         await run.ApplyAsync(
             Object(
                 "ServiceMonitor",
@@ -102,7 +102,7 @@ public sealed class PrometheusClusterObjectsTests
             (await run.AskAsync("prometheus-main-0", "/api/v1/status/config", cancellationToken)).GetProperty("yaml").GetString()!;
     }
 
-    /// <summary>Whoever owns an object of the cluster finds there what has become of it.</summary>
+    /// <summary>Verifies that the status of each in-cluster resource reports whether Prometheus accepted it.</summary>
     private static async Task IsSaidOnTheObjectsAsync(PrometheusRun run, CancellationToken cancellationToken)
     {
         await run.ApplyAsync(
@@ -131,7 +131,7 @@ public sealed class PrometheusClusterObjectsTests
 
         await SaysAsync("prometheusrule", "careless", "default/main False");
 
-        // Nobody selects it any more, for a while.
+        // Remove the namespace label temporarily, so that no Prometheus selects the ServiceMonitor.
         await run.KubectlAsync(["label", "namespace", "default", "monitored-"], cancellationToken);
         await SaysAsync("servicemonitor", "by-chart", "");
         await SaysAsync("podmonitor", "by-chart", "default/main True");
@@ -156,7 +156,10 @@ public sealed class PrometheusClusterObjectsTests
             );
     }
 
-    /// <summary>Withdrawn from git it is left as it is, and shown as such; it is shown no more once somebody has taken it away.</summary>
+    /// <summary>
+    /// Verifies that the ManagedPrometheus object shows the phase <c>Orphaned</c> after the manifest is removed from Git. The object must
+    /// disappear after the StatefulSet is deleted.
+    /// </summary>
     private static async Task IsShownUntilItIsGoneAsync(PrometheusRun run, CancellationToken cancellationToken)
     {
         await PhaseAsync("Converged");
@@ -167,7 +170,7 @@ public sealed class PrometheusClusterObjectsTests
         Assert.Equal(["NAME", "SHARDS", "REPLICAS", "READY", "VERSION", "PHASE", "REVISION", "AGE"], shown[0]);
         Assert.Equal(["main", "1", "1", "1"], shown[1][..4]);
 
-        // By its own word, which has a builder's mark at its end.
+        // The column shows the version that Prometheus reports, which can have a build suffix.
         Assert.StartsWith(Binaries.Prometheus(Binaries.Newest), shown[1][4], StringComparison.Ordinal);
         Assert.Equal("Converged", shown[1][5]);
 

@@ -2,7 +2,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>The operator is killed at every boundary of a change of a Prometheus (<see cref="BoundaryWalk"/>).</summary>
+/// <summary>Kills the operator at every write of a change to a Prometheus (<see cref="BoundaryWalk"/>).</summary>
 public sealed class PrometheusCrashTests
 {
     private static readonly string Newer = Binaries.Prometheus(Binaries.Newer);

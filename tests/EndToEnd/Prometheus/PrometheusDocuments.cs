@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Documents of the runs with a Prometheus.</summary>
+/// <summary>Provides the manifests for the Prometheus tests.</summary>
 internal static partial class PrometheusDocuments
 {
-    /// <summary>The digest that a status asks to have approved, as its first group.</summary>
+    /// <summary>Matches the approval annotation that a status suggests. The first group captures the digest.</summary>
     [GeneratedRegex("gitops-operator.dev/approve: .{0,2}\"([0-9a-f]{16})")]
     public static partial Regex ApprovalAsked();
 
@@ -21,7 +21,7 @@ internal static partial class PrometheusDocuments
             size: 1Gi
         """;
 
-    /// <summary>Finds the members' own metrics port by the labels of their pods.</summary>
+    /// <summary>A PodMonitor that selects the etcd pods by label and scrapes their metrics port.</summary>
     public const string EtcdMonitor = """
         apiVersion: monitoring.coreos.com/v1
         kind: PodMonitor

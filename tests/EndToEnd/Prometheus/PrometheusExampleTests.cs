@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>The example as it stands in the repository, by somebody who forgets a part of it at first.</summary>
+/// <summary>Commits examples/prometheus unchanged, and creates its prerequisites only afterward.</summary>
 public sealed class PrometheusExampleTests
 {
     private const string Status = "status/monitoring/prometheus-main.yaml";

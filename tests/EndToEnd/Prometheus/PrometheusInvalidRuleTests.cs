@@ -2,7 +2,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Rules that cannot be read any more, merged while no operator runs.</summary>
+/// <summary>Tests rule files that become invalid while the operator is down.</summary>
 public sealed class PrometheusInvalidRuleTests
 {
     [Fact]

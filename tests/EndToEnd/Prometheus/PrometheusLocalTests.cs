@@ -2,7 +2,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A Prometheus that answers inside its pod alone.</summary>
+/// <summary>Tests a Prometheus that listens only on localhost.</summary>
 public sealed class PrometheusLocalTests
 {
     [Theory]

@@ -7,7 +7,7 @@ public sealed class PrometheusSecretTests
 {
     private const string Job = "scrapeConfig/default/api";
 
-    /// <summary>The API server: it has a certificate of its own authority, and lets nobody in without a token.</summary>
+    /// <summary>Scrapes the sandbox's API server, which has a certificate from a private CA and requires a token.</summary>
     private const string Api = """
         apiVersion: monitoring.coreos.com/v1alpha1
         kind: ScrapeConfig
@@ -57,7 +57,7 @@ public sealed class PrometheusSecretTests
         );
         var uid = await Uid();
 
-        // The authority is known, so that who is refused is refused for the token alone.
+        // The Secret contains the correct CA, so only the token can cause the scrape to fail.
         await run.ApplyAsync(Secret("outdated-token"), cancellationToken);
         await run.UntilAsync(
             "a refused token",

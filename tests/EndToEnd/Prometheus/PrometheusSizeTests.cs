@@ -5,7 +5,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>More than one object of Kubernetes can hold.</summary>
+/// <summary>Tests rules and monitors that exceed the size limit of a single Kubernetes object.</summary>
 public sealed class PrometheusSizeTests
 {
     private const int Many = 800;
@@ -72,14 +72,15 @@ public sealed class PrometheusSizeTests
         );
         var uid = await UidAsync(run);
 
-        // Which files were read is told by jobs that bear their digests.
+        // Each file has a marker job whose name contains the file's digest. A new job name therefore shows that Prometheus loaded a changed
+        // file.
         var before = (await PoolsAsync(run)).ToHashSet();
         await run.CommitAsync("monitors.yaml", Monitors("31s"), Token);
         await run.UntilAsync("one file read anew", async _ => (await PoolsAsync(run)).Count(pool => !before.Contains(pool)) == 1, Token);
         await run.ConvergedAsync(1, Token);
         Assert.Equal(uid, await UidAsync(run));
 
-        // Without one of them Prometheus would start with fewer jobs and say nothing.
+        // If one of these Secrets were missing, Prometheus would start with fewer jobs and report no error.
         await run.KubectlAsync(["delete", "secret", "prometheus-main-jobs-3"], Token);
         await run.UntilAsync(
             "the Secret again",
@@ -93,7 +94,7 @@ public sealed class PrometheusSizeTests
 
     private static bool IsJob(string pool) => pool.StartsWith("serviceMonitor/", StringComparison.Ordinal);
 
-    /// <summary>Names of the jobs that the process has; none while it does not answer.</summary>
+    /// <summary>Returns the names of the loaded scrape jobs, or an empty list if Prometheus does not respond.</summary>
     private static async Task<IReadOnlyList<string>> PoolsAsync(PrometheusRun run)
     {
         if (await run.AddressAsync("prometheus-main-0", Token) is null)
@@ -108,12 +109,12 @@ public sealed class PrometheusSizeTests
         }
         catch (Exception e) when (e is JsonException or DemoFailedException)
         {
-            // While it starts it says so in plain text, or nothing.
+            // During startup, Prometheus returns a plain-text error or does not respond.
             return [];
         }
     }
 
-    /// <summary>They find no targets; the first has another interval.</summary>
+    /// <summary>Returns many ServiceMonitors that match no targets. Only the first monitor uses <paramref name="interval"/>.</summary>
     private static string Monitors(string interval) =>
         string.Join(
             "\n---\n",
@@ -160,7 +161,7 @@ public sealed class PrometheusSizeTests
             )
             .FirstOrDefault();
 
-    /// <summary>Commits rules that never fire. A ConfigMap has room for two of them, and so has a file in Git.</summary>
+    /// <summary>Commits large rules that never fire. Two of these rules fit in one ConfigMap or in one file in Git.</summary>
     private static async Task CommitFillersAsync(PrometheusRun run, int first, int count)
     {
         foreach (var number in Enumerable.Range(first, count))

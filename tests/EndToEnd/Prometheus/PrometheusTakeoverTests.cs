@@ -4,7 +4,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A Prometheus moves from prometheus-operator to this operator as docs/monitoring/migration.md says, and back.</summary>
+/// <summary>Migrates a Prometheus from prometheus-operator and back, following docs/monitoring/migration.md.</summary>
 public sealed class PrometheusTakeoverTests
 {
     private const string Selector = "prometheus=main";
@@ -22,7 +22,7 @@ public sealed class PrometheusTakeoverTests
         var claims = await run.KubectlAsync(["get", "pvc", "-o", Claims], cancellationToken);
         var pods = await PodsAsync(run, cancellationToken);
 
-        // Nothing is touched while the other operator looks after it.
+        // The operator must not change the pods while prometheus-operator manages them.
         await run.CommitAsync("main.yaml", Prometheus(version, replicas: 2), cancellationToken);
         await run.CommitAsync("itself.yaml", OwnMonitor, cancellationToken);
         var blocked = await run.UntilStatusAsync(
@@ -45,7 +45,7 @@ public sealed class PrometheusTakeoverTests
 
         await run.AgreesWithTheModelAsync(cancellationToken);
 
-        // Whoever deletes the object now loses nothing by it.
+        // After the takeover, the Prometheus object can be deleted safely.
         await run.KubectlAsync(["delete", "prometheus", "main"], cancellationToken);
         await run.UntilAsync(
             "a Service of ours",
@@ -66,7 +66,10 @@ public sealed class PrometheusTakeoverTests
         );
     }
 
-    /// <summary>Somebody was quicker to delete than to read: what is left are volumes, and files without an owner.</summary>
+    /// <summary>
+    /// Simulates a user who deletes the Prometheus object and its StatefulSet before the migration. The volumes and configuration objects
+    /// remain without an owner.
+    /// </summary>
     [Fact]
     public async Task Prometheus_is_recreated_on_orphaned_volumes_with_its_history()
     {
@@ -105,7 +108,8 @@ public sealed class PrometheusTakeoverTests
         var then = TimeProvider.System.GetUtcNow();
         var claims = await run.KubectlAsync(["get", "pvc", "-o", Claims], cancellationToken);
 
-        // As docs/monitoring/migration.md says; the last is what prometheus-operator does once its object is not paused.
+        // Roll back as described in docs/monitoring/migration.md. Applying the StatefulSet simulates the response of prometheus-operator to
+        // an unpaused object.
         await run.CommitAsync("main.yaml", null, cancellationToken);
         await run.UntilStatusAsync(
             "no document",
@@ -132,7 +136,7 @@ public sealed class PrometheusTakeoverTests
         Assert.True(await HasAsync(run, "test:ours", then, cancellationToken), "what was written since is gone");
         Assert.True(await HasAsync(run, "test:upstream", TimeProvider.System.GetUtcNow(), cancellationToken), "its own rules are gone");
 
-        // A document that comes back does not begin a fight.
+        // Adding the manifest to Git again must not make the two operators compete for the pods.
         var pods = await PodsAsync(run, cancellationToken);
         await run.CommitAsync("main.yaml", Prometheus(version, replicas: 2), cancellationToken);
         await run.UntilStatusAsync(
@@ -143,8 +147,8 @@ public sealed class PrometheusTakeoverTests
         Assert.Equal(pods, await PodsAsync(run, cancellationToken));
     }
 
-    /// <summary>What prometheus-operator has in a cluster, with pods that serve.</summary>
-    /// <returns>Id of its object.</returns>
+    /// <summary>Creates the objects that prometheus-operator would create, and waits until both replicas are ready.</summary>
+    /// <returns>The UID of the Prometheus object.</returns>
     private static async Task<string> MakeAsync(PrometheusRun run, string version, CancellationToken cancellationToken)
     {
         await run.ApplyAsync(MonitoringDefinitions.Of("Prometheus", "prometheuses"), cancellationToken);
@@ -159,7 +163,7 @@ public sealed class PrometheusTakeoverTests
     private static Task<string> PodsAsync(PrometheusRun run, CancellationToken cancellationToken) =>
         run.KubectlAsync(["get", "pods", "-o", "jsonpath={range .items[*]}{.metadata.uid} {.metadata.labels} {end}"], cancellationToken);
 
-    /// <summary>Whether a replica knows a value of a moment.</summary>
+    /// <summary>Returns true if the second replica has a sample of the series at the given time.</summary>
     private static async Task<bool> HasAsync(PrometheusRun run, string series, DateTimeOffset at, CancellationToken cancellationToken) =>
         (
             await run.AskAsync(

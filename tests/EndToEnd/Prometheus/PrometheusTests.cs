@@ -9,8 +9,7 @@ public sealed class PrometheusTests
 
     private static string Newest => Binaries.Prometheus(Binaries.Newest);
 
-    // Debian's build of 2.42 has no service discovery by Kubernetes.
-    // MonitoringStoryTests covers the newest release.
+    // Debian's build of Prometheus 2.42 lacks Kubernetes service discovery. MonitoringStoryTests covers the newest release.
     [Fact]
     public async Task Prometheus_2_discovers_targets_and_loads_a_rule_and_a_monitor_without_a_restart()
     {
@@ -80,7 +79,8 @@ public sealed class PrometheusTests
         Assert.Contains("bad.yaml", status, StringComparison.Ordinal);
         await run.CommitAsync("bad.yaml", null, cancellationToken);
 
-        // Review cannot know that nobody can make a file there: the process finds it out, after its new targets are in force already.
+        // Validation cannot detect that this path is not writable. Prometheus fails during the reload, after it has applied the new
+        // targets.
         await run.CommitAsync("main.yaml", Prometheus(Newest, more: "  queryLogFile: /proc/query.log"), cancellationToken);
         await run.UntilStatusAsync(
             "the refusal",
@@ -363,7 +363,7 @@ public sealed class PrometheusTests
         Assert.DoesNotContain("aHVudGVyMg", cured, StringComparison.Ordinal);
         var restored = await ConfigurationAsync();
         Assert.Equal(written, restored.Where(line => !IsGeneration(line)));
-        // By it every process loads the file again, whatever it has of the edit.
+        // The generation marker makes every replica reload the file, whether or not the replica had loaded the manual edit.
         Assert.Single(restored, IsGeneration);
         Assert.Contains("good", await Data("configmap/prometheus-main-rulefiles-0"), StringComparison.Ordinal);
         Assert.Equal(

@@ -3,7 +3,9 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A Prometheus that was begun without volumes gets some, once its history may go.</summary>
+/// <summary>
+/// Adds volumes to a Prometheus that started without them. The change deletes the existing samples, so it requires approval.
+/// </summary>
 public sealed partial class PrometheusVolumeTests
 {
     [Fact]

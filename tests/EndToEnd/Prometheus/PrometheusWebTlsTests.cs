@@ -3,7 +3,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A Prometheus that goes over to HTTPS by a commit, with the certificates of somebody's Secret.</summary>
+/// <summary>Switches a running Prometheus to HTTPS, with certificates from a user-provided Secret.</summary>
 public sealed class PrometheusWebTlsTests
 {
     private const string Host = "prometheus.example";
@@ -22,7 +22,7 @@ public sealed class PrometheusWebTlsTests
         await run.CommitAsync("main.yaml", Prometheus(version, replicas: 2), cancellationToken);
         await run.ConvergedAsync(2, cancellationToken);
 
-        // A pod whose Secret is missing would wait for it for ever, so none is restarted before.
+        // A pod cannot start without its Secret, so the operator must not restart any pod until the Secret exists.
         var before = await UidsAsync();
         await run.CommitAsync("main.yaml", Prometheus(version, replicas: 2, more: Web), cancellationToken);
         await run.UntilStatusAsync(

@@ -4,15 +4,16 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Targets move between shards, and are looked for in each of them all the while.</summary>
+/// <summary>Changes the number of shards while continuously polling each shard for its targets.</summary>
 public sealed class ReshardingTests(ITestOutputHelper output)
 {
     private const string Job = "scrapeConfig/default/loopback";
 
     private static readonly ImmutableArray<string> Targets = [.. Enumerable.Range(1, 12).Select(number => $"127.0.0.{number}:9090")];
 
-    /// <summary>Every Prometheus answers at each of its own loopback addresses, so that all targets are up wherever they are
-    /// scraped.</summary>
+    /// <summary>
+    /// Each Prometheus listens on all of its loopback addresses, so these targets are up regardless of which shard scrapes them.
+    /// </summary>
     private static readonly string Loopback = $$"""
         apiVersion: monitoring.coreos.com/v1alpha1
         kind: ScrapeConfig
@@ -76,7 +77,7 @@ public sealed class ReshardingTests(ITestOutputHelper output)
         Assert.True(seen.Count > 10, "it was hardly looked at");
         Assert.Equal(0, unscraped);
 
-        // What the second shard has gathered is still there to be asked for.
+        // The samples that the second shard collected must still be queryable.
         var kept = await run.AskAsync(
             "prometheus-main-shard-1-0",
             $"/api/v1/query?query=count(count_over_time(up%7Bjob%3D%22{Uri.EscapeDataString(Job)}%22%7D%5B5m%5D))",
@@ -122,7 +123,7 @@ public sealed class ReshardingTests(ITestOutputHelper output)
                 .GetArrayLength() > 0;
     }
 
-    /// <summary>Looks about each second which shard has which target.</summary>
+    /// <summary>Records which shards have each target, about once per second, until the token is canceled.</summary>
     private static async Task<List<ILookup<string, int>>> LookAsync(PrometheusRun run, CancellationToken cancellationToken)
     {
         var looks = new List<ILookup<string, int>>();
@@ -131,7 +132,7 @@ public sealed class ReshardingTests(ITestOutputHelper output)
         {
             while (await timer.WaitForNextTickAsync(cancellationToken))
             {
-                // All at once, since a target may move while they are asked.
+                // Query the shards concurrently, because a target could move between sequential queries.
                 var shards = await Task.WhenAll(
                     Enumerable
                         .Range(0, 3)
@@ -142,13 +143,13 @@ public sealed class ReshardingTests(ITestOutputHelper output)
         }
         catch (OperationCanceledException)
         {
-            // Asked to end.
+            // Cancellation is the normal way to stop polling.
         }
 
         return looks;
     }
 
-    /// <summary>The targets of a shard; none where it does not answer, which is not there yet or gone.</summary>
+    /// <summary>Returns a shard's targets, or an empty list if the shard does not exist or does not respond.</summary>
     private static async Task<IReadOnlyList<string>> OfAsync(PrometheusRun run, int shard, CancellationToken cancellationToken)
     {
         var pod = shard == 0 ? "prometheus-main-0" : $"prometheus-main-shard-{shard}-0";

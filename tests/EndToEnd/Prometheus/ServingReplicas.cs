@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>How many pods serve, by Kubernetes' word.</summary>
+/// <summary>Counts the pods that Kubernetes reports as ready.</summary>
 internal static class ServingReplicas
 {
     public static async Task<int> CountAsync(PrometheusRun run, string selector, CancellationToken cancellationToken)
@@ -21,7 +21,7 @@ internal static class ServingReplicas
             );
     }
 
-    /// <summary>How few served at any moment, until it is cancelled.</summary>
+    /// <summary>Polls until the token is canceled, and returns the lowest number of ready pods that it observed.</summary>
     public static async Task<int> LeastAsync(PrometheusRun run, string selector, CancellationToken cancellationToken)
     {
         var least = int.MaxValue;

@@ -1,10 +1,10 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// What prometheus-operator 0.93 makes of agents <c>edge</c>: two of them on volumes, or one on each node
+/// Provides the objects that prometheus-operator 0.93 creates for a PrometheusAgent named <c>edge</c>
 /// (https://github.com/prometheus-operator/prometheus-operator/tree/v0.93.0/pkg/prometheus/agent).
 /// </summary>
-/// <param name="onEachNode">They are a DaemonSet.</param>
+/// <param name="onEachNode">True for a DaemonSet. False for a StatefulSet with two replicas and volumes.</param>
 internal sealed class UpstreamAgent(bool onEachNode)
 {
     private const string Configuration = """
@@ -21,7 +21,7 @@ internal sealed class UpstreamAgent(bool onEachNode)
         - url: http://prometheus-operated.default.svc:9090/api/v1/write
         """;
 
-    /// <summary>Its object of the API server, by which it goes.</summary>
+    /// <summary>Returns the PrometheusAgent object that prometheus-operator reconciles.</summary>
     public string Custom(bool paused) =>
         $$"""
             apiVersion: monitoring.coreos.com/v1alpha1
@@ -30,8 +30,8 @@ internal sealed class UpstreamAgent(bool onEachNode)
             spec: { {{(onEachNode ? "mode: DaemonSet" : "replicas: 2")}}, paused: {{(paused ? "true" : "false")}} }
             """;
 
-    /// <summary>What its pods read, and the Service that gives them names.</summary>
-    /// <param name="uid">Of its object.</param>
+    /// <summary>Returns the configuration Secret and the headless Service.</summary>
+    /// <param name="uid">The UID of the PrometheusAgent object.</param>
     public static string Files(string uid) =>
         $$"""
             apiVersion: v1
@@ -48,7 +48,7 @@ internal sealed class UpstreamAgent(bool onEachNode)
               selector: {app.kubernetes.io/name: prometheus-agent}
             """;
 
-    /// <summary>The StatefulSet, which bears a hash of what it was made from, or the DaemonSet, which does not.</summary>
+    /// <summary>Returns the StatefulSet or the DaemonSet. Only the StatefulSet has an input hash annotation.</summary>
     public string Set(string uid, string version) =>
         $$"""
             apiVersion: apps/v1

@@ -4,9 +4,9 @@ using System.Text;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// What prometheus-operator 0.93 makes of a Prometheus <c>main</c> with two replicas on volumes
-/// (https://github.com/prometheus-operator/prometheus-operator/blob/v0.93.0/pkg/prometheus/server/statefulset.go). Its reloader is a shell
-/// here that does the same: it puts the pod's name into the configuration, and has Prometheus load files that have changed.
+/// Provides the objects that prometheus-operator 0.93 creates for a Prometheus named <c>main</c> with two replicas and volumes
+/// (https://github.com/prometheus-operator/prometheus-operator/blob/v0.93.0/pkg/prometheus/server/statefulset.go). A shell script replaces
+/// the config-reloader. The script inserts the pod name into the configuration, and reloads Prometheus when a file changes.
 /// </summary>
 internal static class UpstreamPrometheus
 {
@@ -27,7 +27,7 @@ internal static class UpstreamPrometheus
           - targets: [localhost:9090]
         """;
 
-    /// <summary>Its object of the API server, by which it goes.</summary>
+    /// <summary>Returns the Prometheus object that prometheus-operator reconciles.</summary>
     public static string Custom(bool paused) =>
         $$"""
             apiVersion: monitoring.coreos.com/v1
@@ -36,8 +36,8 @@ internal static class UpstreamPrometheus
             spec: {replicas: 2, paused: {{(paused ? "true" : "false")}}}
             """;
 
-    /// <summary>What its pods read, and the Service that gives them names.</summary>
-    /// <param name="uid">Of its object.</param>
+    /// <summary>Returns the Secrets and the ConfigMap that the pods mount, and the headless Service.</summary>
+    /// <param name="uid">The UID of the Prometheus object.</param>
     public static string Files(string uid) =>
         $$"""
             apiVersion: v1
@@ -126,8 +126,8 @@ internal static class UpstreamPrometheus
                 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi} } }
             """;
 
-    /// <summary>Whose an object is.</summary>
-    /// <param name="label">That says of what kind of process it is.</param>
+    /// <summary>Returns the labels and the owner reference that prometheus-operator sets on its objects.</summary>
+    /// <param name="label">The label that identifies the type of server.</param>
     public static string Made(
         string uid,
         string kind = "Prometheus",
@@ -140,10 +140,10 @@ internal static class UpstreamPrometheus
         + "blockOwnerDeletion: true}]";
 
     /// <summary>
-    /// A container that knows how to <c>render</c> the configuration, and the <c>state</c> that its files are in. It renders once, or
-    /// whenever that changes.
+    /// Returns a container that simulates the config-reloader. It renders the configuration either once or whenever the mounted files
+    /// change.
     /// </summary>
-    /// <param name="rules">The volume with rules; null where there are none.</param>
+    /// <param name="rules">The name of the volume that contains the rule files. Null if there are no rules.</param>
     public static string Reloader(string version, bool once, string? rules)
     {
         var script = once

@@ -2,7 +2,7 @@ using GitOpsOperator.Sandbox.Api;
 
 namespace GitOpsOperator.EndToEnd.Tests.Stories;
 
-/// <summary>The life of one etcd cluster, from its first commit to the removal of the operator, while a client writes to it.</summary>
+/// <summary>Follows one etcd cluster from its first commit to the removal of the operator, while a client writes to the cluster.</summary>
 [Tier(Tier.Test)]
 public sealed class EtcdStoryTests
 {
@@ -32,7 +32,8 @@ public sealed class EtcdStoryTests
 
     private static async Task GrowWithOperatorCrashAsync(EtcdRun run)
     {
-        // The operator writes this ConfigMap right after it has added the learner, so etcd knows a member that Kubernetes does not.
+        // The operator writes this ConfigMap right after it adds the learner. At that point, the member exists in etcd but not in
+        // Kubernetes.
         string commit;
         using (var hold = await run.HoldAsync(HoldPoint.Before, "configmaps/orders-1-boot", Token))
         {
@@ -69,7 +70,7 @@ public sealed class EtcdStoryTests
         var beforeBackup = await run.HistoryAsync(Token);
         Assert.NotEqual(0, beforeBackup.Acknowledged);
 
-        // The first backup of a schedule is due at once. It follows snapshot-1.db, which the upgrade took.
+        // The first backup of a new schedule is due immediately. It becomes snapshot-2.db, because the upgrade created snapshot-1.db.
         await run.CommitAsync(3, NewVersion, Token, "  backup: {schedule: \"0 3 1 1 *\"}");
         await run.UntilAsync(
             "a backup",
@@ -90,7 +91,7 @@ public sealed class EtcdStoryTests
         await run.Sandbox.UninstallOperatorAsync(Token);
         Assert.DoesNotContain("etcdclusters", await run.KubectlAsync(["get", "crds", "-o", "name"], Token), StringComparison.Ordinal);
 
-        // Kubernetes alone must be able to bring a member back.
+        // Kubernetes must be able to restart a member without the operator.
         await run.KillAsync("orders-1", Token);
         await run.UntilRestartedAsync("orders-1", Token);
         await run.UntilCaughtUpAsync("orders-1", Token);
@@ -100,7 +101,9 @@ public sealed class EtcdStoryTests
         Assert.Equal(listed, await run.MembersAsync(Token));
     }
 
-    /// <summary>Omits the snapshot pod, which the operator removes in the background.</summary>
+    /// <summary>
+    /// Lists the identities of the cluster's objects. Omits the snapshot pod, which the operator removes in the background.
+    /// </summary>
     private static async Task<string[]> DataObjectsAsync(EtcdRun run) =>
         [.. (await run.IdentitiesAsync(Token)).Where(identity => !identity.StartsWith("Pod/orders-snapshot=", StringComparison.Ordinal))];
 }

@@ -3,7 +3,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests.Stories;
 
-/// <summary>The path from a rule in Git through a running Prometheus and Alertmanager to a webhook receiver.</summary>
+/// <summary>Follows a rule from Git through a running Prometheus and Alertmanager to a webhook receiver.</summary>
 [Tier(Tier.Test)]
 public sealed class MonitoringStoryTests
 {

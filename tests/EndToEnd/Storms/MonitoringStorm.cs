@@ -2,7 +2,7 @@ using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Commits and faults for a Prometheus and an Alertmanager. What is drawn depends on the seed alone.</summary>
+/// <summary>Generates random commits and faults for a Prometheus and an Alertmanager. The random choices depend only on the seed.</summary>
 internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOutputHelper output)
 {
     private static readonly string[] NothingToDisturb = ["no pod ", "no running container", "not on the network"];
@@ -10,15 +10,17 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
     private readonly Dictionary<string, Silence> _silent = [];
     private bool _operatorRuns = true;
 
-    /// <summary>Versions are also limits of concurrent requests, so they begin well above what is needed.</summary>
+    /// <summary>
+    /// Version numbers also serve as limits on concurrent requests, so they start well above the limit that the test needs.
+    /// </summary>
     private int _version = 100;
 
     public IReadOnlyList<StormFile> Files { get; } = StormDocuments.Files();
 
-    /// <summary>The last commit.</summary>
+    /// <summary>The hash of the latest commit.</summary>
     public string Revision { get; private set; } = "";
 
-    /// <summary>How often each action was taken.</summary>
+    /// <summary>The number of times that each action was performed.</summary>
     public SortedDictionary<string, int> Actions { get; } = new(StringComparer.Ordinal);
 
     public List<(DateTimeOffset From, DateTimeOffset To)> AlertmanagerSilences { get; } = [];
@@ -39,10 +41,11 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
         Actions.Clear();
     }
 
-    /// <summary>Takes two to seven actions. None waits for what the one before has caused.</summary>
+    /// <summary>Performs two to seven random actions, without waiting for the operator to respond to each action.</summary>
     public async Task DisturbAsync()
     {
-        // A flaw in a server's own document keeps all its files as they are. If it stayed for long, rests would prove little.
+        // An invalid Prometheus or Alertmanager manifest freezes all files of that server. Revert it soon, or the checkpoints would verify
+        // very little.
         await RevertAsync(file => file.IsServer);
         for (var left = random.Next(2, 8); left > 0; left--)
         {
@@ -50,14 +53,14 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
             await Task.Delay(TimeSpan.FromSeconds(random.Next(10)), Token);
         }
 
-        // Some silences last until the operator and the kubelet's probes have given the replica up.
+        // Let some outages last until both the operator and the kubelet's probes treat the replica as failed.
         if (_silent.Count > 0 && random.Next(3) == 0)
         {
             await Task.Delay(TimeSpan.FromSeconds(60), Token);
         }
     }
 
-    /// <summary>Lets the operator run and every replica answer. Flaws stay in git.</summary>
+    /// <summary>Restarts the operator if necessary, and restores all unresponsive replicas. Invalid manifests remain in Git.</summary>
     public async Task CalmAsync()
     {
         foreach (var server in _silent.Keys.ToList())
@@ -127,7 +130,8 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
 
     private Task CommitRefusedAsync(StormFile file)
     {
-        // Pods may follow a document whose configuration is refused, so that one asks for no other pods.
+        // The operator may update the pods even if the configuration is rejected. Reuse the server's last good version, so that the pods do
+        // not change.
         var version = file.IsServer ? file.LastGood : ++_version;
         var refusal = random.Next(file.Refusals.Count);
         file.Flaw = StormFlaw.Refused;
@@ -136,13 +140,16 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
 
     private async Task CommitAsync(string action, StormFile file, string? text, string detail)
     {
-        // The comment makes a commit also of a mistake that is made twice.
+        // The appended comment ensures that the file changes even if the same mistake is made twice.
         var content = text is null ? null : $"{text}\n# after {Revision}\n";
         Revision = await run.CommitAsync($"{file.Name}.yaml", content, Token);
         Note(action, $"{file.Name}, {detail}, commit {Revision[..7]}");
     }
 
-    /// <summary>Kills the operator. It starts again at once, or when it is drawn again, or at the rest.</summary>
+    /// <summary>
+    /// Kills the operator, or starts it if it is already down. A killed operator restarts immediately, the next time this action is chosen,
+    /// or at the next checkpoint.
+    /// </summary>
     private async Task KillOperatorAsync()
     {
         if (!_operatorRuns)
@@ -167,7 +174,9 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
         Log("start: operator");
     }
 
-    /// <summary>Stops or cuts off a replica, until its server is drawn again or until the rest.</summary>
+    /// <summary>
+    /// Pauses or partitions a replica. The fault ends the next time this action is chosen for the same server, or at the next checkpoint.
+    /// </summary>
     private async Task SilenceAsync(string server)
     {
         if (_silent.ContainsKey(server))
@@ -203,7 +212,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
         }
     }
 
-    /// <summary>Returns false if the pod is just being replaced.</summary>
+    /// <summary>Injects a fault. Returns false if the pod is being replaced.</summary>
     private async Task<bool> TryFaultAsync(string fault, string pod)
     {
         try
@@ -224,6 +233,6 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
         Log($"{action}: {detail}");
     }
 
-    /// <param name="Cure">The fault that ends it. Null if the pod was not there.</param>
+    /// <param name="Cure">The command that ends the outage. Null if the pod was not running, so that no fault was injected.</param>
     private sealed record Silence(string Pod, string? Cure, DateTimeOffset From);
 }

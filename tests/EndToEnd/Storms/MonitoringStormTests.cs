@@ -5,7 +5,9 @@ using GitOpsOperator.Sandbox.Alerts;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Changes, typos, refusals, a killed operator and silent replicas at random, by a printed seed, while alerts fire.</summary>
+/// <summary>
+/// Randomly commits valid and invalid changes, kills the operator and disrupts replicas while alerts fire. The test prints its seed.
+/// </summary>
 /// <remarks>
 /// The storm runs two Prometheus replicas, and three Alertmanager replicas without volumes. It performs two to seven random actions between
 /// checkpoints. At a checkpoint, the operator and all replicas are running, but invalid manifests remain in Git. Every replica must then
@@ -50,7 +52,7 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
         storm.Log($"{(to - from).TotalMinutes:0.0} minutes, {rests} rests, {storm.Actions.Values.Sum()} actions");
         storm.Log(string.Join(", ", storm.Actions.Select(action => $"{action.Key}: {action.Value}")));
 
-        // That nothing is repeated can only be seen by waiting. By then the last alert is overdue, too.
+        // Wait for possible duplicate notifications. The delivery deadline of the last alert also passes during this time.
         await Task.Delay(StormAlerts.Delivery, Token);
         var alerts = new StormAlerts(from, to, await ReceivedAsync(run), storm.AlertmanagerSilences);
         storm.Log(string.Join('\n', [$"{alerts}", .. alerts.RepeatedByGossip.Select(alert => $"repeated by gossip: {alert}")]));
@@ -58,7 +60,10 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
         Assert.True(faults.Length == 0, $"TEST_SEED={seed}\n{string.Join('\n', faults)}");
     }
 
-    /// <summary>Waits until two looks in a row find nothing wrong. One alone might come before the operator acts on a flaw.</summary>
+    /// <summary>
+    /// Waits until two consecutive observations find no problem. A single observation could occur before the operator reacts to an invalid
+    /// manifest.
+    /// </summary>
     private static async Task RestAsync(PrometheusRun run, MonitoringStorm storm)
     {
         var before = "the first look";
@@ -92,7 +97,9 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
             file.Flaw == StormFlaw.None ? $"{file.Name} {Running(file)}" : $"{file.Name} {Running(file)} ({file.Flaw})";
     }
 
-    /// <summary>Returns what the operator itself has not finished. Only a flaw in git may keep a server from being converged.</summary>
+    /// <summary>
+    /// Lists the work that the operator has not finished. A server must be converged unless one of its files in Git is invalid.
+    /// </summary>
     private static async Task<IReadOnlyList<string>> UnfinishedAsync(PrometheusRun run, MonitoringStorm storm)
     {
         if (!run.Heard.Any(line => line.Contains($"revision {storm.Revision[..7]}", StringComparison.Ordinal)))

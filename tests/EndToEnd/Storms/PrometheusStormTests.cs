@@ -6,8 +6,8 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// Commits and faults at random, by a printed seed. Whenever the status says that a commit is at work, it is: every replica has its
-/// version, its jobs, its rules and its labels, and no others.
+/// Applies random commits and faults, and prints the seed. Whenever the status reports convergence at a commit, every replica must have
+/// exactly the version, jobs, rules and labels of that commit.
 /// </summary>
 [Tier(Tier.Storm)]
 public sealed class PrometheusStormTests(ITestOutputHelper output)
@@ -15,7 +15,7 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
     private const string DefaultMinutes = "10";
     private const string Rules = "configmap/prometheus-main-rulefiles-0";
 
-    /// <summary>Longer than a kubelet takes to bring files up to date; the status is told of that, too.</summary>
+    /// <summary>A delay that is long enough for the kubelet to update mounted files and for the status to reflect the update.</summary>
     private static readonly TimeSpan AtRest = TimeSpan.FromSeconds(2);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -58,7 +58,7 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
     private static int Number(string variable, string other) =>
         int.Parse(Environment.GetEnvironmentVariable(variable) is { Length: > 0 } given ? given : other, CultureInfo.InvariantCulture);
 
-    /// <summary>What happens to Prometheus in the night; each is over when it returns.</summary>
+    /// <summary>The faults that the test can inject. Each fault has been injected completely when its task finishes.</summary>
     private static readonly Func<PrometheusRun, int, Task>[] Faults =
     [
         (run, replica) => IfThereAsync(run, "pod", $"prometheus-main-{replica}"),
@@ -93,7 +93,7 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
     private static Task<string> IfThereAsync(PrometheusRun run, string kind, string name) =>
         run.KubectlAsync(["delete", kind, name, "--ignore-not-found", "--wait=false"], Token);
 
-    /// <summary>Another fault, or the operator itself, may have been faster.</summary>
+    /// <summary>Ignores a fault whose target was already removed by another fault or by the operator.</summary>
     private static async Task UnlessGoneAsync(Task fault)
     {
         try
@@ -115,7 +115,7 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
         var commit = await run.CommitAsync("main.yaml", wanted.Text, Token);
         await ConvergedAsync();
 
-        // A fault that came last may not have been seen yet when that was written.
+        // The operator may have written that status before it noticed the last fault.
         await Task.Delay(AtRest, Token);
         await ConvergedAsync();
         for (var shard = 0; shard < wanted.Shards; shard++)
@@ -156,9 +156,9 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
         return $"{version}; {string.Join(", ", jobs)}; {string.Join(", ", rules)}; {round}";
     }
 
-    /// <param name="Monitors">Names.</param>
-    /// <param name="Recorded">Names and values of rules.</param>
-    /// <param name="Round">A label of all series.</param>
+    /// <param name="Monitors">The names of the ServiceMonitors.</param>
+    /// <param name="Recorded">The names and values of the recording rules.</param>
+    /// <param name="Round">The round number, which is used as an external label.</param>
     private sealed record Wanted(
         string Version,
         int Replicas,
@@ -170,7 +170,7 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
     {
         private const string Letters = "abcdef";
 
-        /// <summary>As <see cref="InForceAsync"/> has it.</summary>
+        /// <summary>The expected state, in the format that <see cref="InForceAsync"/> returns.</summary>
         public string InForce =>
             $"{Version}; {string.Join(", ", Monitors.Select(name => $"serviceMonitor/default/{name}/0"))}; "
             + $"{string.Join(", ", Recorded.Select(rule => $"test:{rule.Key} = vector({rule.Value})"))}; round: r{Round}";

@@ -4,10 +4,10 @@ using GitOpsOperator.Sandbox.Alerts;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// The alerts of a storm, compared with what the receiver got. The clock says which alerts are due, not Prometheus, so an alert whose rule
-/// was missing is lost, too.
+/// Compares the alerts that were due during a storm with the notifications that the receiver got. The expected alerts are calculated from
+/// the clock instead of read from Prometheus. An alert therefore also counts as lost if its rule was missing.
 /// </summary>
-/// <param name="silences">When an Alertmanager was stopped or cut off.</param>
+/// <param name="silences">The periods during which an Alertmanager replica was paused or partitioned.</param>
 internal sealed class StormAlerts(
     DateTimeOffset from,
     DateTimeOffset to,
@@ -17,24 +17,30 @@ internal sealed class StormAlerts(
 {
     public const string Name = "Tick";
 
-    /// <summary>An alert that takes longer is lost: a real one might have ended. Prometheus sends each again after a minute.</summary>
+    /// <summary>
+    /// The delivery deadline. A later alert counts as lost, because a real alert might have resolved by then. Prometheus resends each alert
+    /// once a minute.
+    /// </summary>
     /// <remarks>The test cannot detect delivery gaps that are shorter than this limit.</remarks>
     public static readonly TimeSpan Delivery = TimeSpan.FromMinutes(3);
 
-    /// <summary>How long a repetition may follow its cause: Prometheus sends again (60 s), the last replica waits for two (30 s).</summary>
+    /// <summary>
+    /// The maximum delay between an outage and a duplicate that it causes. It covers the resend delay of Prometheus (60 s) and the time
+    /// that the last replica waits for its two peers (30 s).
+    /// </summary>
     public static readonly TimeSpan Repetition = TimeSpan.FromMinutes(2);
 
     private const int TickSeconds = 10;
 
-    /// <summary>How long a replica may take to hear of a notification; as <c>clusterPeerTimeout</c>.</summary>
+    /// <summary>The time that a notification log entry may take to reach the other replicas. It equals <c>clusterPeerTimeout</c>.</summary>
     private static readonly TimeSpan Gossip = TimeSpan.FromSeconds(15);
 
-    /// <summary>How long replicas may take to find each other again.</summary>
+    /// <summary>The time that replicas may take to reconnect after an outage.</summary>
     private static readonly TimeSpan Rejoining = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Every ten seconds a condition begins that lasts a minute. Its alert never ends, also not by a restart of Prometheus: Alertmanager
-    /// may repeat an alert that ends while a replica waits for the others.
+    /// Rules that start a new alert every ten seconds, from a condition that lasts one minute. The alerts never resolve, even if Prometheus
+    /// restarts. Otherwise, Alertmanager could send a duplicate for an alert that resolves while a replica waits for its peers.
     /// </summary>
     public static string Rules =>
         $$"""
@@ -47,7 +53,7 @@ internal sealed class StormAlerts(
 
     public IReadOnlyList<string> Lost => [.. Due.Where(alert => alert.Arrivals.Count == 0 || alert.Delay > Delivery).Select(Describe)];
 
-    /// <summary>Alerts that arrived more than once, and no silent Alertmanager explains it.</summary>
+    /// <summary>The alerts that arrived more than once, excluding duplicates that an Alertmanager outage explains.</summary>
     public IReadOnlyList<string> Repeated => [.. Due.Where(alert => alert.Arrivals.Count > 1 && !IsByGossip(alert)).Select(Describe)];
 
     public IReadOnlyList<string> RepeatedByGossip =>
@@ -80,8 +86,9 @@ internal sealed class StormAlerts(
         $"due at {alert.At:HH:mm:ss}, sent: [{string.Join(", ", alert.Arrivals.Select(one => $"{one.At:HH:mm:ss.f} by {one.Sender}"))}]";
 
     /// <summary>
-    /// A repetition is Alertmanager's own if a silent replica could not hear of the first notification, and it follows soon after that
-    /// silence. An alert that was sent before the silence is known to all, so repeating it is never excused.
+    /// Returns true if an Alertmanager outage explains a duplicate. The unresponsive replica must have been unable to learn of the first
+    /// notification, and the duplicate must arrive soon after the outage. All replicas know of notifications from before the outage, so
+    /// those must never be repeated.
     /// </summary>
     private bool IsByGossip(Alert alert) =>
         alert.Arrivals.Count > 0

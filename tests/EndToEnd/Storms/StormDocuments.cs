@@ -1,15 +1,15 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>The files of <see cref="MonitoringStorm"/>, and the mistakes that people make in them.</summary>
+/// <summary>Provides the manifests for <see cref="MonitoringStorm"/>, and typical mistakes to introduce into them.</summary>
 internal static class StormDocuments
 {
     public const string Prometheus = "prometheus";
     public const string Alertmanager = "alertmanager";
 
-    /// <summary>The receiver that gets the alerts, as Alertmanager names it.</summary>
+    /// <summary>The name of the receiver for the storm's alerts, as it appears in the generated Alertmanager configuration.</summary>
     public const string Pager = "default/pager/web";
 
-    /// <summary>A Secret with a certificate and the key of another one. Only a running Alertmanager notices that.</summary>
+    /// <summary>The name of a Secret whose certificate and key do not match. Only a running Alertmanager detects the mismatch.</summary>
     public const string MismatchedPair = "mismatched-pair";
 
     public static readonly IReadOnlyList<(string Name, Func<string, string> Apply)> Typos =
@@ -48,7 +48,7 @@ internal static class StormDocuments
             """
         );
 
-    /// <summary>It has no volumes, so a restarted replica learns from the others alone what was sent.</summary>
+    /// <summary>The Alertmanager has no volumes, so a restarted replica can recover the notification log only from its peers.</summary>
     private static string AlertmanagerText(int version) =>
         AlertmanagerScene.Alertmanager($"  alertmanagerConfigSelector: {{}}\n  web: {{getConcurrency: {version}}}", Replicas(Alertmanager));
 
@@ -84,7 +84,9 @@ internal static class StormDocuments
                 """;
     }
 
-    /// <summary>Route and receiver keep their names in all versions: Alertmanager remembers by these what it has sent.</summary>
+    /// <summary>
+    /// The route and the receiver keep their names in all versions, because Alertmanager uses these names as keys in its notification log.
+    /// </summary>
     private static StormFile Receiver(string name, string alert, bool isRemovable)
     {
         const string tls = $$"""

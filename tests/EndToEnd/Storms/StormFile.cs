@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>What is wrong with a file in git.</summary>
+/// <summary>The kind of error that a file in Git contains.</summary>
 internal enum StormFlaw
 {
     None,
@@ -8,23 +8,28 @@ internal enum StormFlaw
     Refused,
 }
 
-/// <summary>A file of <see cref="MonitoringStorm"/>. Each version of it has a number that a process shows when it runs it.</summary>
-/// <param name="server">The server that it is for: <c>prometheus</c> or <c>alertmanager</c>.</param>
+/// <summary>
+/// Represents a file that <see cref="MonitoringStorm"/> changes. Each version has a number that appears in the API of a server that has
+/// loaded it.
+/// </summary>
+/// <param name="server">The server that uses the file: <c>prometheus</c> or <c>alertmanager</c>.</param>
 /// <param name="text">Returns the text of a version.</param>
-/// <param name="refusals">Each returns a text that can be read, and that a tool or a running server refuses.</param>
+/// <param name="refusals">Functions that each return a well-formed manifest that a validation tool or a running server rejects.</param>
 internal sealed class StormFile(string name, string server, Func<int, string> text, params IReadOnlyList<Func<int, string>> refusals)
 {
     /// <summary>The version of a file that does not exist.</summary>
     public const int Absent = 0;
 
-    /// <summary>The version that ran at the last rest, and the good ones that were committed after it.</summary>
+    /// <summary>
+    /// The version that was active at the last checkpoint, followed by the valid versions that were committed since then.
+    /// </summary>
     private readonly List<int> _good = [Absent];
 
     public string Name => name;
 
     public string Server => server;
 
-    /// <summary>Whether it is the server's own document. A change of that restarts the pods.</summary>
+    /// <summary>True if the file is the Prometheus or Alertmanager manifest itself. Changing such a file restarts the pods.</summary>
     public bool IsServer => name == server;
 
     public bool IsRemovable { get; init; }
@@ -43,18 +48,18 @@ internal sealed class StormFile(string name, string server, Func<int, string> te
         _good.Add(version);
     }
 
-    /// <summary>From now on no older version may run.</summary>
+    /// <summary>Records the active version. Older versions are no longer allowed after this call.</summary>
     public void NoteRunning(int version) => _good.RemoveRange(0, _good.IndexOf(version));
 
     /// <summary>
-    /// Returns the versions that may run at a rest: the last good one. While a flaw keeps the file as it was, that may also be an earlier
-    /// one, because the flaw may have come before the operator saw the last good one.
+    /// Returns the versions that may be active at a checkpoint. Normally, only the last valid version is allowed. If an error freezes the
+    /// file, earlier versions are also allowed, because the operator may not have seen the last valid version before the error.
     /// </summary>
     public IReadOnlyList<int> Allowed(IReadOnlyList<StormFile> all)
     {
         var isServerFlawed = all.Any(file => file.Name == server && file.Flaw != StormFlaw.None);
 
-        // The document of a removed file may have moved into one that cannot be read.
+        // The operator keeps a removed resource while any file is unreadable, because the manifest might have moved into that file.
         var mayHaveMoved = LastGood == Absent && all.Any(file => file.Flaw == StormFlaw.Typo);
         return Flaw != StormFlaw.None || isServerFlawed || mayHaveMoved ? [.. _good.Distinct()] : [LastGood];
     }

@@ -2,11 +2,14 @@ using GitOpsOperator.Sandbox.Alerts;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>What <see cref="MonitoringStormTests"/> lets pass, and what it does not.</summary>
+/// <summary>Tests the pass and fail criteria of <see cref="MonitoringStormTests"/>.</summary>
 [Tier(Tier.Check)]
 public sealed class StormJudgeTests
 {
-    /// <summary>The one alert is due at second 1000. An Alertmanager is silent for a minute from the given second.</summary>
+    /// <summary>
+    /// A single alert is due at second 1000. An Alertmanager replica is unresponsive for one minute, starting at second
+    /// <paramref name="silent"/>.
+    /// </summary>
     [Theory]
     [InlineData(0, "", 1002)]
     [InlineData(0, "lost")]
@@ -37,7 +40,7 @@ public sealed class StormJudgeTests
         static DateTimeOffset At(int second) => DateTimeOffset.FromUnixTimeSeconds(second);
     }
 
-    /// <summary>Versions 1 to 3 were committed, and 2 ran at the last rest.</summary>
+    /// <summary>Versions 1 to 3 were committed, and version 2 was active at the last checkpoint.</summary>
     [Theory]
     [InlineData(false, 3, 3, true)]
     [InlineData(false, 2, 2, false)]

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>What a process of the storm says that it runs.</summary>
-/// <param name="Answers">The answers of its API, one after the other.</param>
+/// <summary>Holds the configuration that one replica reports through its API.</summary>
+/// <param name="Answers">The concatenated API responses.</param>
 internal sealed record StormReplica(string Pod, string Server, string Answers)
 {
     private const string Silent = "<no answer>";
@@ -35,7 +35,9 @@ internal sealed record StormReplica(string Pod, string Server, string Answers)
         return replicas;
     }
 
-    /// <summary>Returns each way in which the replicas do not run what git says. Replicas of one server also have to agree.</summary>
+    /// <summary>
+    /// Lists the differences between the replicas and Git. Also reports replicas of the same server that run different versions of a file.
+    /// </summary>
     public static IEnumerable<string> Differences(IReadOnlyList<StormReplica> replicas, IReadOnlyList<StormFile> files)
     {
         foreach (var server in files.GroupBy(file => file.Server))

@@ -4,9 +4,9 @@ using GitOpsOperator.Demo;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// Everything at random, by a printed seed: old volumes, forced members, nodes that are gone for longer than they are waited for, newcomers
-/// cut off at their first start, and a slow Kubernetes. No acknowledged write is lost for that, no answer is inexplicable, and no volume is
-/// deleted of a member that a quorum of the others lists.
+/// Injects random faults into an etcd cluster, and prints the seed. The faults include stale volumes, members forced into a new cluster,
+/// long node outages, partitions of new members and a slow API server. No acknowledged write may be lost, and every response must be
+/// consistent with the write history. The operator must never delete the volume of a member that a quorum of the other members still lists.
 /// </summary>
 [Tier(Tier.Storm)]
 public sealed class StormTests

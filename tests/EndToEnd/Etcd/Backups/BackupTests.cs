@@ -3,7 +3,7 @@ using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Snapshots that nobody has to ask for.</summary>
+/// <summary>Tests scheduled backups.</summary>
 public sealed partial class BackupTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -26,7 +26,9 @@ public sealed partial class BackupTests
         await run.KeptItsPlansAsync(Token);
     }
 
-    /// <summary>With its node a member is lost, too. That stops no backup, but the claim of the snapshots is there.</summary>
+    /// <summary>
+    /// The lost node hosts both a member and the snapshot volume. Backups fail because of the lost volume, not the lost member.
+    /// </summary>
     [Fact]
     public async Task Lost_backup_volume_is_replaced_after_approval()
     {
@@ -69,7 +71,9 @@ public sealed partial class BackupTests
         await run.KeptItsPlansAsync(Token);
     }
 
-    /// <summary>What is said of the newest backup, once it is another one than before.</summary>
+    /// <summary>
+    /// Waits for a successful backup whose status message differs from <paramref name="before"/>, and returns that message.
+    /// </summary>
     private static async Task<string> BackedUpAsync(EtcdRun run, string before)
     {
         var status = await run.UntilAsync("a backup", status => Said(status) is { Status: "True" } said && said.Message != before, Token);

@@ -2,14 +2,14 @@ using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Backups outside the cluster: its volumes may all go, and it comes back from the store.</summary>
+/// <summary>Tests backups in object storage, which can restore a cluster that has lost all of its volumes.</summary>
 public sealed class ObjectStoreTests
 {
     private static readonly string Version = Binaries.Etcd(Binaries.Newer);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <param name="inPod">As deploy/ has it, where the operator finds its own image.</param>
+    /// <param name="inPod">True to run the operator in a pod, as deploy/ does. The operator then detects its own image.</param>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -51,7 +51,7 @@ public sealed class ObjectStoreTests
         await run.KeptItsPlansAsync(Token);
     }
 
-    /// <summary>The whole name of the newest snapshot that somebody asked for, as the status says it.</summary>
+    /// <summary>Returns the object key of the newest manual snapshot in the status, or null if the status lists no such snapshot.</summary>
     private static string? Object(StatusFile status) =>
         status
             .Conditions.FirstOrDefault(condition => condition.Type == "SnapshotKept")

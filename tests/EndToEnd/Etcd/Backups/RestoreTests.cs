@@ -3,7 +3,7 @@ using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>What was stored comes back: from a snapshot, or from the one member that is left.</summary>
+/// <summary>Tests data recovery from a snapshot or from the last surviving member.</summary>
 public sealed partial class RestoreTests
 {
     private static readonly string Version = Binaries.Etcd(Binaries.Newer);
@@ -29,12 +29,12 @@ public sealed partial class RestoreTests
         Assert.Equal(("the snapshot", ""), (await ValueAsync(run, "before"), await ValueAsync(run, "after")));
         Assert.Equal(["orders-1"], (await run.MembersAsync(Token)).Select(member => member.Name));
 
-        // What it had until then is still there, and so is the way back.
+        // The operator keeps the previous volume, so the restore can be undone.
         Assert.Contains("data-orders-0-0", await run.VolumesAsync(Token), StringComparison.Ordinal);
 
         Assert.Equal("the snapshot", await run.CopyAsync("copy", "{file: snapshot-1.db, claim: orders-snapshots}", "before", Token));
 
-        // Of a cluster that runs, whoever made it.
+        // A new cluster can also be seeded from the endpoint of any running etcd cluster.
         await run.EtcdctlAsync(["put", "before", "the move"], Token);
         Assert.Equal("the move", await run.CopyAsync("moved", "{endpoint: \"http://orders-client.default.svc:2379\"}", "before", Token));
         await run.KeptItsPlansAsync(Token);
@@ -55,7 +55,7 @@ public sealed partial class RestoreTests
         Assert.Equal("the loss", await ValueAsync(run, "before"));
         await run.EtcdctlAsync(["put", "after", "the loss"], Token);
 
-        // The snapshot of the member that was left is the newest.
+        // The newest snapshot is the one that the operator took of the surviving member, so it lacks the second key.
         foreach (var member in await run.MembersAsync(Token))
         {
             await run.WipeAsync(member.Name, Token);
@@ -91,7 +91,7 @@ public sealed partial class RestoreTests
     [Fact]
     public async Task Quorum_recovery_completes_after_a_crash_at_any_write()
     {
-        // Each of the many restarts waits for one grace period before it trusts that the quorum is lost.
+        // Use a short grace period, because the operator waits that long after every restart before it declares the quorum lost.
         await using var run = await EtcdRun.StartAsync(Version, Token, grace: TimeSpan.FromSeconds(6));
         await run.ResizeAsync(3, Token);
         await run.EtcdctlAsync(["put", "before", "the loss"], Token);
@@ -129,7 +129,7 @@ public sealed partial class RestoreTests
     private static async Task<string> ValueAsync(EtcdRun run, string key) =>
         (await run.EtcdctlAsync(["get", key, "--print-value-only"], Token)).Trim();
 
-    /// <summary>The first way on that the status names.</summary>
+    /// <summary>Returns the first approval annotation that the status suggests.</summary>
     private static string Approval(StatusFile status) => Annotation().Match(status.Blocked!.Remediation).Value;
 
     [GeneratedRegex("gitops-operator.dev/approve: \"[0-9a-f]{16}\"")]

@@ -9,7 +9,7 @@ public sealed class SnapshotTests
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, cancellationToken);
 
-        // Nodes that only pods may use which say so: the pod that takes the snapshot has to say it, too.
+        // With all nodes tainted, the snapshot pod needs the same tolerations as the members.
         await run.KubectlAsync(["taint", "nodes", "--all", "dedicated=etcd:NoSchedule"], cancellationToken);
         var commit = await run.CommitAsync(
             1,
@@ -45,7 +45,7 @@ public sealed class SnapshotTests
             await run.KubectlAsync(["get", "configmap", "orders-snapshot-request", "--ignore-not-found", "-o", "name"], cancellationToken)
         );
 
-        // Two are kept, in turn.
+        // The operator keeps two snapshots and overwrites the older one.
         Assert.StartsWith("Snapshot snapshot-2.db ", await run.SnapshotAsync("etcd/orders", cancellationToken), StringComparison.Ordinal);
         Assert.StartsWith("Snapshot snapshot-1.db ", await run.SnapshotAsync("etcd/orders", cancellationToken), StringComparison.Ordinal);
         await run.KeptItsPlansAsync(cancellationToken);

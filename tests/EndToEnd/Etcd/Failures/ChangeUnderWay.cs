@@ -3,10 +3,10 @@ using GitOpsOperator.Sandbox.Api;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A change of a cluster, or none, in the middle of which something is made to happen.</summary>
-/// <param name="Held">The resource whose write is held as its step's; null for no change.</param>
-/// <param name="Question">What kubectl is asked of it.</param>
-/// <param name="NotOver">What kubectl says while the step is not over.</param>
+/// <summary>Describes a cluster change during which a test injects a fault. The <c>idle</c> case changes no settings.</summary>
+/// <param name="Held">The resource whose write the API server holds to pause a step. Null if there is no change.</param>
+/// <param name="Question">The arguments of the <c>kubectl get</c> command that checks the step's progress.</param>
+/// <param name="NotOver">Returns true if the output of that command shows that the step has not finished.</param>
 internal sealed record ChangeUnderWay(int From, int To, bool Upgrades, string? Held, string[] Question, Func<string, bool> NotOver)
 {
     public static readonly IReadOnlyDictionary<string, ChangeUnderWay> All = new Dictionary<string, ChangeUnderWay>
@@ -38,8 +38,9 @@ internal sealed record ChangeUnderWay(int From, int To, bool Upgrades, string? H
         ),
     };
 
-    /// <summary>The leader, or the first of the others, but for the member that the held write is about, where that exists
-    /// already.</summary>
+    /// <summary>
+    /// Selects the leader or the first follower as the target of the fault. Skips the member that the held write belongs to.
+    /// </summary>
     public string Victim(StatusFile before, bool leader) =>
         before
             .Members.Where(member => member.Role == "leader" == leader)
@@ -48,10 +49,10 @@ internal sealed record ChangeUnderWay(int From, int To, bool Upgrades, string? H
             .First(name => Held?.EndsWith(name, StringComparison.Ordinal) != true);
 
     /// <summary>
-    /// Begins the change and has the fault take effect while the API server holds the write of a step that has begun, so it is certain to
-    /// come before the step is over.
+    /// Starts the change, and injects the fault while the API server holds a step's write. This guarantees that the fault takes effect
+    /// before the step finishes.
     /// </summary>
-    /// <returns>The commit that is to be reached.</returns>
+    /// <returns>The commit at which the cluster must converge.</returns>
     public async Task<string> DisturbAsync(EtcdRun run, string before, Func<Task> fault, CancellationToken cancellationToken)
     {
         if (Held is not { } resource)
@@ -69,7 +70,7 @@ internal sealed record ChangeUnderWay(int From, int To, bool Upgrades, string? H
         return commit;
     }
 
-    /// <summary>Asks etcd itself.</summary>
+    /// <summary>Queries etcd directly to verify that the change is complete.</summary>
     public async Task IsDoneAsync(EtcdRun run, StatusFile after, CancellationToken cancellationToken)
     {
         Assert.Equal(To, (await run.MembersAsync(cancellationToken)).Count(member => member is { Started: true, IsLearner: false }));

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// Each of three voters cannot connect to the next one, which connects to it: raft goes on over that connection, all are healthy, and none
-/// takes a new member.
+/// Tests three voters in which each voter cannot open a connection to the next one. Raft keeps working over the connections in the opposite
+/// direction. All voters are therefore healthy, but each one rejects requests to add a member.
 /// </summary>
 public sealed partial class DisconnectedVotersTests
 {
@@ -22,7 +22,7 @@ public sealed partial class DisconnectedVotersTests
             await run.PartitionAsync(voter, $"{await run.AddressAsync(voters[(at + 1) % voters.Length], Token)}:2380", Token);
         }
 
-        // A connection that is there outlives the cut; one that was never made does not.
+        // Established connections survive the partition. Restart each voter to force it to reconnect.
         foreach (var voter in voters)
         {
             await run.KillAsync(voter, Token);

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// A member that is stopped or cut off for a while, in the middle of each kind of change and of none: what was begun is finished once it is
-/// back, and no acknowledged write is lost. The API server holds the write of a step that has begun, so the fault is certain to come before
-/// the step is over. Long tests, all of them.
+/// Pauses or partitions a member temporarily, during each kind of change and in an idle cluster. The change must complete after the member
+/// recovers, and no acknowledged write may be lost. The API server holds a step's write, so the fault always takes effect before the step
+/// finishes. All of these tests are slow.
 /// </summary>
 public sealed class DisturbedChangeTests
 {
@@ -24,7 +24,7 @@ public sealed class DisturbedChangeTests
         var before = await run.ResizeAsync(how.From, Token);
         await run.StartWriterAsync(Token);
 
-        // The step under way is about another member wherever the change is about one that exists.
+        // The fault never targets the member that the current step changes.
         var victim = how.Victim(before, leader);
 
         var commit = await how.DisturbAsync(run, before.Revision, () => run.FaultAsync(fault, victim, Token), Token);
@@ -56,7 +56,10 @@ public sealed class DisturbedChangeTests
         from change in ChangeUnderWay.All.Keys
         select new TheoryDataRow<string, string>(fault, change);
 
-    /// <summary>The leader is killed, and starts again; or a follower loses its data as well, and another member takes its place.</summary>
+    /// <summary>
+    /// The <c>kill</c> fault terminates the leader, which then restarts. The <c>wipe</c> fault also deletes the data of its target, a
+    /// follower, so the operator must replace that member.
+    /// </summary>
     [Theory]
     [MemberData(nameof(Losses))]
     public async Task Change_completes_when_a_member_is_killed_or_loses_its_data(string fault, string change)

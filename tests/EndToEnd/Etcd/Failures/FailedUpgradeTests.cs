@@ -1,26 +1,29 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>What members would not start with: no more of them than one ever get it, and git is the way back.</summary>
+/// <summary>
+/// Tests changes that prevent etcd from starting. Such a change must reach at most one member, and reverting it in Git must repair the
+/// cluster.
+/// </summary>
 public sealed class FailedUpgradeTests
 {
-    /// <summary>Its image holds another one.</summary>
+    /// <summary>A version whose image contains a different etcd release.</summary>
     private const string Mislabelled = "3.5.98";
 
-    /// <summary>There is no image of it.</summary>
+    /// <summary>A version that has no image.</summary>
     private const string NowhereToBeFound = "3.5.97";
 
     private static readonly string Good = Binaries.Etcd(Binaries.Newer);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>It is started on a copy of the data first.</summary>
+    /// <summary>The operator tests a new version on a copy of the data before it changes any member.</summary>
     [Theory]
     [InlineData(1, Mislabelled, "another-version-answers", "contains etcd 3.4.")]
     [InlineData(3, NowhereToBeFound, "version-does-not-start", "3.5.97")]
     public Task Version_that_fails_to_start_is_rolled_out_to_no_member(int size, string version, string rule, string why) =>
         StopsAsync(size, version, "", rule, why, reached: 0);
 
-    /// <summary>What only a member can be wrong about stops at the first.</summary>
+    /// <summary>The operator cannot detect an invalid flag until a member restarts with it.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
@@ -53,7 +56,7 @@ public sealed class FailedUpgradeTests
             );
             if (size > reached)
             {
-                // A linearizable read: the others still have their quorum.
+                // This linearizable read proves that the remaining members still have quorum.
                 await run.EtcdctlAsync(["get", "anything"], Token);
             }
 

@@ -1,6 +1,8 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A kubelet starts a container before DNS has the name of its pod. With TLS, etcd refuses a peer until then.</summary>
+/// <summary>
+/// The kubelet can start a container before the pod's DNS record exists. With TLS, etcd rejects a peer that has no DNS record.
+/// </summary>
 public sealed class LateNameTests
 {
     private const string Tls = "  tls: {}";

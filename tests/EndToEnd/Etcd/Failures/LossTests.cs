@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// What the operator remembers of a cluster is deleted: alone, which costs nothing, and with the whole cluster, in whose place no empty one
-/// is put unless a person says so.
+/// Deletes the operator's record of a cluster, and later the whole cluster. Losing only the record is harmless. If the whole cluster is
+/// lost, the operator must not create an empty replacement without approval.
 /// </summary>
 public sealed partial class LossTests
 {
@@ -27,14 +27,14 @@ public sealed partial class LossTests
         Assert.Contains(Assert.Single(await run.MembersAsync(Token)), before);
         Assert.Equal(uid, await UidAsync(run));
 
-        // The record again, while nobody looks: only git still knows that there were orders-1 and orders-2.
+        // Delete the record while the operator is down. Only Git then shows that the names orders-1 and orders-2 were already used.
         await run.KillOperatorAsync();
         await run.KubectlAsync(["delete", "configmap", "orders-record"], Token);
         run.StartOperator();
         var grown = await run.ResizeAsync(3, Token);
         Assert.Equal(["orders-0", "orders-3", "orders-4"], grown.Members.Select(member => member.Name));
 
-        // All that its namespace held: only git still knows.
+        // Delete all of the cluster's objects. Only Git then shows that the cluster existed.
         await run.KillOperatorAsync();
         await run.KubectlAsync(
             ["delete", "statefulsets,pods,services,configmaps,persistentvolumeclaims,poddisruptionbudgets", "--all"],

@@ -2,7 +2,7 @@ using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Two of three members are out of reach for longer than the grace period.</summary>
+/// <summary>Makes two of three members unreachable for longer than the grace period.</summary>
 public sealed class MajorityLostTests
 {
     [Fact]
@@ -22,7 +22,7 @@ public sealed class MajorityLostTests
         Assert.Contains("orders-1, orders-2 have not responded", blocked.Blocked!.Reason, StringComparison.Ordinal);
         Assert.Contains("Recover enough members", blocked.Blocked.Remediation, StringComparison.Ordinal);
 
-        // The operator accepts a new manifest, because it could be the cure. It changes no member, even after a restart.
+        // The operator accepts a new manifest, because the manifest might fix the outage. It changes no member, even after a restart.
         var commit = await run.CommitSizeAsync(5, cancellationToken);
         await run.UntilAsync("the commit read, and nothing done", status => Lost(status) && status.Revision == commit, cancellationToken);
         await run.KillOperatorAsync();

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// A node is lost with the member that it runs, in the middle of each kind of change and of none. What the member has stored is on that
-/// node, and only people know whether it comes back: nothing of the member is taken away before one of them says so.
+/// Takes down a member's node, during each kind of change and in an idle cluster. The member's data is on that node, and the operator
+/// cannot know whether the node will return. It must therefore keep the member and its volume until a user approves their removal.
 /// </summary>
 public sealed partial class NodeLostTests
 {
@@ -61,7 +61,7 @@ public sealed partial class NodeLostTests
         );
         Assert.Contains("volume node affinity conflict", waiting.Blocked.Reason, StringComparison.Ordinal);
 
-        // Beyond the grace period already, it is silent for longer than that once more: its kubelet takes its time.
+        // The member has already been down for longer than the grace period. Delay its start by more than another grace period.
         await run.SlowStartAsync(first, 45, Token);
         await run.KubectlAsync(["uncordon", first, second], Token);
         await IsItselfAgainAsync(run, listed, volumes, "drained, and slow to start");
@@ -97,7 +97,8 @@ public sealed partial class NodeLostTests
         }
         else
         {
-            // Whom a shrink takes is somebody's wish already, and nobody has said that the node is gone for good.
+            // The scale-down already authorizes the removal of this member. The operator still waits for a user to confirm that the node is
+            // permanently lost, by force-deleting the pod.
             Assert.Equal("shrink", change);
             Assert.Contains($"node {node} is down or unreachable", told.Blocked!.Reason, StringComparison.Ordinal);
             Assert.Contains($"data-{victim}-0", await run.VolumesAsync(Token), StringComparison.Ordinal);
@@ -146,8 +147,9 @@ public sealed partial class NodeLostTests
         Assert.Empty(account.History.Lost(account.Stored));
     }
 
-    /// <summary>Waits for orders-1 to be back as the member that it was, on the volume that it had; no acknowledged write is
-    /// lost.</summary>
+    /// <summary>
+    /// Waits for orders-1 to rejoin with its original identity and volume, and verifies that no acknowledged write was lost.
+    /// </summary>
     private static async Task<EtcdRun.Account> IsItselfAgainAsync(
         EtcdRun run,
         IReadOnlyList<EtcdRun.ListedMember> listed,

@@ -4,9 +4,9 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// A follower is cut off and started by hand as a cluster of its own, under the same cluster id, and comes back: what it lists is itself
-/// alone, and it serves reads as the others do. Nobody is deleted for that, and once a person has taken one side away the other goes on
-/// with all that it had.
+/// Creates a split brain by partitioning a follower and restarting it as a single-member cluster with the same cluster ID. After the
+/// partition heals, that member lists only itself and still serves reads. The operator must not delete any member until a user chooses a
+/// side. The chosen side must keep all of its data.
 /// </summary>
 public sealed partial class TwoHistoriesTests
 {
@@ -27,8 +27,8 @@ public sealed partial class TwoHistoriesTests
         await run.UntilRestartedAsync(alone, Token);
         await run.FaultAsync("heal", alone, Token);
 
-        // A member that was forced tells its peers that they are removed, and they end: so what is seen of them is either answer or
-        // silence.
+        // The forced member reports to its peers that they were removed, which makes them exit. The operator therefore sees either
+        // conflicting member lists or unresponsive peers.
         var told = await run.UntilAsync(
             "a contradiction",
             status => status.Blocked?.Rule is "two-histories" or "departure-unconfirmed",
@@ -37,7 +37,7 @@ public sealed partial class TwoHistoriesTests
         TestContext.Current.TestOutputHelper?.WriteLine($"{told.Blocked!.Rule}: {told.Blocked.Reason}\n{told.Blocked.Remediation}");
         Assert.Equal(volumes, await run.VolumesAsync(Token));
 
-        // The side to keep is the one without the member that was forced; its boot, which forces it, goes with it.
+        // Keep the side without the forced member. The operator deletes that member with its boot ConfigMap, which contains the force flag.
         var keeping = Keeping().Matches(told.Blocked!.Remediation).Single(match => !match.Groups[2].Value.Split(", ").Contains(alone));
         await run.CommitAsync(
             3,

@@ -2,7 +2,7 @@ using GitOpsOperator.Sandbox.Api;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>What goes wrong in the middle of a change of version does not stop it, and costs no acknowledged write.</summary>
+/// <summary>Injects faults during an upgrade. The upgrade must complete without losing an acknowledged write.</summary>
 public sealed class UpgradeFaultTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A tombstone in git: the one way in which this operator deletes a cluster.</summary>
+/// <summary>Tests tombstones. The operator deletes a cluster only if its manifest in Git has a tombstone annotation.</summary>
 public sealed partial class DeletionTests
 {
     [Fact]
@@ -52,7 +52,7 @@ public sealed partial class DeletionTests
         var account = await run.AccountAsync(cancellationToken);
         Assert.Empty(account.History.Lost(account.Stored));
 
-        // Killed when it is half done: what is left to do is read from what is there.
+        // Kill the operator halfway through the deletion. After the restart, it must derive the remaining steps from the live objects.
         var half = run.UntilHeardAsync("delete the StatefulSet and boot ConfigMap for orders-1", cancellationToken);
         await run.CommitAsync(
             3,

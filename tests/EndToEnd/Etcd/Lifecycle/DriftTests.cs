@@ -3,7 +3,7 @@ using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Somebody changes a live cluster behind git's back, in Kubernetes and in etcd.</summary>
+/// <summary>Tests manual changes to a running cluster, made through both Kubernetes and etcd.</summary>
 public sealed class DriftTests
 {
     private const string Report = "drift/default/orders.yaml";
@@ -56,7 +56,7 @@ public sealed class DriftTests
             Assert.Contains(words, text, StringComparison.Ordinal);
         }
 
-        // Another life of the operator knows since when.
+        // The time at which the drift was first seen must survive an operator restart.
         await run.KillOperatorAsync();
         run.StartOperator();
         await run.UntilAsync("report after the restart", _ => run.TimesOf($"revision {reporting}").Count == 2, cancellationToken);
@@ -90,7 +90,8 @@ public sealed class DriftTests
         await run.StartWriterAsync(cancellationToken);
         string[] followers = [.. status.Members.Where(member => member.Role == "voter").Select(member => member.Name)];
 
-        // Held until it has been seen: etcd ends so fast that the pod is else back before anyone looks, kubectl's own wait included.
+        // A finalizer keeps the pod until the operator has reported its deletion. Otherwise, etcd exits so quickly that the pod is
+        // recreated before the operator or kubectl notices.
         await run.KubectlAsync(
             ["patch", "pod", $"{followers[0]}-0", "--type=merge", "--patch", Finalizers("example.com/held")],
             cancellationToken
@@ -104,8 +105,8 @@ public sealed class DriftTests
             (await run.MembersAsync(cancellationToken)).Select(member => member.Name).Order()
         );
 
-        // The restarted member has only new connections. Another member may still consider it inactive, because a request to the pod's
-        // previous address failed late, and would then reject the removal forever.
+        // Send the removal to the restarted member, whose connections are all new. Another member could still consider the restarted member
+        // inactive if a request to its previous address failed late. That member would reject the removal forever.
         var removed = (await run.MembersAsync(cancellationToken)).Single(member => member.Name == followers[1]);
         await ChangeMembersAsync(run, followers[0], ["remove", removed.Id], cancellationToken);
         await run.FileUntilAsync(
@@ -156,7 +157,7 @@ public sealed class DriftTests
 
     private static string First(string yaml, string target) => Entry(yaml, target, "").Split(FirstSeen)[1].Split('\n')[0];
 
-    /// <summary>The lines of one difference; empty where it is not reported.</summary>
+    /// <summary>Returns the lines of one drift report entry, or an empty string if the report has no such entry.</summary>
     private static string Entry(string yaml, string target, string path) =>
         yaml.Split("- object: ")
             .FirstOrDefault(

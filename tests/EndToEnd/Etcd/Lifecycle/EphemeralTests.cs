@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Whoever declares that data may go with its pods gets a working cluster back when it has.</summary>
+/// <summary>Tests that a cluster with ephemeral storage becomes usable again after it loses its data.</summary>
 public sealed partial class EphemeralTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

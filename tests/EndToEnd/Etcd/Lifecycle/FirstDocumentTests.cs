@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>The first document of a cluster is often wrong, and the next commit mends it without anybody's hands on the cluster.</summary>
+/// <summary>A cluster's first manifest often contains a mistake. The next commit must be able to fix it without manual cleanup.</summary>
 public sealed class FirstDocumentTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -2,17 +2,20 @@ using System.Text.Json;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>An etcd cluster named shop that somebody else has made, as a chart would: one StatefulSet, and Services of its own.</summary>
+/// <summary>
+/// Provides an etcd cluster named <c>shop</c> that the operator does not manage. Like a typical Helm chart, it has one StatefulSet and its
+/// own Services.
+/// </summary>
 internal static class ForeignEtcd
 {
-    /// <summary>Where its clients connect: a Service that also selects voters of the cluster that takes it over.</summary>
+    /// <summary>The URL of the client Service. This Service also selects the voters that the operator adds during an import.</summary>
     public const string Clients = "http://shop.default.svc:2379";
 
-    /// <summary>What a document says so that its pods are selected as well.</summary>
+    /// <summary>The manifest line that labels the operator's pods, so that the client Service selects them.</summary>
     public const string PodLabels = "  podLabels: {tier: shop}";
 
-    /// <param name="secret">Of certificate, key and authority, where clients connect over TLS; null for plain text.</param>
-    /// <param name="peers">Where its members say that they find each other.</param>
+    /// <param name="secret">The Secret that holds the certificate, key and CA for client TLS. Null disables TLS.</param>
+    /// <param name="peers">The DNS domain of the peer URLs that the members advertise.</param>
     public static string Yaml(int size, string version, string? secret = null, string peers = "shop-peers.default.svc")
     {
         var scheme = secret is null ? "http" : "https";

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A running etcd of somebody else's is taken over while clients write.</summary>
+/// <summary>Imports a running, unmanaged etcd cluster while a client writes to it.</summary>
 public sealed class ImportTests
 {
     private const string From = $"  importFrom: {{endpoint: \"{ForeignEtcd.Clients}\"}}\n{ForeignEtcd.PodLabels}";
@@ -113,7 +113,7 @@ public sealed class ImportTests
         await run.KubectlAsync(["exec", "shop-0", "--", "etcdctl", "put", "still", "served"], Token);
     }
 
-    /// <summary>What is planned of the same document before anybody merges it.</summary>
+    /// <summary>Returns the output of <c>plan</c> for an import manifest that has not been committed yet.</summary>
     private static async Task<string> PlanAsync(EtcdRun run)
     {
         var folder = Directory.CreateTempSubdirectory("import-plan-");
@@ -141,7 +141,7 @@ public sealed class ImportTests
         }
     }
 
-    /// <summary>Somebody's cluster with a client that writes.</summary>
+    /// <summary>Starts an unmanaged etcd cluster and a client that writes to it.</summary>
     private static async Task<EtcdRun> BeginAsync(int size)
     {
         var run = await EtcdRun.StartAsync(Version, Token);

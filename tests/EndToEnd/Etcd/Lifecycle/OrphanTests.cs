@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A document that goes from git deletes nothing.</summary>
+/// <summary>Tests that removing a manifest from Git does not delete the cluster.</summary>
 public sealed class OrphanTests
 {
     [Fact]
@@ -42,7 +42,7 @@ public sealed class OrphanTests
         await run.WithdrawAsync(cancellationToken);
         await run.UntilAsync("orphaned", status => status.Phase == "Orphaned", cancellationToken);
 
-        // Whoever starts anew knows it from what is there, and does not even put back what somebody takes away.
+        // A restarted operator must recognize the orphaned cluster from its objects. It must not even recreate a deleted object.
         await run.KillOperatorAsync();
         await run.KubectlAsync(["delete", "poddisruptionbudget", "orders-voters"], cancellationToken);
         var read = run.UntilHeardAsync("(clusters: 0, errors and warnings: 0)", cancellationToken);

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Images that others build and fields of a pod that the operator does not have, on members that run.</summary>
+/// <summary>Tests running members with third-party images and with pod fields that only <c>podTemplate</c> can set.</summary>
 public sealed class PodTemplateTests
 {
     [Fact]

@@ -2,7 +2,9 @@ namespace GitOpsOperator.EndToEnd.Tests;
 
 public sealed class ResizeTests
 {
-    /// <summary>A move is told when it is done. It is over within this time, also where the machine stands still now and then.</summary>
+    /// <summary>
+    /// The maximum duration of a leadership transfer, including stalls on a busy machine. The operator logs a transfer after it ends.
+    /// </summary>
     private const int MoveMilliseconds = 8000;
 
     [Theory]
@@ -50,7 +52,7 @@ public sealed class ResizeTests
 
         await run.KubectlAsync(["create", "quota", "few", "--hard=pods=1"], cancellationToken);
 
-        // A quota takes effect when its controller has counted the pods.
+        // A ResourceQuota takes effect only after its controller has counted the pods.
         await run.KubectlAsync(["wait", "quota/few", "--for=jsonpath={.status.used.pods}=1", Patience.Argument], cancellationToken);
         var commit = await run.CommitSizeAsync(2, cancellationToken);
         await run.UntilAsync(

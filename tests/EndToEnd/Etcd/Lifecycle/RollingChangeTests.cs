@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Changes of the pods that are no change of version, and all at once.</summary>
+/// <summary>Tests rolling restarts for reasons other than an upgrade, and a commit that combines several changes.</summary>
 public sealed class RollingChangeTests
 {
     [Fact]

@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Real members of one version become members of another while a client writes.</summary>
+/// <summary>Upgrades real etcd members while a client writes to them.</summary>
 public sealed partial class UpgradeTests
 {
     /// <summary>
-    /// Two election timeouts of etcd's default, which is how long its own recovery from a lost leader may take. Nobody loses one here;
-    /// clients of the restarted member have to find another, and the machine may be busy.
+    /// The longest allowed pause in writes. It equals two default election timeouts, the time that etcd may need to replace a lost leader.
+    /// An upgrade loses no leader, but clients must reconnect to another member and the machine may be busy.
     /// </summary>
     private const long MaxPauseMilliseconds = 2 * 1000;
 
@@ -58,14 +58,14 @@ public sealed partial class UpgradeTests
         Assert.Empty(account.History.Lost(account.Stored));
         if (size >= 3)
         {
-            // Whoever led at that time has handed over. Neither that nor the leader of the beginning says more: on a busy machine members
-            // elect another one by themselves.
+            // Each member's log must show that it stopped as a follower. Counting transfers or checking the initial leader would be
+            // unreliable, because a busy machine can trigger additional elections.
             foreach (var name in names)
             {
                 Assert.Single(StoppedAsFollower().Matches(await run.LogAsync(name, cancellationToken)));
             }
 
-            // On a machine that has nothing else to do.
+            // This limit assumes an otherwise idle machine.
             Assert.True(
                 account.History.MaxPause() <= MaxPauseMilliseconds,
                 $"no write was acknowledged for {account.History.MaxPause()} ms"
@@ -80,7 +80,7 @@ public sealed partial class UpgradeTests
     [GeneratedRegex("restart (orders-[0-9]+) with [0-9.]+(?!.*not complete yet)")]
     private static partial Regex Restart();
 
-    /// <summary>What a member says when it ends without being the leader; one that leads looks for an heir.</summary>
+    /// <summary>Matches the line that etcd logs when a follower shuts down. A leader tries to transfer leadership instead.</summary>
     [GeneratedRegex("skipped leadership transfer; local server is not leader")]
     private static partial Regex StoppedAsFollower();
 }

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Volumes that become too small.</summary>
 public sealed class VolumeTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Who may read and write what, by etcd's own authentication, as git says.</summary>
+/// <summary>Tests that etcd enforces the users and roles that are declared in Git.</summary>
 public sealed class AuthTests
 {
     private const string Tls = "  tls: {}";
@@ -45,7 +45,7 @@ public sealed class AuthTests
         Assert.NotEqual(0, await CodeAsync(run, "orders-user.billing", ["put", "/shared", "1"]));
         Assert.NotEqual(0, await CodeAsync(run, "orders-user.billing", ["get", "/history/"]));
 
-        // A member's own certificate is nobody's.
+        // A member's certificate does not belong to any etcd user.
         Assert.NotEqual(0, await CodeAsync(run, "orders-tls-0", ["get", "/billing/a"]));
 
         var account = await run.AccountAsync(Token);
@@ -61,18 +61,18 @@ public sealed class AuthTests
         await run.TakeCertificatesAsync(Token);
         await run.StartWriterAsync(Token);
 
-        // Members are added, and promoted, by the user that this operator has.
+        // The operator must add and promote members as its own etcd user.
         await run.ConvergedAsync(await run.CommitAsync(3, version, Token, Everybody), 3, Token);
         var account = await run.AccountAsync(Token);
         Assert.Empty(account.History.Lost(account.Stored));
 
-        // What somebody changes by hand is changed back.
+        // The operator reverts manual changes to users and roles.
         await run.EtcdctlAsync(["user", "add", "mallory", "--no-password"], Token);
         await run.EtcdctlAsync(["role", "grant-permission", "billing", "readwrite", "/", "--prefix=true"], Token);
         await UntilAsync(run, ["user", "list"], users => !users.Contains("mallory", StringComparison.Ordinal));
         await UntilAsync(run, ["role", "get", "billing"], role => !role.Contains("[/, 0)", StringComparison.Ordinal));
 
-        // The last of those without a user of their own is gone.
+        // Remove the user "client", which all applications without their own user share.
         await run.ConvergedAsync(await run.CommitAsync(3, version, Token, BillingAlone), 3, Token);
         Assert.NotEqual(0, await CodeAsync(run, "orders-client-tls", ["get", "/history/"]));
         Assert.Equal(0, await CodeAsync(run, "orders-user.billing", ["put", "/billing/a", "1"]));
@@ -81,13 +81,16 @@ public sealed class AuthTests
         Assert.Equal(0, await CodeAsync(run, "orders-client-tls", ["get", "/history/"]));
         Assert.Equal("", await run.SerialAsync("orders-user.billing", Token));
 
-        // Where git says nothing of it, it is somebody's own affair, and members still change.
+        // If the manifest has no auth section, the operator leaves manually enabled authentication unchanged. Resizing must still work.
         await run.EtcdctlAsync(["auth", "enable"], Token);
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, Tls), 1, Token);
         Assert.NotEqual(0, await CodeAsync(run, "orders-client-tls", ["get", "/history/"]));
     }
 
-    /// <summary>The operator's record says neither what a snapshot of another cluster holds, nor what stood in one that is gone.</summary>
+    /// <summary>
+    /// The operator cannot rely on its record here. The record does not describe the users in another cluster's snapshot, and a rebuilt
+    /// record lacks the previous auth state.
+    /// </summary>
     [Fact]
     public async Task Auth_is_disabled_without_users_in_Git_even_after_a_restore_or_record_loss()
     {
@@ -98,7 +101,7 @@ public sealed class AuthTests
         await run.EtcdctlAsync(["put", "/shared", "with users"], Token);
         await run.SnapshotAsync("etcd/orders", Token);
 
-        // In plain text nobody is a user, so nobody could switch authentication off.
+        // The copy has no TLS, so clients cannot authenticate as a user. Authentication could not be disabled after the copy has started.
         Assert.Equal("with users", await run.CopyAsync("open", "{file: snapshot-1.db, claim: orders-snapshots}", "/shared", Token));
 
         var anew = run.UntilHeardAsync(["rebuilding the missing record"], Token);
@@ -109,7 +112,7 @@ public sealed class AuthTests
         Assert.Equal(0, await CodeAsync(run, "orders-tls-0", ["get", "/shared"]));
     }
 
-    /// <summary>What etcdctl returns to whoever connects with a Secret.</summary>
+    /// <summary>Runs etcdctl with the certificate from a Secret, and returns the exit code.</summary>
     private static async Task<int> CodeAsync(EtcdRun run, string secret, string[] arguments) =>
         (await run.EtcdctlWithAsync(secret, arguments, Token)).ExitCode;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>An authority that is not the operator's, as a company or cert-manager has one.</summary>
+/// <summary>Simulates an external CA, such as a corporate CA or a cert-manager issuer.</summary>
 internal sealed class CompanyAuthority : IDisposable
 {
     private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -27,8 +27,8 @@ internal sealed class CompanyAuthority : IDisposable
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    /// <summary>For members as well as for clients.</summary>
-    /// <returns>Certificate and key, in PEM.</returns>
+    /// <summary>Issues a certificate that both members and clients can use.</summary>
+    /// <returns>The certificate and its private key in PEM format.</returns>
     public (string Certificate, string Key) Issue(params string[] names)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Clusters whose members know each other, and clients, by certificates that the operator has made.</summary>
+/// <summary>Tests clusters that authenticate peers and clients with TLS certificates.</summary>
 public sealed class TlsTests
 {
     private const string Tls = "  tls: {}";
@@ -77,7 +77,7 @@ public sealed class TlsTests
         await run.TakeCertificatesAsync(Token);
         await run.StartWriterAsync(Token);
 
-        // The snapshot before it is taken over TLS, too.
+        // The snapshot that precedes the upgrade also uses TLS.
         var commit = await run.CommitAsync(3, to, Token, Tls);
         await run.ConvergedAsync(commit, 3, Token);
         Assert.All(await run.VersionsAsync(["orders-0", "orders-1", "orders-2"], Token), version => Assert.Equal(to, version));
@@ -94,7 +94,7 @@ public sealed class TlsTests
         Assert.Empty(account.History.Lost(account.Stored));
     }
 
-    /// <summary>With one member there is nobody else to tell of its new address, and nobody who could serve meanwhile.</summary>
+    /// <summary>A single member is a special case. No peer can receive its new URL or serve clients while it restarts.</summary>
     [Theory]
     [InlineData("  tls: {client: {mode: Disabled}}")]
     [InlineData("  tls: {peer: {mode: Disabled}, client: {mode: Allowed}}")]
@@ -128,7 +128,7 @@ public sealed class TlsTests
         await run.ConvergedAsync(commit, 1, Token);
         Assert.Equal([first], await run.AuthoritiesAsync(Token));
 
-        // Somebody replaces it: members trust both, then only the new one.
+        // After the CA is replaced, the members first trust both CAs and then only the new CA.
         await run.TakeCertificatesAsync(Token);
         await run.StartWriterAsync(Token);
         var second = await PutAuthorityAsync(run, "company 2");
@@ -169,13 +169,13 @@ public sealed class TlsTests
         await run.StartWriterAsync(Token);
         await run.ConvergedAsync(await run.CommitAsync(3, version, Token, Given), 3, Token);
 
-        // Another certificate of the same authority is taken up by members that run.
+        // Members load a new certificate from the same CA without a restart.
         var before = await run.IdentitiesAsync(Token);
         await PutCertificatesAsync(run, company, names);
         await run.UntilShownAsync(await run.SerialAsync("company-member", Token), Token);
         Assert.Equal(before, await run.IdentitiesAsync(Token));
 
-        // Of another authority they are taken up once all trust it.
+        // Certificates from a different CA take effect only after all members trust that CA.
         using var other = new CompanyAuthority("company 2");
         using var over = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var mounted = run.FollowCertificatesAsync(over.Token);
@@ -193,7 +193,8 @@ public sealed class TlsTests
     }
 
     /// <summary>
-    /// Applications are given two minutes to learn of the new authority, and as many to take up their certificates of it.
+    /// The operator waits two minutes for applications to trust the new CA, and another two minutes for them to load their new
+    /// certificates.
     /// </summary>
     [Fact]
     public async Task CA_rotation_loses_no_acknowledged_write()
@@ -206,7 +207,7 @@ public sealed class TlsTests
         await run.StartWriterAsync(Token);
         var before = await run.AuthoritiesAsync(Token);
 
-        // What an application has mounted follows its Secret.
+        // Keep the client's files in sync with its Secret, as the kubelet does for a mounted Secret.
         using var over = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var mounted = run.FollowCertificatesAsync(over.Token);
         var commit = await run.CommitAsync(3, version, Token, "  tls: {rotate: 2026-12-19, overlap: 0s}");
@@ -229,7 +230,9 @@ public sealed class TlsTests
         );
     }
 
-    /// <summary>What docs/etcd/tls.md says to do, with a writer that follows its Secret and is never cut off.</summary>
+    /// <summary>
+    /// Follows the procedure in docs/etcd/tls.md. The writer reloads its certificates from the Secret and must never be locked out.
+    /// </summary>
     [Theory]
     [InlineData("  tls: {}", 3)]
     [InlineData("  tls: {issuer: {secret: company-ca}}", 1)]
@@ -295,7 +298,7 @@ public sealed class TlsTests
     private static async Task SaysAsync(EtcdRun run, string words) =>
         await run.UntilAsync(words, status => status.Blocked?.Reason.Contains(words, StringComparison.Ordinal) == true, Token);
 
-    /// <returns>Id of its key.</returns>
+    /// <returns>The key identifier of the new CA.</returns>
     private static async Task<string> PutAuthorityAsync(EtcdRun run, string name)
     {
         using var authority = new CompanyAuthority(name);
