@@ -2,7 +2,10 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests;
 
 public sealed class AlertmanagerModuleTests
 {
-    /// <summary>The component in deploy/ gives the rights and says so; what a configuration says is laid over this.</summary>
+    /// <summary>
+    /// The component in <c>deploy/</c> grants the permissions and sets this variable. The operator's configuration can override the
+    /// variable.
+    /// </summary>
     [Fact]
     public void Module_is_enabled_by_its_environment_variable()
     {

@@ -14,10 +14,13 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests;
 
-/// <summary>Documents, what they come to, and worlds that the planner's own steps lead to.</summary>
+/// <summary>
+/// Builds manifests, rendered configurations and live states for Alertmanager tests. Live states are created by applying the planner's own
+/// steps.
+/// </summary>
 internal static class AlertmanagerScene
 {
-    /// <summary>The Secret that is merged into, unless a test says otherwise.</summary>
+    /// <summary>The default base configuration, into which the AlertmanagerConfigs are merged.</summary>
     public const string Base = """
         route:
           receiver: web
@@ -34,8 +37,8 @@ internal static class AlertmanagerScene
             new("clusters/main.yaml", "blob", Encoding.UTF8.GetBytes(text)),
         ]);
 
-    /// <param name="spec">Lines of the Alertmanager's spec.</param>
-    /// <param name="configs">Whole documents of kind AlertmanagerConfig.</param>
+    /// <param name="spec">The lines of the Alertmanager's spec.</param>
+    /// <param name="configs">The complete AlertmanagerConfig manifests.</param>
     public static AlertmanagerDesired Desired(string spec, params string[] configs)
     {
         var lines = spec.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(line => $"  {line}\n");
@@ -48,15 +51,17 @@ internal static class AlertmanagerScene
         return new(document.Key, new OwnerId("default"), "https://git.example/clusters.git", "c0ffee05", document, DriftMode.Correct);
     }
 
-    /// <param name="version">Of the definition: its fields differ a little.</param>
+    /// <param name="version">The API version. The fields of AlertmanagerConfig differ slightly between versions.</param>
     public static string Config(string @namespace, string name, string spec, string version = "v1alpha1") =>
         $"apiVersion: monitoring.coreos.com/{version}\nkind: AlertmanagerConfig\nmetadata: {{name: {name}, namespace: {@namespace}}}\n"
         + "spec:\n"
         + string.Join('\n', spec.Split('\n').Select(line => $"  {line}"));
 
-    /// <param name="amtool">Folder of amtools; none: nothing is checked.</param>
-    /// <param name="live">What there is of it.</param>
-    /// <param name="cluster">What the cluster itself has to select from.</param>
+    /// <param name="amtool">
+    /// The folder that contains the amtool binaries. If the folder does not exist, amtool validation is skipped.
+    /// </param>
+    /// <param name="live">The Alertmanager's live state, or null to render without one.</param>
+    /// <param name="cluster">The selectable resources in the cluster, or null to select only from Git.</param>
     public static async Task<RenderedConfiguration> RenderAsync(
         AlertmanagerDesired desired,
         string? text = Base,
@@ -79,7 +84,7 @@ internal static class AlertmanagerScene
             Rendered = await RenderAsync(desired, text, live: live),
         };
 
-    /// <summary>The same with an approval of what somebody is asked for.</summary>
+    /// <summary>Returns the desired state with the approval annotation that the blocker requests.</summary>
     public static AlertmanagerDesired Approving(AlertmanagerDesired desired, Blocker blocker) =>
         desired with
         {
@@ -89,11 +94,11 @@ internal static class AlertmanagerScene
             },
         };
 
-    /// <summary>The world in which all of it is so.</summary>
+    /// <summary>Returns the live state after the planner has converged on the desired state.</summary>
     public static async Task<AlertmanagerLive> ReachedAsync(AlertmanagerDesired desired) =>
         Follow(desired, await new AlertmanagerLive { Cluster = desired.Cluster }.SeenByAsync(desired), []);
 
-    /// <summary>Does what the planner says until it has nothing more to say, and notes each step.</summary>
+    /// <summary>Applies the planner's steps until the planner converges, and adds each step to <c>steps</c>.</summary>
     public static AlertmanagerLive Follow(AlertmanagerDesired desired, AlertmanagerLive live, List<ServerStep> steps)
     {
         var model = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered);
@@ -126,7 +131,8 @@ internal static class AlertmanagerScene
         live.With(shard => shard with { Replicas = [.. shard.Replicas.Select(change)] });
 
     /// <summary>
-    /// Every Secret that is asked for: that of the base has a configuration, any other each key that documents here name.
+    /// Simulates the cluster's Secrets. The base Secret contains the given configuration. Every other Secret, except one named
+    /// <c>missing</c>, contains all keys that the test manifests reference.
     /// </summary>
     private sealed class Entries(string? text) : IReferencedObjects
     {

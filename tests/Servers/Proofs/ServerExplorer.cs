@@ -4,41 +4,43 @@ using GitOpsOperator.Reconcile.Tests.Proofs;
 namespace GitOpsOperator.Servers.Tests.Proofs;
 
 /// <summary>
-/// Walks every world that can be reached from nothing: by the operator's steps, by what the world does itself, by one fault at a time and
-/// by commits at any moment. It proves the rules of <c>src/Servers</c> for each domain that uses them.
+/// Model-checks the logic in <c>src/Servers</c> for each domain that uses it. Explores every state that is reachable from an empty cluster.
+/// The transitions are operator steps, spontaneous events, one fault at a time, and commits at any point.
 /// </summary>
-/// <param name="beginning">What git wants first.</param>
+/// <param name="beginning">The initial desired state.</param>
 /// <param name="next">The planner.</param>
 internal sealed class ServerExplorer(ServerWish beginning, ServerMoves moves, Func<ServerWish, ServersLive, Decision<ServerStep>> next)
 {
     private readonly StateGraph<ServerWorld> _worlds = new(world => world.Key());
 
-    /// <summary>Replicas may serve and not answer the operator.</summary>
+    /// <summary>Whether to inject faults in which a serving replica is unreachable or its pod is not ready.</summary>
     public bool WithSilence { get; init; } = true;
 
-    /// <summary>Objects may be deleted, and pods killed.</summary>
+    /// <summary>Whether to inject faults that delete objects or kill pods.</summary>
     public bool WithLosses { get; init; } = true;
 
-    /// <summary>Of what may happen by itself, the first or the last comes next.</summary>
+    /// <summary>
+    /// Whether to explore only the first and the last possible spontaneous event in each state, which reduces the number of states.
+    /// </summary>
     public bool InOrder { get; init; }
 
-    /// <summary>All the work that there is, as flags.</summary>
+    /// <summary>The flags of all work that the replicas must perform after convergence.</summary>
     public required int AllWork { get; init; }
 
-    /// <summary>Returns further properties that a step breaks.</summary>
+    /// <summary>A function that returns the domain-specific properties that a step violates.</summary>
     public Func<ServerWorld, ServerStep, IEnumerable<string>> BrokenByStep { get; init; } = (_, _) => [];
 
-    /// <summary>Names of properties that were broken, each with the first way there.</summary>
+    /// <summary>The names of the violated properties, each with the first path that led to the violation.</summary>
     public Dictionary<string, string> Broken { get; } = [];
 
-    /// <summary>How often the walk came to rest, by decision.</summary>
+    /// <summary>The number of terminal states for each planner decision.</summary>
     public SortedDictionary<string, int> Ends { get; } = [];
 
     public int States => _worlds.Count;
 
     public int Transitions => _worlds.Transitions;
 
-    /// <param name="until">A property after whose first break nothing more is walked. Null for all worlds.</param>
+    /// <param name="until">The property whose first violation stops the search, or null to explore all states.</param>
     public void Explore(int atMost, string? until, CancellationToken cancellationToken)
     {
         _worlds.Visit(ServerWorld.Beginning(beginning), -1, "the beginning");
@@ -114,8 +116,8 @@ internal sealed class ServerExplorer(ServerWish beginning, ServerMoves moves, Fu
         var world = _worlds[at];
         var after = moves.Carried(world, step);
 
-        // A world's key omits the details of each suspect, because they would multiply the states beyond the limit. A step that changes
-        // only those details would look like a cycle, so the following step decides. If that step also changes no key, the cycle is real.
+        // A state's key omits the details of each suspect, because they would multiply the states beyond the limit. A step that changes
+        // only those details would look like a cycle, so the next step is applied too. If the key is still unchanged, the cycle is real.
         if (step is ServerStep.Suspect && after.Key() == world.Key())
         {
             if (next(after.Wish, after.Live) is not Decision<ServerStep>.Act following)

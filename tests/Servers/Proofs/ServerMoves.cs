@@ -2,18 +2,21 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Servers.Tests.Proofs;
 
-/// <summary>What may happen next in a world besides what the operator decides.</summary>
-/// <param name="wishes">Everything that git may want.</param>
+/// <summary>Generates the state transitions of the model check, such as spontaneous events, faults and commits.</summary>
+/// <param name="wishes">All desired states that a commit can request.</param>
 internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
 {
     /// <summary>Returns the work that a process does once it has settled.</summary>
     protected abstract int WorkOf(ServerWorld world, ShardLive shard, ReplicaLive replica);
 
-    /// <summary>Returns what a process says that runs the files that are there, and is what its template makes it.</summary>
-    /// <param name="made">What git wanted when its template was applied.</param>
+    /// <summary>Returns the status that a process reports after it has loaded the published files.</summary>
+    /// <param name="made">The desired state from which the pod's template was rendered.</param>
     protected abstract ServerLive Answer(ServerWorld world, ServerWish made, ShardLive shard, ReplicaLive replica);
 
-    /// <summary>The world by itself, one pod at a time and in any order.</summary>
+    /// <summary>
+    /// Returns the spontaneous events, in which a pod starts, settles or is removed. Each event affects one pod, and events can occur in
+    /// any order.
+    /// </summary>
     public IEnumerable<(string What, ServerWorld To)> Natural(ServerWorld world)
     {
         foreach (var (shard, replica) in Settling(world))
@@ -43,7 +46,8 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
     }
 
     /// <summary>
-    /// The operator reaches again who did not answer, and Services lead again to pods that were not ready. Nobody can wait for that.
+    /// Returns the transitions in which unreachable replicas respond again or unready pods become ready. The planner must not rely on these
+    /// recoveries.
     /// </summary>
     public static IEnumerable<(string What, ServerWorld To)> Recoveries(ServerWorld world)
     {
@@ -66,7 +70,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         yield return ("all answer again", (world with { Silent = world.Silent.Clear() }).With(live));
     }
 
-    /// <summary>One thing that goes wrong, and only while nothing else is wrong.</summary>
+    /// <summary>Returns the faults that can occur next. A fault is injected only while no other fault is active.</summary>
     public static IEnumerable<(string What, ServerWorld To)> Faults(ServerWorld world, bool withSilence, bool withLosses)
     {
         if (world.Disturbed || world.Live.Confirmed is null || world.Replicas.Any(IsUnready))
@@ -108,7 +112,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
                 .Where(wish => wish != world.Wish)
                 .Select(wish => ($"a commit wants {wish.Name}", (world with { Wish = wish }).With(world.Live)));
 
-    /// <summary>What a step leads to.</summary>
+    /// <summary>Returns the state after the operator has run the step.</summary>
     public ServerWorld Carried(ServerWorld world, ServerStep step)
     {
         if (step is ServerStep.Reload reload)
@@ -125,7 +129,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         return Tidy(world.With(live));
     }
 
-    /// <summary>Steps that are several writes, with only the first done.</summary>
+    /// <summary>Returns the intermediate states of a step that consists of several writes and is interrupted.</summary>
     public static IEnumerable<ServerWorld> HalfDone(ServerWorld world, ServerStep step)
     {
         if (step is not ServerStep.Publish { Shards.Length: > 0 } publish)
@@ -171,7 +175,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         }
     }
 
-    /// <summary>Processes go on, and their kubelets find them ready, but the operator hears nothing of them.</summary>
+    /// <summary>Makes the replicas unreachable for the operator. Their processes keep running and their pods remain ready.</summary>
     private static ServerWorld Silenced(ServerWorld world, params ReplicaLive[] replicas)
     {
         var uids = replicas.Select(replica => replica.PodUid).ToHashSet();
@@ -182,7 +186,9 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         return (world with { Silent = replicas.ToImmutableDictionary(replica => replica.PodUid, replica => replica.Server!) }).With(live);
     }
 
-    /// <summary>As while another container of each pod fails, or a probe is too slow.</summary>
+    /// <summary>
+    /// Marks the pods as not ready while their processes keep serving. A failing sidecar or a slow probe has this effect.
+    /// </summary>
     private static ServerWorld Unready(ServerWorld world, params ReplicaLive[] replicas)
     {
         var uids = replicas.Select(replica => replica.PodUid).ToHashSet();
@@ -237,7 +243,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         var replica = shard.Replicas.First(one => one.PodUid == reload.PodUid);
         var loaded = Serving(world, shard, replica) with { Ready = replica.Ready, IsPodReady = replica.IsPodReady };
 
-        // The new files may be in force in part although the whole is refused, as with a rule file that cannot be read.
+        // A rejected reload can still apply some of the new files, for example if one rule file is unreadable.
         loaded = IsTaken(shard, replica)
             ? loaded
             : loaded with
@@ -249,7 +255,10 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
         return Put(world, shard, loaded) with { Work = world.Work.SetItem(replica.PodUid, work) };
     }
 
-    /// <summary>Files are refused by pods of the template that was asked for with them; others may take the same.</summary>
+    /// <summary>
+    /// Returns whether the replica accepts the published files. Invalid files are rejected only by pods whose template comes from the same
+    /// desired state.
+    /// </summary>
     private bool IsTaken(ShardLive shard, ReplicaLive replica) =>
         shard.ConfigurationDigest is not null
         && !wishes.Any(wish => wish.IsRefused && wish.TemplateHash(shard.Index) == replica.TemplateHash && wish.HasWritten(shard));
@@ -299,7 +308,7 @@ internal abstract class ServerMoves(ImmutableArray<ServerWish> wishes)
             Shards = [.. live.Shards.Select(shard => shard with { Replicas = [.. shard.Replicas.Select(change)] })],
         };
 
-    /// <summary>A process that is gone does no work, and has nothing to say.</summary>
+    /// <summary>Removes the work and the hidden status of processes that no longer run.</summary>
     private static ServerWorld Tidy(ServerWorld world)
     {
         var silent = world

@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Servers.Tests.Proofs;
 
-/// <summary>Planners that are wrong in one way each, to see that the properties notice.</summary>
+/// <summary>Planners that each contain one deliberate defect. They verify that the model check detects violations.</summary>
 internal static class ServerMutants
 {
     public static readonly Dictionary<string, Func<ServerWish, ServersLive, Decision<ServerStep>>> ByName = new()
@@ -17,13 +17,13 @@ internal static class ServerMutants
         [nameof(NeedsNoApproval)] = NeedsNoApproval,
     };
 
-    /// <summary>A replica that does not answer is restarted as if it served nobody.</summary>
+    /// <summary>Restarts an unreachable replica as if the replica were down.</summary>
     public static Decision<ServerStep> TakesSilentForDown(ServerWish wish, ServersLive live) =>
         wish.Decide(live) is Decision<ServerStep>.Blocked { By.Rule: "replica-unreachable" } blocked
             ? RestartOutdated(wish, live, replica => replica.Server is null) ?? blocked
             : wish.Decide(live);
 
-    /// <summary>A replica whose pod is not ready is restarted as if it did nothing.</summary>
+    /// <summary>Restarts a replica whose pod is not ready as if the replica were not serving.</summary>
     public static Decision<ServerStep> TakesUnreadyForDown(ServerWish wish, ServersLive live) =>
         wish.Decide(live) is Decision<ServerStep>.Progress progress
             ? RestartOutdated(wish, live, replica => !replica.IsPodReady) ?? progress
@@ -45,7 +45,7 @@ internal static class ServerMutants
             ? Apply(wish, live)
             : wish.Decide(live);
 
-    /// <summary>Takes what is lost as approved.</summary>
+    /// <summary>Treats every data loss as approved.</summary>
     public static Decision<ServerStep> NeedsNoApproval(ServerWish wish, ServersLive live)
     {
         var effects = wish.Model.Compare(live).Losses.Select(loss => loss.Name);
@@ -66,7 +66,9 @@ internal static class ServerMutants
             ? new Decision<ServerStep>.Act(new ServerStep.Confirm(files))
             : wish.Decide(live);
 
-    /// <summary>Keeps believing that what was reached is so, whatever StatefulSets have been made into since.</summary>
+    /// <summary>
+    /// Skips the <c>Begin</c> step, so the last converged state remains on record even after the StatefulSets have changed.
+    /// </summary>
     public static Decision<ServerStep> ForgetsToBegin(ServerWish wish, ServersLive live) =>
         wish.Decide(live) is Decision<ServerStep>.Act { Step: ServerStep.Begin } ? Apply(wish, live) : wish.Decide(live);
 

@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Servers.Tests.Proofs;
 
-/// <summary>What must hold of every step that the operator takes, and wherever it comes to rest.</summary>
+/// <summary>The properties that must hold for every operator step and in every terminal state.</summary>
 internal static class ServerProperties
 {
     public static IEnumerable<string> BrokenBy(ServerWorld before, ServerStep step, ServerWorld after)
@@ -29,8 +29,8 @@ internal static class ServerProperties
     }
 
     /// <summary>
-    /// Whatever a change of the pods waits for, or while it goes on: files that git says for what runs are published, and every replica
-    /// that answers has loaded them.
+    /// Returns the properties that a decision violates. Even while a pod change is waiting or in progress, the files from Git must be
+    /// published for the running pods. Every responsive replica must also have loaded those files.
     /// </summary>
     public static IEnumerable<string> BrokenByDecision(ServerWorld world, Decision<ServerStep> decision)
     {
@@ -63,7 +63,7 @@ internal static class ServerProperties
         }
     }
 
-    /// <param name="all">All the work that there is.</param>
+    /// <param name="all">The flags of all work that the replicas must perform.</param>
     public static IEnumerable<string> BrokenAtRest(ServerWorld world, Decision<ServerStep> decision, int all)
     {
         if (decision is Decision<ServerStep>.Refused && world.Live.PublishedDigest == world.Live.Rejected?.Digest)
@@ -78,8 +78,8 @@ internal static class ServerProperties
     }
 
     /// <summary>
-    /// Pods that are on their way out count for nothing, but to the step that sends them away. Without a memory of what was at work it
-    /// cannot be known which shard had what.
+    /// Returns whether the step loses work. Pods that are being removed count only for the step that removes them. The check is skipped if
+    /// no confirmed files exist, because the previous assignment of work to shards is then unknown.
     /// </summary>
     private static bool LetsGo(ServerWorld before, ServerStep step, ServerWorld after)
     {
@@ -118,7 +118,9 @@ internal static class ServerProperties
             .All(entry => context.IsPublished(step.Files) && context.RunsPublished(entry.shard, entry.replica));
     }
 
-    /// <summary>It is to be replaced by a pod of another template, which may take them.</summary>
+    /// <summary>
+    /// Returns whether the replica rejected the files and has an outdated template. The replacement pod may accept the same files.
+    /// </summary>
     private static bool HasRefused(ShardLive shard, ReplicaLive replica, ServerFiles files) =>
         replica.Refusal?.Digest == files.Digest && replica.TemplateHash != shard.Set!.TemplateHash;
 
@@ -141,8 +143,8 @@ internal static class ServerProperties
             );
     }
 
-    /// <summary>Without the pods that a StatefulSet takes away from now on.</summary>
-    /// <param name="but">A shard that keeps all its pods.</param>
+    /// <summary>Returns the state without the pods that their StatefulSet is about to remove.</summary>
+    /// <param name="but">A shard that keeps all of its pods, or null to filter every shard.</param>
     private static ServerWorld Staying(ServerWorld world, int? but = null) =>
         world with
         {

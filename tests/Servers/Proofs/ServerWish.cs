@@ -2,8 +2,8 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Servers.Tests.Proofs;
 
-/// <summary>Something that git may want of servers, with everything that follows from it worked out beforehand.</summary>
-/// <param name="isRefused">Every process refuses its configuration.</param>
+/// <summary>A desired state for the model check, with its rendered files and hashes computed in advance.</summary>
+/// <param name="isRefused">Whether the processes reject the configuration of this desired state.</param>
 internal abstract class ServerWish(char name, bool isRefused)
 {
     private readonly Dictionary<int, string> _templates = [];
@@ -16,27 +16,29 @@ internal abstract class ServerWish(char name, bool isRefused)
 
     public abstract ServerModel Model { get; }
 
-    /// <summary>A live state in which nothing exists.</summary>
+    /// <summary>The live state of an empty cluster.</summary>
     public abstract ServersLive Nothing { get; }
 
-    /// <summary>Returns a live state with what git's documents come to in it.</summary>
+    /// <summary>Returns the live state with the files that this desired state renders for it.</summary>
     public abstract ServersLive SeenIn(ServersLive live);
 
     public abstract Decision<ServerStep> Decide(ServersLive live);
 
-    /// <summary>Whether volumes keep the work of a process for the next one, as silences and unlike targets.</summary>
+    /// <summary>
+    /// Whether a volume preserves a process's work across restarts. This is true for silences, but not for discovered targets.
+    /// </summary>
     public virtual bool KeepsWorkOnVolumes => false;
 
-    /// <summary>Whether the files of a shard are those of this wish.</summary>
+    /// <summary>Returns whether the shard's published files belong to this desired state.</summary>
     public abstract bool HasWritten(ShardLive shard);
 
-    /// <summary>Returns what the template of a shard starts its processes with, as far as it matters.</summary>
+    /// <summary>Returns the StatefulSet with the process arguments that are relevant to the model.</summary>
     public virtual ShardSetLive Started(ShardSetLive set) => set;
 
-    /// <summary>Returns what tells two live states apart beside what all servers have.</summary>
+    /// <summary>Returns the domain-specific part of the key that identifies a live state.</summary>
     public virtual string KeyOf(ServersLive live) => "";
 
-    /// <summary>Returns what tells two processes apart.</summary>
+    /// <summary>Returns the key that identifies the state of a process.</summary>
     public abstract string KeyOf(ServerLive server);
 
     public string TemplateHash(int shard)

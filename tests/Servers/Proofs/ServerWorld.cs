@@ -4,14 +4,18 @@ using System.Text;
 
 namespace GitOpsOperator.Servers.Tests.Proofs;
 
-/// <summary>Servers as they truly are, with what git wants of them and which work each process does.</summary>
+/// <summary>
+/// One state of the model check. It contains the desired state, the true state of the servers, and the work that each process performs.
+/// </summary>
 /// <param name="Work">
-/// Work that only some process does, as flags by the pod's uid: the targets that a Prometheus has found, the silences that an Alertmanager
-/// knows.
+/// The work flags of each process, keyed by pod UID. Work is the targets that a Prometheus has discovered, or the silences that an
+/// Alertmanager has.
 /// </param>
-/// <param name="Stored">The same on volumes, by the pod's name without its set's.</param>
-/// <param name="Silent">Processes that serve and do not answer the operator, by the pod's uid, each with what it would say.</param>
-/// <param name="Disturbed">Something has gone wrong since all was last as desired; nothing else does until it is so again.</param>
+/// <param name="Stored">The work flags that are stored on volumes, keyed by shard index and ordinal.</param>
+/// <param name="Silent">The status of each process that is serving but unreachable, keyed by pod UID.</param>
+/// <param name="Disturbed">
+/// Whether a fault has occurred since the last convergence. No further fault is injected until the planner converges again.
+/// </param>
 internal sealed record ServerWorld(
     ServerWish Wish,
     ServersLive Live,
@@ -31,22 +35,22 @@ internal sealed record ServerWorld(
             Disturbed: false
         );
 
-    /// <summary>Returns the same world with what happened to it, as git's documents see it.</summary>
+    /// <summary>Returns this state with a new live state, in which the files are rendered for the current desired state.</summary>
     public ServerWorld With(ServersLive live) => this with { Live = Wish.SeenIn(live) };
 
     public ServerWorld With(int shard, Func<ShardLive, ShardLive> change) =>
         With(Live with { Shards = [.. Live.Shards.Select(one => one.Index == shard ? change(one) : one)] });
 
-    /// <summary>Whether a replica truly serves, whatever the operator sees.</summary>
+    /// <summary>Returns whether a replica is actually serving, even if the operator cannot reach it.</summary>
     public bool Serves(ReplicaLive replica) => ServerComparison.Serves(replica) || Silent.ContainsKey(replica.PodUid);
 
     public IEnumerable<ReplicaLive> Replicas => Live.Shards.SelectMany(shard => shard.Replicas);
 
-    /// <summary>A pod of the newest template is not ready although its process serves, which somebody else has to mend.</summary>
+    /// <summary>Whether a pod with the current template is serving but not ready. The operator cannot repair this condition.</summary>
     public bool IsHeldByPods =>
         Live.Shards.Any(shard => shard.Replicas.Any(replica => !replica.IsPodReady && replica.TemplateHash == shard.Set?.TemplateHash));
 
-    /// <summary>Work that some process does, or that the next one will find on its volume.</summary>
+    /// <summary>The work that a running process performs, or that a future process will restore from its volume.</summary>
     public int Done
     {
         get
@@ -56,7 +60,10 @@ internal sealed record ServerWorld(
         }
     }
 
-    /// <summary>The world with everything left out that cannot matter. Digests tell files apart, hashes what pods are made from.</summary>
+    /// <summary>
+    /// Returns a key that identifies the state and omits irrelevant details. Digests identify the files, and hashes identify the pod
+    /// templates.
+    /// </summary>
     public string Key()
     {
         var key = new StringBuilder(160);

@@ -5,7 +5,9 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;
 
-/// <summary>An operator that is kept to some namespaces may not read their labels. Only those that each has are known.</summary>
+/// <summary>
+/// A namespace-scoped operator cannot read namespace labels. It can match only the name label, which every namespace has.
+/// </summary>
 public sealed class ConfigSelectionTests
 {
     [Theory]
@@ -28,7 +30,7 @@ public sealed class ConfigSelectionTests
         Assert.Equal(isReported, rendered.Notes.Any(note => note.Contains("namespace labels", StringComparison.Ordinal)));
     }
 
-    /// <summary>The tokens of a config's receivers go to whoever selects it.</summary>
+    /// <summary>An Alertmanager receives the receiver tokens of every AlertmanagerConfig that it selects.</summary>
     [Theory]
     [InlineData("*", true)]
     [InlineData("monitoring", false)]

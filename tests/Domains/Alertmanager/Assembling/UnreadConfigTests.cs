@@ -7,7 +7,7 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;
 
-/// <summary>A team whose AlertmanagerConfig cannot be read any more is told of its alerts as before.</summary>
+/// <summary>Verifies that a team still receives its alerts after its AlertmanagerConfig becomes unreadable.</summary>
 public sealed class UnreadConfigTests
 {
     private const string Main = """
@@ -57,7 +57,7 @@ public sealed class UnreadConfigTests
         var before = Read(main, files);
         var atWork = await RenderAsync(before, null);
 
-        // A neighbour removes one in the same commit, which has nothing to do with it.
+        // Another team removes an unrelated AlertmanagerConfig in the same commit.
         files.Remove("b.yaml");
         var expected = await RenderAsync(Read(main, files), atWork);
         var damaged = Read(main, files, ("a.yaml", Damages[damage](files["a.yaml"])));
@@ -65,7 +65,7 @@ public sealed class UnreadConfigTests
         Assert.Equal(expected.Text, (await RenderAsync(AlertmanagerDomain.KeepingBroken(damaged, before), atWork)).Text);
         foreach (var life in (AlertmanagerDocument[])[AlertmanagerDomain.KeepingBroken(damaged, before), damaged])
         {
-            // So nobody takes the commit for carried out.
+            // The resource must be reported as outdated, so that users do not assume that the commit was fully applied.
             var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut);
             var kept = Assert.Single(told, item => item is not null)!;
             Assert.Equal("AlertmanagerConfig team-a/alerts", kept.Name);
@@ -76,8 +76,8 @@ public sealed class UnreadConfigTests
         Assert.Equal(expected.Text, after.Text);
         Assert.Equal(expected.Others, after.Others);
 
-        // An earlier release has not written down which file each was in: then nothing goes until all can be read. Without namespaces in
-        // them, nobody can tell whose inhibitions are whose either.
+        // Earlier operator releases did not record each resource's source file. Without that record, no resource is removed until all files
+        // are readable. Inhibit rules without a namespace matcher also cannot be traced to their resource.
         if (strategy == "OnNamespace" || !damaged.Unread.IsEmpty)
         {
             Assert.Equal(
@@ -100,7 +100,9 @@ public sealed class UnreadConfigTests
         Assert.Equal(active.Text, (await RenderAsync(truncated, active)).Text);
     }
 
-    /// <summary>Inhibitions of several that are kept may stand in another order, which means nothing.</summary>
+    /// <summary>
+    /// Returns the lines in sorted order, because the inhibit rules of retained resources can be reordered without any effect.
+    /// </summary>
     private static IEnumerable<string> Lines(ConfigurationFiles files) => files.Text.Split('\n').Order(StringComparer.Ordinal);
 
     private static AlertmanagerDocument Read(

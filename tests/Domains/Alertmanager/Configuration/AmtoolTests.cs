@@ -6,7 +6,7 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Configuration;
 
-/// <summary>Alertmanager's own amtool judges what is rendered.</summary>
+/// <summary>Validates rendered configurations with the real amtool.</summary>
 [Tier(Tier.Test)]
 public sealed class AmtoolTests
 {
@@ -14,7 +14,9 @@ public sealed class AmtoolTests
 
     private static string Folder => Path.Combine(Binaries.Folder, "alertmanager");
 
-    /// <summary>One of each kind of receiver, with fields whose names do not follow the rule.</summary>
+    /// <summary>
+    /// The manifest has one receiver of each type, and includes the fields whose names do not follow the usual naming convention.
+    /// </summary>
     [Fact]
     public async Task Every_receiver_type_passes_amtool_validation()
     {
@@ -32,7 +34,7 @@ public sealed class AmtoolTests
         Assert.True(Assert.Single(rendered.Selection).IsIn);
     }
 
-    /// <summary>As <c>kubectl create secret --from-file</c> stores what an editor has written.</summary>
+    /// <summary>Editors add a trailing newline, and <c>kubectl create secret --from-file</c> preserves it.</summary>
     [Fact]
     public async Task Trailing_newline_in_a_Secret_URL_is_ignored_for_every_receiver_type()
     {
@@ -50,7 +52,9 @@ public sealed class AmtoolTests
         Assert.Equal(plain.Files!.Text, rendered.Files!.Text);
     }
 
-    /// <summary>With one setting too new it would refuse the whole configuration, and the receivers of all teams with it.</summary>
+    /// <summary>
+    /// One unsupported setting would make an old Alertmanager reject the whole configuration, including the receivers of all other teams.
+    /// </summary>
     [Fact]
     public async Task Receivers_pass_on_an_old_release_with_unsupported_integrations_omitted()
     {
@@ -88,7 +92,10 @@ public sealed class AmtoolTests
         Assert.Contains("url: https://example.org/hook", rendered.Files!.Text, StringComparison.Ordinal);
     }
 
-    /// <summary>A path in a tenant's Secret is one of Alertmanager's pod. amtool runs beside the operator's own files.</summary>
+    /// <summary>
+    /// A template path in a tenant's Secret refers to the Alertmanager pod. amtool runs in the operator's container, where the path could
+    /// match the operator's own files.
+    /// </summary>
     [Theory]
     [InlineData("templates: ['{0}']\n")]
     [InlineData("templates:\n- {0}\n# of the pod\n- '*.tmpl'\n")]
@@ -155,7 +162,7 @@ public sealed class AmtoolTests
         Assert.DoesNotContain("hidden", note, StringComparison.Ordinal);
     }
 
-    /// <summary>A slip that only amtool finds, or a Secret with another value, takes nobody's receivers away.</summary>
+    /// <summary>Existing receivers must survive an error that only amtool detects, including an invalid value in a Secret.</summary>
     [Theory]
     [Tier(Tier.Long)]
     [InlineData("receiver: web", "receiver: web\n  matchers: [{name: a, matchType: \"=~\", value: \"*x\"}]")]

@@ -4,7 +4,9 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Configuration;
 
-/// <summary>The file by which replicas encrypt what they tell each other, and the settings with which none would find another.</summary>
+/// <summary>
+/// Tests the TLS configuration file for gossip between replicas, and the validation of settings that would prevent peering.
+/// </summary>
 public sealed class ClusterTlsTests
 {
     private const string Pair = "cert: {secret: {name: web, key: tls.crt}}, keySecret: {name: web, key: tls.key}";

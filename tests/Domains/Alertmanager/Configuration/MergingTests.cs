@@ -10,7 +10,7 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Configuration;
 
-/// <summary>prometheus-operator's rules for AlertmanagerConfigs in one configuration.</summary>
+/// <summary>Verifies that AlertmanagerConfigs are merged into one configuration by the same rules as in prometheus-operator.</summary>
 public sealed class MergingTests
 {
     private const string Everywhere = "alertmanagerConfigSelector: {}\nalertmanagerConfigNamespaceSelector: {}";
@@ -38,7 +38,7 @@ public sealed class MergingTests
     [Fact]
     public async Task Routes_are_sorted_by_name_and_precede_base_routes_with_namespace_and_continue()
     {
-        // By the text NAMESPACE/NAME: the hyphen comes before the slash.
+        // Routes are sorted by the string NAMESPACE/NAME, in which a hyphen sorts before a slash.
         var text = await TextAsync(Desired(Everywhere, Config("pay", "b", Spec), Config("pay-more", "a", Spec)));
 
         Assert.Equal(
@@ -204,7 +204,7 @@ public sealed class MergingTests
         );
     }
 
-    /// <summary>Whoever replaces a Secret may delete it first.</summary>
+    /// <summary>A user may replace a Secret by deleting and recreating it.</summary>
     [Fact]
     public async Task Config_with_a_deleted_Secret_stays_active_for_a_grace_period()
     {
@@ -230,7 +230,7 @@ public sealed class MergingTests
         objects.Missing = null;
         Assert.Equal(atWork, await RenderAsync(desired));
 
-        // The next time counts anew.
+        // The grace period restarts if the Secret is restored and then deleted again.
         objects.Missing = new(IsSecret: true, "pay", "hook");
         Assert.Equal(atWork, await RenderAsync(desired));
 
@@ -277,7 +277,7 @@ public sealed class MergingTests
             );
         }
 
-        // What was never at work is left out alone, and a base that cannot be read is none that is missing.
+        // A resource that was never active is skipped. An unreadable base Secret is not treated as a missing Secret.
         var first = await assembly.RenderAsync(desired.Document, live, TestContext.Current.CancellationToken);
         Assert.Contains($"pay/a is skipped: {CannotRead("pay/hook")}", Assert.Single(first.Notes), StringComparison.Ordinal);
         objects.IsBaseRefused = true;
@@ -302,7 +302,7 @@ public sealed class MergingTests
         Assert.Equal(3, rendered.Files.Text.Split($"ca_file: /etc/alertmanager/config/{name}\n").Length - 1);
     }
 
-    /// <summary>A Secret holds 1 MiB.</summary>
+    /// <summary>A Secret is limited to 1 MiB.</summary>
     [Fact]
     public async Task Config_whose_certificates_exceed_the_Secret_size_limit_is_skipped_alone()
     {
@@ -337,7 +337,7 @@ public sealed class MergingTests
         var secrets = new Dictionary<string, string> { ["a"] = new('a', 100 << 10), ["big"] = new('b', 700 << 10) };
         var atWork = (await RenderWithCaAsync(before, secrets)).Files!;
 
-        // One has grown, and another is new: each is smaller than the one that was large before.
+        // One CA has grown and another CA is new. Both are smaller than the large CA that is already active.
         secrets["a"] = new('A', 400 << 10);
         secrets["new"] = new('n', 350 << 10);
         var rendered = await RenderWithCaAsync(
@@ -356,7 +356,7 @@ public sealed class MergingTests
         );
     }
 
-    /// <summary>Alerts would end at a receiver whose integrations this release does not have, and reach nobody.</summary>
+    /// <summary>If the release supports no integration of a receiver, alerts routed to that receiver would be silently dropped.</summary>
     [Fact]
     public async Task Receiver_without_a_supported_integration_gets_no_alerts()
     {
@@ -378,7 +378,7 @@ public sealed class MergingTests
         Assert.DoesNotContain("receiver: pay/some/teams", rendered.Files.Text, StringComparison.Ordinal);
         Assert.Equal(2, rendered.Files.Text.Split("receiver: pay/some/web").Length - 1);
 
-        // The route below goes on to work, and what it does not take has the receiver of the base.
+        // The child route still works. Alerts that do not match the child route are sent to the base configuration's receiver.
         Assert.DoesNotContain("receiver: pay/below/teams", rendered.Files.Text, StringComparison.Ordinal);
         Assert.Contains("receiver: pay/below/web", rendered.Files.Text, StringComparison.Ordinal);
         Assert.Contains(rendered.Notes, note => note.Contains("pay/all is skipped: receiver teams", StringComparison.Ordinal));
@@ -426,7 +426,7 @@ public sealed class MergingTests
         );
     }
 
-    /// <param name="authorities">Of each namespace the content of its Secret <c>ca</c>.</param>
+    /// <param name="authorities">The content of the Secret <c>ca</c> in each namespace.</param>
     private static async Task<RenderedConfiguration> RenderWithCaAsync(
         AlertmanagerDesired desired,
         IReadOnlyDictionary<string, string> authorities,
@@ -441,12 +441,12 @@ public sealed class MergingTests
         );
     }
 
-    /// <summary>Every namespace has a Secret <c>hook</c>, unless it is said otherwise.</summary>
+    /// <summary>Simulates a cluster in which every namespace has a Secret named <c>hook</c>, unless the test removes that Secret.</summary>
     private sealed class Objects : IReferencedObjects
     {
         public ReferencedObject? Missing { get; set; }
 
-        /// <summary>Instead of the Secrets of receivers.</summary>
+        /// <summary>The HTTP error that reading a receiver's Secret fails with, or null if reads succeed.</summary>
         public HttpStatusCode? Answer { get; set; }
 
         public bool IsBaseRefused { get; set; }
@@ -470,7 +470,7 @@ public sealed class MergingTests
         }
     }
 
-    /// <summary>Without its first line, which names the digest of other files.</summary>
+    /// <summary>Returns the rendered configuration without its first line, which contains the digest of the other files.</summary>
     private static async Task<string> TextAsync(AlertmanagerDesired desired)
     {
         var rendered = await RenderAsync(desired);

@@ -42,7 +42,7 @@ public sealed class ConfirmedConfigurationTests
         Assert.Equal(new("0123456789abcdef", "no such file"), ConfirmedConfiguration.Rejection(secret));
     }
 
-    /// <summary>As Alertmanager 0.25 and 0.33 show it for just this text.</summary>
+    /// <summary>The expected value is the hash that Alertmanager 0.25 and 0.33 report for exactly this text.</summary>
     [Fact]
     public void Configuration_hash_matches_the_hash_that_Alertmanager_reports() =>
         Assert.Equal(

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.Live;
 
 public sealed class ProcessOutputTests
 {
-    /// <summary>After a roll-back another configuration is published than the one that a process speaks of.</summary>
+    /// <summary>After a rollback, a process's error can quote a configuration that is no longer published.</summary>
     [Theory]
     [InlineData("published")]
     [InlineData("confirmed")]

@@ -73,7 +73,7 @@ public sealed class AlertmanagerPlannerTests
         Assert.Equal(0, Assert.Single(end.Replicas).Ordinal);
     }
 
-    /// <summary>What is not yet so of one of the others, and keeps the next from being restarted.</summary>
+    /// <summary>The conditions of a member that prevent the restart of any other member.</summary>
     public static TheoryData<string, Func<ReplicaLive, ReplicaLive>> NotYet =>
         new()
         {
@@ -102,7 +102,7 @@ public sealed class AlertmanagerPlannerTests
         live = live.With(0, change);
         var decision = AlertmanagerPlanner.Decide(desired, live).Decision;
 
-        // One that does not serve is the next itself: that costs nothing.
+        // A member that is not serving may itself be restarted next, because that restart does not reduce availability.
         Assert.True(
             decision is Decision<ServerStep>.Progress or Decision<ServerStep>.Act { Step: AlertmanagerStep.RestartMember { Ordinal: 0 } },
             $"{isNotYet}: {decision}"
@@ -157,7 +157,7 @@ public sealed class AlertmanagerPlannerTests
         Assert.IsType<Decision<ServerStep>.Refused>(AlertmanagerPlanner.Decide(desired, live).Decision);
     }
 
-    /// <summary>A disk was full, or the kubelet had not brought a file yet.</summary>
+    /// <summary>The cause can be temporary, such as a full disk or a file that the kubelet has not delivered yet.</summary>
     [Fact]
     public async Task Rejected_configuration_is_retried_with_exponential_backoff()
     {
@@ -188,12 +188,14 @@ public sealed class AlertmanagerPlannerTests
         Assert.StartsWith("Secret monitoring/alertmanager-main is missing", refused.By.Reason, StringComparison.Ordinal);
         Assert.Contains("last known good", refused.By.Reason, StringComparison.Ordinal);
 
-        // Where nobody was told before either, there is nothing to keep.
+        // If the base Secret never existed, there are no receivers to preserve.
         var first = await new AlertmanagerLive { Cluster = desired.Cluster }.SeenByAsync(desired, text: null);
         Assert.NotNull(Follow(desired, first, []).Confirmed);
     }
 
-    /// <summary>As in kube-prometheus-stack: the first receiver tells nobody, and the real ones are in the routes.</summary>
+    /// <summary>
+    /// kube-prometheus-stack uses this layout. The default receiver discards alerts, and child routes lead to the real receivers.
+    /// </summary>
     [Fact]
     public async Task Deleted_base_Secret_is_reported_even_if_its_default_receiver_was_null()
     {
@@ -239,8 +241,8 @@ public sealed class AlertmanagerPlannerTests
     }
 
     /// <summary>
-    /// Its process answers as long as the network of its node works, and never gets the new files. Kubernetes evicts it after minutes, or
-    /// never.
+    /// The member's process responds as long as the node's network works, but never receives the new files. Kubernetes may take minutes to
+    /// evict the pod, or may never evict it.
     /// </summary>
     [Fact]
     public async Task Member_on_an_unresponsive_node_does_not_block_reloads_of_other_members()
@@ -260,7 +262,7 @@ public sealed class AlertmanagerPlannerTests
         Assert.IsType<Decision<ServerStep>.Progress>(AlertmanagerPlanner.Decide(desired, live).Decision);
     }
 
-    /// <summary>Such as one with a second container that fails: it notifies all the same.</summary>
+    /// <summary>For example, a member whose sidecar is failing still sends notifications.</summary>
     [Fact]
     public async Task Unready_member_is_reloaded_after_the_ready_members()
     {
@@ -293,7 +295,10 @@ public sealed class AlertmanagerPlannerTests
         Assert.Equal("replica-unreachable", AlertmanagerPlanner.Decide(desired, live).Decision.Blocker?.Rule);
     }
 
-    /// <summary>As while a second container fails in each pod, and a commit mends it: silences are in the pods alone.</summary>
+    /// <summary>
+    /// For example, a sidecar fails in every pod and a commit fixes it. The silences exist only in the pods, so a simultaneous restart
+    /// would lose them.
+    /// </summary>
     [Theory]
     [InlineData(Three)]
     [InlineData("replicas: 1")]
@@ -330,7 +335,7 @@ public sealed class AlertmanagerPlannerTests
         Assert.Equal(desired.Replicas, restarts);
     }
 
-    /// <summary>What a new template brings may be what fails.</summary>
+    /// <summary>The new pod template may be the cause of the failure.</summary>
     [Fact]
     public async Task Rollout_pauses_while_the_pod_of_the_restarted_member_is_not_ready()
     {
@@ -393,7 +398,7 @@ public sealed class AlertmanagerPlannerTests
         Assert.Equal("delete", Budgets(steps));
     }
 
-    /// <summary>As of an Alertmanager that an earlier release of the operator has made.</summary>
+    /// <summary>An Alertmanager that an earlier operator release created has no disruption budget.</summary>
     [Theory]
     [InlineData(DriftMode.Correct, 1)]
     [InlineData(DriftMode.Report, 0)]
@@ -424,7 +429,7 @@ public sealed class AlertmanagerPlannerTests
                 .OfType<string>()
         );
 
-    /// <summary>It names a file that only pods of the next commit mount.</summary>
+    /// <summary>The configuration references a file that is mounted only by the pod template of the next commit.</summary>
     [Fact]
     public async Task Rejected_configuration_is_republished_after_the_pod_template_changes()
     {
@@ -469,7 +474,9 @@ public sealed class AlertmanagerPlannerTests
         Assert.DoesNotContain(steps, step => step is AlertmanagerStep.RestartMember);
     }
 
-    /// <summary>Kubernetes makes no second pod beside it, which could learn what it knows.</summary>
+    /// <summary>
+    /// Kubernetes does not create a second pod while the first pod lacks the volume, so no peer can receive the silences.
+    /// </summary>
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
@@ -524,7 +531,10 @@ public sealed class AlertmanagerPlannerTests
         Assert.Equal("silences-in-pod", AlertmanagerPlanner.Decide(gone, await live.SeenByAsync(gone)).Decision.Blocker?.Rule);
     }
 
-    /// <summary>Those that join get theirs once the others have one: Kubernetes makes no pod beyond one without.</summary>
+    /// <summary>
+    /// New replicas are added after the existing replicas have volumes. Kubernetes creates no pod with a higher ordinal than a pod that
+    /// lacks its volume.
+    /// </summary>
     [Theory]
     [InlineData(3, 3, "0 1 2")]
     [InlineData(2, 3, "0 1")]
@@ -550,7 +560,7 @@ public sealed class AlertmanagerPlannerTests
         Assert.All(live.Replicas, replica => Assert.False(replica.DataInPod));
     }
 
-    /// <summary>Replicas of another group learn nothing from those that run.</summary>
+    /// <summary>Replicas with a different cluster label do not receive silences from the running replicas.</summary>
     [Fact]
     public async Task Changing_the_cluster_label_requires_a_single_use_approval_to_lose_silences()
     {

@@ -8,7 +8,7 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
 
-/// <summary>Replicas that begin to encrypt, and some that answer inside their pods alone.</summary>
+/// <summary>Tests changes to the gossip settings, such as enabling TLS, and replicas that listen only on localhost.</summary>
 public sealed class AlertmanagerServingTests
 {
     private const string Pair = "cert: {secret: {name: web, key: text}}, keySecret: {name: web, key: url}";
@@ -96,7 +96,9 @@ public sealed class AlertmanagerServingTests
         Assert.Null(AssumedServer.Infer(pod, member with { Ready = false }, 7, written, [], now));
     }
 
-    /// <summary>All of it is so; certificates are not looked at here.</summary>
+    /// <summary>
+    /// Returns the converged live state for the spec. The configuration is rendered without TLS, so that no certificates are needed.
+    /// </summary>
     private static async Task<AlertmanagerLive> StandingAsync(string spec)
     {
         var plain = Desired("replicas: 3");

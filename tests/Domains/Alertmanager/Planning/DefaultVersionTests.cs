@@ -8,7 +8,7 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
 
-/// <summary>A document that names no version is no reason for another one.</summary>
+/// <summary>Verifies that a manifest without a version never changes the running version.</summary>
 public sealed class DefaultVersionTests
 {
     private static readonly AlertmanagerDesired NoVersion = Desired("replicas: 2");

@@ -9,7 +9,8 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
 
 /// <summary>
-/// What amtool takes a running Alertmanager may refuse as a whole: it reads certificates only when it makes its receivers.
+/// A running Alertmanager can reject a configuration that amtool accepts, because certificates are read only when the receivers are
+/// created.
 /// </summary>
 public sealed class RefusedPartTests
 {
@@ -46,7 +47,7 @@ public sealed class RefusedPartTests
         );
     }
 
-    /// <summary>The operator is restarted in between, and knows only what it has written down.</summary>
+    /// <summary>The test simulates an operator restart between the changes, so only the stored state is available.</summary>
     [Theory]
     [InlineData($"{Base}- name: {Refused}\n", "", "refused-by-alertmanager")]
     [InlineData($"{Base}- name: {Refused}\n", "b", "refused-by-alertmanager")]
@@ -69,7 +70,7 @@ public sealed class RefusedPartTests
         Assert.Equal(end.Confirmed.Digest, end.PublishedDigest);
     }
 
-    /// <summary>As when a Helm release is renamed.</summary>
+    /// <summary>Labels and selectors change together when a Helm release is renamed.</summary>
     [Fact]
     public async Task Receiver_survives_a_label_and_selector_change_while_the_base_is_missing()
     {
@@ -141,8 +142,10 @@ public sealed class RefusedPartTests
             ]
         );
 
-    /// <summary>Does what the planner says until it has nothing more to say. Files are rendered anew before each decision.</summary>
-    /// <param name="blocker">The rule of the blocker that it ends with. Null if it converges.</param>
+    /// <summary>
+    /// Applies the planner's steps until the planner converges or is blocked. Renders the files again before each decision.
+    /// </summary>
+    /// <param name="blocker">The rule ID of the expected blocker, or null if the planner should converge.</param>
     private static async Task<AlertmanagerLive> FollowAsync(
         AlertmanagerDesired desired,
         AlertmanagerLive live,

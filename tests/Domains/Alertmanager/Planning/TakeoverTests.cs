@@ -8,7 +8,10 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
 
-/// <summary>What prometheus-operator has made is left alone until that one releases it, and then goes over with all it knows.</summary>
+/// <summary>
+/// Verifies that the operator does not modify the objects of prometheus-operator until they are released, and then adopts them with their
+/// silences.
+/// </summary>
 public sealed class TakeoverTests
 {
     [Fact]
@@ -39,7 +42,7 @@ public sealed class TakeoverTests
         );
     }
 
-    /// <summary>prometheus-operator has one that is alone talk to nobody.</summary>
+    /// <summary>prometheus-operator disables gossip for a single replica, so that replica cannot pass its silences to a peer.</summary>
     [Fact]
     public async Task Takeover_of_a_single_replica_requires_approval_to_lose_silences()
     {

@@ -5,14 +5,14 @@ using GitOpsOperator.Servers.Tests.Proofs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Proofs;
 
-/// <summary>What processes of Alertmanager do in a world.</summary>
+/// <summary>Models the behavior of Alertmanager processes for the model check.</summary>
 internal sealed class AlertmanagerMoves(ImmutableArray<ServerWish> wishes) : ServerMoves(wishes)
 {
     private const int Silence = 1;
 
     /// <summary>
-    /// Once it has settled, a process knows the silence by its volume, or by others that it understands. If nobody knows one, somebody
-    /// makes it.
+    /// Returns whether a settled process has the silence, as a flag. The process gets the silence from its volume or from a peer with
+    /// compatible gossip settings. If no silence exists yet, the model creates one.
     /// </summary>
     protected override int WorkOf(ServerWorld world, ShardLive shard, ReplicaLive replica)
     {
@@ -33,7 +33,7 @@ internal sealed class AlertmanagerMoves(ImmutableArray<ServerWish> wishes) : Ser
             Peers: []
         )
         {
-            // What it knows does not depend on its configuration.
+            // A reload does not affect the silences, so the process remains settled.
             HasSettled = replica.Server?.HasSettled ?? false,
         };
     }

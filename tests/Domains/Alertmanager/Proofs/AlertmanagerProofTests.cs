@@ -12,7 +12,8 @@ public sealed class AlertmanagerProofTests(ITestOutputHelper output)
     private const string Other = AlertmanagerScene.Base + "- name: other\n";
 
     /// <summary>
-    /// What git may want: changes that processes are told, that restart them, that are refused, and that would forget a silence.
+    /// The desired states that a commit can request. They cover changes that need a reload, restart pods, are rejected or would lose a
+    /// silence.
     /// </summary>
     private static readonly Dictionary<char, (string Spec, string Text, bool IsRefused)> Wishes = new()
     {

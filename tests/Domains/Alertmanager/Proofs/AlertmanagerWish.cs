@@ -9,7 +9,7 @@ using GitOpsOperator.Servers.Tests.Proofs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Proofs;
 
-/// <summary>Something that git may want of an Alertmanager. Its work is to know a silence.</summary>
+/// <summary>A desired state of an Alertmanager for the model check. The work that the replicas must preserve is a single silence.</summary>
 internal sealed class AlertmanagerWish : ServerWish
 {
     private readonly AlertmanagerDesired _desired;
@@ -37,14 +37,14 @@ internal sealed class AlertmanagerWish : ServerWish
 
     public override bool KeepsWorkOnVolumes => true;
 
-    /// <param name="text">The configuration that its Secret has.</param>
+    /// <param name="text">The configuration in the base Secret.</param>
     public static async Task<AlertmanagerWish> OfAsync(char name, string spec, string text, bool isRefused)
     {
         var desired = AlertmanagerScene.Desired(spec);
         return new(name, desired, await AlertmanagerScene.RenderAsync(desired, text), isRefused);
     }
 
-    /// <summary>Processes are connected to all that they understand.</summary>
+    /// <summary>Returns the live state in which each process is connected to all running peers with compatible gossip settings.</summary>
     public override ServersLive SeenIn(ServersLive live)
     {
         var seen = (AlertmanagerLive)live with { Rendered = _rendered };

@@ -15,13 +15,13 @@ using GitOpsOperator.Specs.Tests;
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Rendering;
 
 /// <summary>
-/// No field of the table is read and forgotten: of each, wherever it stands, two values that differ make something differ that is rendered,
-/// or the document gets a finding. Documents are made from the table itself.
+/// Verifies that no field in the field table is silently ignored. For each field path, two different values must render differently, or the
+/// manifest must get a finding. The manifests are generated from the field table.
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class FieldsInEffectTests
 {
-    /// <summary>What this test cannot see the effect of.</summary>
+    /// <summary>The fields whose effect this test cannot observe, each with the reason.</summary>
     private static readonly ImmutableSortedDictionary<string, string> Elsewhere = ImmutableSortedDictionary.CreateRange<string, string>([
         new("forceEnableClusterMode", "it is always so"),
         new("paused", "the planner's"),
@@ -31,7 +31,7 @@ public sealed class FieldsInEffectTests
         new("storage.volumeClaimTemplate.kind", "may be said, but there is only one"),
     ]);
 
-    /// <summary>What some fields do nothing without.</summary>
+    /// <summary>The related settings that some fields need in order to take effect.</summary>
     private static readonly string[] Company =
     [
         "",
@@ -84,7 +84,7 @@ public sealed class FieldsInEffectTests
         return false;
     }
 
-    /// <returns>Null where a finding says that the field has no effect, or cannot be so.</returns>
+    /// <returns>The rendered output, or null if a finding reports that the field is invalid or has no effect.</returns>
     private static async Task<string?> RenderAsync(string kind, string version, FieldPath path, JsonNode? value, string more)
     {
         var alertmanager = Document(
@@ -122,7 +122,7 @@ public sealed class FieldsInEffectTests
         );
         var set = AlertmanagerRendering.StatefulSet(desired, desired.Replicas);
 
-        // It is of the whole document, whatever comes of it.
+        // This hash covers the whole manifest, so it changes even if the field has no effect.
         set.Metadata.Annotations.Remove(ObjectLabels.DesiredHashAnnotation);
         return string.Join(
             '\n',
@@ -149,7 +149,7 @@ public sealed class FieldsInEffectTests
             ["spec"] = JsonNode.Parse(spec),
         };
 
-    /// <summary>A cluster that has every Secret and every ConfigMap, with whatever entry is asked for.</summary>
+    /// <summary>Simulates a cluster in which every requested Secret, ConfigMap and key exists.</summary>
     private sealed class Everything : IReferencedObjects
     {
         public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken) =>

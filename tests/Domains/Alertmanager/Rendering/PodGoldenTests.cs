@@ -12,8 +12,8 @@ using k8s;
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Rendering;
 
 /// <summary>
-/// A StatefulSet as Kubernetes gets it, with the hashes by which pods are found outdated: where one of these files changes, pods of such a
-/// document are restarted after an upgrade of the operator, at the document's next change. UPDATE_GOLDEN=1 rewrites them.
+/// Compares each rendered StatefulSet, including the hashes that identify outdated pods, with a golden file. If a golden file changes, the
+/// affected pods restart at the first manifest change after an operator upgrade. Set <c>UPDATE_GOLDEN=1</c> to rewrite the files.
 /// </summary>
 public sealed class PodGoldenTests
 {

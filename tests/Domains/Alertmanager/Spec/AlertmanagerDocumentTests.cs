@@ -105,7 +105,7 @@ public sealed class AlertmanagerDocumentTests
         Assert.Contains(why, finding.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>The tables of flags and features may lack one.</summary>
+    /// <summary>These findings are only warnings, because the operator's tables of flags and features may be incomplete.</summary>
     [Theory]
     [InlineData("version: v0.25.0\nadditionalArgs: [{name: cluster.label, value: a}]", "added in 0.26")]
     [InlineData("additionalArgs: [{name: web.timeuot, value: 1s}]", "mean web.timeout?")]
@@ -131,7 +131,10 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("minReadySeconds: 5\nadditionalArgs: [{name: dispatch.start-delay, value: 1s}]")]
     public void Valid_spec_produces_no_findings(string spec) => Assert.Empty(FindingsOf("main", spec));
 
-    /// <summary>Pods have a label with the StatefulSet's name, a hyphen and up to 10 digits, which takes 63 characters.</summary>
+    /// <summary>
+    /// Each pod has a label that consists of the StatefulSet's name, a hyphen and up to 10 digits. A label value is limited to 63
+    /// characters.
+    /// </summary>
     [Fact]
     public void Name_too_long_for_pod_labels_is_a_warning()
     {
@@ -142,7 +145,7 @@ public sealed class AlertmanagerDocumentTests
         Assert.Contains("at most 39 characters", finding.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>A flag that the operator gives and this rule does not know would get past it.</summary>
+    /// <summary>If validation did not know a flag that the operator sets, a user could add a duplicate without an error.</summary>
     [Fact]
     public void Validation_knows_every_flag_that_the_operator_sets()
     {
@@ -169,7 +172,7 @@ public sealed class AlertmanagerDocumentTests
             .Select(argument => argument.Split('=')[0][2..])
             .ToHashSet();
 
-        // Those may be repeated, or the operator gives way.
+        // Users may set these two flags. cluster.peer is repeatable, and the user's dispatch.start-delay replaces the operator's value.
         Assert.Equal(["cluster.peer", "dispatch.start-delay"], given.Except(AdditionalArgsValidator.Names).Order(StringComparer.Ordinal));
         Assert.Empty(AdditionalArgsValidator.Names.Except(given));
         Assert.All(given, name => Assert.NotNull(AdditionalArgsValidator.Flags.TypeOf(name)));

@@ -11,7 +11,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 
-/// <summary>What holds for every valid document, tried with documents that nobody has thought of.</summary>
+/// <summary>Uses randomly generated manifests to check properties that must hold for every valid manifest.</summary>
 public sealed class GeneratedDocumentTests
 {
     private const int Few = 150;
@@ -28,7 +28,7 @@ public sealed class GeneratedDocumentTests
         """
     );
 
-    /// <summary>But where a long name was warned of.</summary>
+    /// <summary>Manifests that get a warning for a long name are exempt.</summary>
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
@@ -64,7 +64,9 @@ public sealed class GeneratedDocumentTests
             }
         );
 
-    /// <summary>An operator that is started while git cannot be read goes by what Kubernetes holds of the document.</summary>
+    /// <summary>
+    /// If Git is unavailable when the operator starts, the operator uses the copy of the manifest that is stored in Kubernetes.
+    /// </summary>
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
@@ -84,7 +86,9 @@ public sealed class GeneratedDocumentTests
             }
         );
 
-    /// <summary>The hashes by which a StatefulSet and its pods are found outdated; maps have no order in them.</summary>
+    /// <summary>
+    /// Returns the hashes that identify an outdated StatefulSet and outdated pods. The hashes do not depend on the order of map keys.
+    /// </summary>
     private static string Text(AcceptedDocument document) => Text(Desired((AlertmanagerDocument)document.Cluster));
 
     private static string Text(AlertmanagerDesired desired)

@@ -9,8 +9,8 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Starts;
 
 /// <summary>
-/// Documents with many fields that are valid, each started as its pod would be: with the rendered arguments, files and volumes. It has to
-/// become ready with the receivers that it was given.
+/// Starts a real Alertmanager with the arguments, files and volumes rendered from valid manifests that set many fields. Alertmanager must
+/// become ready and report the configured receivers.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class StartsForRealTests
@@ -46,7 +46,7 @@ public sealed class StartsForRealTests
     {
         var version = Binaries.Alertmanager(release);
 
-        // The base and the selectors stay, so that the team's receiver has to be there.
+        // The generator does not change the base configuration or the selectors, so the team's receiver must always be loaded.
         var usual = $$"""
             apiVersion: monitoring.coreos.com/v1
             kind: Alertmanager

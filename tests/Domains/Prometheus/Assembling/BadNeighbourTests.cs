@@ -9,11 +9,11 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
-/// <summary>Whoever may write a monitor or a rule decides on nothing but that.</summary>
+/// <summary>Verifies that an invalid monitor or rule does not affect the other selected resources.</summary>
 [Tier(Tier.Long)]
 public sealed class BadNeighbourTests
 {
-    /// <summary>Newer than any promtool here, and it has settings that they do not know.</summary>
+    /// <summary>A release that is newer than every available promtool, and that has settings those promtools do not support.</summary>
     private const string Newer = "v3.17.0";
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class BadNeighbourTests
         }
     }
 
-    /// <summary>As if the API server had refused the change: a slip loses no targets.</summary>
+    /// <summary>An invalid change must not drop any targets. The result is the same as if the API server had rejected the change.</summary>
     [Theory]
     [InlineData("relabelings: [{sourceLabels: [a], regex: \"*a\", action: keep}]")]
     [InlineData("scrapeTimeout: 5m")]
@@ -55,7 +55,7 @@ public sealed class BadNeighbourTests
         Assert.Equal([(true, true), (true, false)], after.Selection.Select(item => (item.IsIn, item.Fault is not null)));
         Assert.Contains(after.Notes, note => note.Contains("monitoring/bad keeps its last known good version", StringComparison.Ordinal));
 
-        // What was good for one release need not be for the next.
+        // The last known good version is validated again, because a different Prometheus release may reject it.
         var shard = before.Files!.Shards[0];
         var old = before.Files with
         {
@@ -80,7 +80,7 @@ public sealed class BadNeighbourTests
         Assert.Contains("ConfigMap size limit", Assert.Single(after.Selection).Fault, StringComparison.Ordinal);
     }
 
-    /// <summary>Where the memory of its container is used up, it has judged nothing.</summary>
+    /// <summary>The kernel kills promtool if the container runs out of memory. In that case, promtool has not validated the file.</summary>
     [Fact]
     [Tier(Tier.Test)]
     public async Task Killed_promtool_yields_an_unknown_result_instead_of_a_rejection()
@@ -98,7 +98,7 @@ public sealed class BadNeighbourTests
         Directory.Delete(folder, recursive: true);
     }
 
-    /// <summary>The promtool that checks a release may be newer, and know more than that.</summary>
+    /// <summary>promtool may be newer than the Prometheus release, so promtool may accept fields that the release rejects.</summary>
     [Theory]
     [InlineData("2.44.0", "2.45.0", "consulSDConfigs: [{server: consul, pathPrefix: /a}]", "consulSDConfigs.pathPrefix")]
     [InlineData("2.39.0", "2.40.0", "consulSDConfigs: [{server: consul, partition: a}]", "consulSDConfigs.partition")]
@@ -145,7 +145,7 @@ public sealed class BadNeighbourTests
         Assert.Contains("brand_new", rendered.Files.Rules[0].Files["monitoring-new.yaml"], StringComparison.Ordinal);
         Assert.Single(rendered.Notes, note => note.Contains("promtool", StringComparison.Ordinal));
 
-        // The same is a fault where promtool knows all that there is.
+        // The same function is a validation error if promtool is as new as the Prometheus release.
         var known = await RenderAsync("v3.5.3", Rule("monitoring", "new", "brand_new(up)"));
         Assert.False(Assert.Single(known.Selection).IsIn);
     }
@@ -189,13 +189,13 @@ public sealed class BadNeighbourTests
                 )
         );
 
-        // What was good for one release need not be for the next.
+        // The last known good version is validated again, because a different Prometheus release may reject it.
         var old = await RenderAsync("v2.53.3", Rule("monitoring", "pay", "holt_winters(up[5m], 0.5, 0.5)"));
         var next = await RenderAsync("v3.5.3", slip, atWork: old.Files);
         Assert.All(next.Selection, item => Assert.False(item.IsIn));
     }
 
-    /// <summary>Otherwise whoever has a slip in a rule decides on what it reads.</summary>
+    /// <summary>Otherwise, a tenant could keep reading the series of other namespaces by making a rule invalid.</summary>
     [Fact]
     public async Task Enforced_namespace_label_also_applies_to_a_last_known_good_rule()
     {
@@ -217,11 +217,11 @@ public sealed class BadNeighbourTests
         Assert.Equal(good.Files, after.Files);
         Assert.NotNull(Assert.Single(after.Selection).Fault);
 
-        // One that was removed is another thing.
+        // In contrast, a rule that was deleted from Git is removed.
         Assert.Empty((await RenderAsync("v3.5.3", "", atWork: good.Files)).Selection);
     }
 
-    /// <summary>200,000 parentheses keep promtool for minutes.</summary>
+    /// <summary>promtool needs minutes to parse 200,000 nested parentheses.</summary>
     [Fact]
     public async Task Rule_that_exceeds_the_promtool_resource_limits_is_skipped_alone()
     {
@@ -232,7 +232,7 @@ public sealed class BadNeighbourTests
         Assert.Matches("needs more than .* of (memory|CPU time)", rendered.Selection[0].Fault);
     }
 
-    /// <summary>A Secret holds 1 MiB, and certificates lie in the one of the configuration.</summary>
+    /// <summary>Certificates are stored in the configuration Secret, and a Secret is limited to 1 MiB.</summary>
     [Theory]
     [InlineData("v3.5.3")]
     [InlineData("v2.42.0")]
@@ -255,14 +255,14 @@ public sealed class BadNeighbourTests
             rendered.Notes
         );
 
-        // The largest one stays where another one adds what is too much.
+        // The largest monitor remains active if a different monitor causes the Secret to exceed the limit.
         authorities["old"] = 600 << 10;
         var before = await RenderAsync(version, WithAuthority("old"), referenced: authorities);
         authorities["big"] = 500 << 10;
         var after = await RenderAsync(version, monitors, atWork: before.Files, referenced: authorities);
         Assert.Equal([false, true, true, true], after.Selection.Select(item => item.IsIn));
 
-        // One that has grown stays as it was.
+        // A monitor whose certificate has grown too large keeps its last known good version.
         authorities["old"] = 990 << 10;
         var grown = await RenderAsync(
             version,
@@ -282,7 +282,9 @@ public sealed class BadNeighbourTests
 
     private static string WithAuthority(string name) => Monitor(name, $"tlsConfig: {{ca: {{secret: {{name: {name}, key: ca.crt}}}}}}");
 
-    /// <summary>Secrets with a certificate authority, by the size that each has.</summary>
+    /// <summary>
+    /// Provides Secrets that each contain a CA certificate. The dictionary maps each Secret's name to its approximate size in bytes.
+    /// </summary>
     private sealed class Authorities : Dictionary<string, int>, IReferencedObjects
     {
         public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken) =>

@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
-/// <summary>How a change of a configuration is shown, and that nothing secret is.</summary>
+/// <summary>Tests the format of configuration diffs, and verifies that they never reveal secrets.</summary>
 public sealed class ConfigurationDiffTests
 {
     private const string Before = """

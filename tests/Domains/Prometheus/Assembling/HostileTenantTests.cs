@@ -9,13 +9,15 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
-/// <summary>Monitors of somebody who tries everything, beside those of a good team that are enough to be read in parts.</summary>
+/// <summary>
+/// Mixes a hostile tenant's monitors with another team's valid monitors. The valid monitors are numerous enough to be validated in batches.
+/// </summary>
 [Tier(Tier.Long)]
 public sealed class HostileTenantTests(ITestOutputHelper output)
 {
     private const int Good = 600;
 
-    /// <summary>Fields of an endpoint.</summary>
+    /// <summary>The endpoint settings that the hostile monitors use.</summary>
     private static readonly string[] Tricks =
     [
         "interval: 30s",
@@ -89,7 +91,7 @@ public sealed class HostileTenantTests(ITestOutputHelper output)
         static SourceFile File(string name, string text) => new($"clusters/{name}.yaml", name, Encoding.UTF8.GetBytes(text));
     }
 
-    /// <summary>Of a namespace, as text by name.</summary>
+    /// <summary>Returns the YAML of each scrape job in a namespace, keyed by job name.</summary>
     private static SortedDictionary<string, string> JobsOf(RenderedFiles rendered, string space)
     {
         var whole = (ConfigMapping)ConfigReader.Read(rendered.Files!.Shown!)!;

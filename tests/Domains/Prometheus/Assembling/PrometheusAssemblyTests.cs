@@ -12,7 +12,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
-/// <summary>What becomes of documents that name Secrets and ConfigMaps of the cluster.</summary>
+/// <summary>Tests the rendering of manifests that reference Secrets and ConfigMaps in the cluster.</summary>
 public sealed class PrometheusAssemblyTests
 {
     private const string Monitors = """
@@ -64,12 +64,12 @@ public sealed class PrometheusAssemblyTests
         Assert.Equal(Pem("KEY"), Encoding.UTF8.GetString(data["0_monitoring_client_tls.key"]));
         Assert.Empty(rendered.Notes.Where(note => !note.Contains("promtool", StringComparison.Ordinal)));
 
-        // What people are shown has nothing of a Secret, whatever field it stands in.
+        // The configuration that users see contains no Secret values, regardless of the field that references them.
         Assert.Contains("- job_name: serviceMonitor/monitoring/guarded/0", rendered.Files.Shown, StringComparison.Ordinal);
         Assert.DoesNotContain("reader", rendered.Files.Shown, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", rendered.Files.Shown, StringComparison.Ordinal);
 
-        // It is kept whole, to be put back whole, and so is what replicas showed of it.
+        // The confirmed Secret stores the complete files for a rollback, together with the digests that the replicas reported.
         var shown = ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty.Add("prometheus-main-0", new("files", "words"));
         var secret = new V1Secret { Data = ConfirmedFiles.Data(rendered.Files, null, shown) };
         var kept = ConfirmedFiles.Read(secret, _ => null);
@@ -149,7 +149,10 @@ public sealed class PrometheusAssemblyTests
         Assert.Contains($"clusters/monitors.yaml:1: ServiceMonitor monitoring/guarded is skipped: {reason}", rendered.Notes);
     }
 
-    /// <summary>Whoever replaces a Secret may delete it first, and each alert would begin its <c>for</c> again.</summary>
+    /// <summary>
+    /// A user may replace a Secret by deleting and recreating it. Dropping the monitor in between would reset the <c>for</c> timer of each
+    /// alert.
+    /// </summary>
     [Fact]
     public async Task Monitor_with_a_deleted_Secret_stays_active_for_a_grace_period()
     {
@@ -179,7 +182,7 @@ public sealed class PrometheusAssemblyTests
 
         Assert.DoesNotContain("monitoring/guarded", (await RenderAsync(atWork)).Files!.Shards[0].Text, StringComparison.Ordinal);
 
-        // The next time counts anew.
+        // The grace period restarts if the Secret is restored and then deleted again.
         objects.Now = All;
         Assert.Equal(atWork, (await RenderAsync(atWork)).Files);
         objects.Now = All.With(secret, null);
@@ -309,7 +312,7 @@ public sealed class PrometheusAssemblyTests
             ("clusters/monitors.yaml", monitors)
         );
 
-    /// <summary>What the cluster has, which a test changes.</summary>
+    /// <summary>Provides cluster objects that a test can replace between renderings.</summary>
     private sealed class Changing(IReferencedObjects objects) : IReferencedObjects
     {
         public IReferencedObjects Now { get; set; } = objects;

@@ -2,7 +2,9 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
-/// <summary>How many rule files promtool is given at once: their copies need room beside everybody else's.</summary>
+/// <summary>
+/// Tests the batching of rule files for promtool. Batches are limited because the temporary copies of all checks share the same disk space.
+/// </summary>
 public sealed class PromtoolPartsTests
 {
     [Theory]

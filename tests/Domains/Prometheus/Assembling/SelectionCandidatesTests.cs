@@ -10,7 +10,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
-/// <summary>Monitors that git has, and those that charts have put into the cluster.</summary>
+/// <summary>Tests the selection of monitors from Git and of monitors that Helm charts have installed in the cluster.</summary>
 public sealed class SelectionCandidatesTests
 {
     private const string InGit = """
@@ -60,7 +60,7 @@ public sealed class SelectionCandidatesTests
             PrometheusExplanation.Lines(rendered).Where(line => line[0] != '!')
         );
 
-        // Of what was not selected nothing is told; what cannot be read might have been.
+        // Findings of unselected resources are omitted. An unparsable resource is reported, because it might match the selector.
         Assert.Contains(
             "in-cluster resource ServiceMonitors: spec.soon: unknown field",
             rendered.Notes.Single(note => note.Contains("soon", StringComparison.Ordinal)),
@@ -73,7 +73,7 @@ public sealed class SelectionCandidatesTests
         );
     }
 
-    /// <summary>The values of Secrets that a monitor names go to whoever selects it.</summary>
+    /// <summary>A Prometheus receives the values of all Secrets that its selected monitors reference.</summary>
     [Fact]
     public async Task Resources_in_namespaces_that_the_repository_may_not_use_are_ignored()
     {
@@ -145,7 +145,7 @@ public sealed class SelectionCandidatesTests
         );
     }
 
-    /// <param name="ofShop">Namespaces with the label that the Prometheus asks for.</param>
+    /// <param name="ofShop">The namespaces that have the label that the Prometheus selects.</param>
     private static Objects Cluster(bool watches, params string[] ofShop)
     {
         var read = new DocumentReader(MonitoringKind.InCluster).Read([new("ServiceMonitors.yaml", "", Encoding.UTF8.GetBytes(InCluster))]);

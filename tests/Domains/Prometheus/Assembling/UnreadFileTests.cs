@@ -7,7 +7,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
-/// <summary>What an unreadable file described stays as it was last at work, and nobody else's documents are held up.</summary>
+/// <summary>
+/// Verifies that resources in an unreadable file keep their last known good version, and that changes to other files still apply.
+/// </summary>
 public sealed class UnreadFileTests
 {
     private const string Main = """
@@ -60,7 +62,7 @@ public sealed class UnreadFileTests
         var before = Read(files);
         var atWork = await RenderAsync(before, null);
 
-        // The neighbour removes a document in the same commit, which has nothing to do with it.
+        // Another team removes an unrelated manifest in the same commit.
         files.Remove("neighbour.yaml");
         var expected = await RenderAsync(Read(files), atWork);
         files[$"{kind}.yaml"] = Damages[damage](Part(kind, "shop"));
@@ -71,14 +73,15 @@ public sealed class UnreadFileTests
 
         foreach (var life in (PrometheusDocument[])[PrometheusDomain.KeepingBroken(damaged, before), damaged])
         {
-            // So nobody takes the commit for carried out.
+            // The resource must be reported as outdated, so that users do not assume that the commit was fully applied.
             var told = (await RenderWholeAsync(life, atWork)).Selection.Select(item => item.LeftOut);
             var kept = Assert.Single(told, item => item is not null)!;
             Assert.Equal($"{kind} monitoring/shop", kept.Name);
             Assert.True(kept.KeepsLastKnownGood);
         }
 
-        // An earlier release has not written down which file each was in: then nothing goes until all can be read.
+        // Earlier operator releases did not record each resource's source file. Without that record, no resource is removed until all files
+        // are readable.
         Assert.Equal(damaged.Unread.IsEmpty ? expected : atWork, await RenderAsync(damaged, atWork with { Sources = null }));
     }
 

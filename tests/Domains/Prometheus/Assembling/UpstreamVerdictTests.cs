@@ -10,8 +10,8 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
 /// <summary>
-/// Monitors of prometheus-operator's own tests, each by itself: one that it leaves out is left out here, and one that it takes is taken.
-/// The folder belongs to no repository; it is found by SELECT_DIR, or as <c>shared/select-0.93</c> beside or above the checkout.
+/// Verifies that the operator accepts and rejects the same monitors as prometheus-operator, using that project's test cases. The cases are
+/// not stored in the repository. They are read from <c>SELECT_DIR</c>, or from <c>shared/select-0.93</c> beside or above the checkout.
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class UpstreamVerdictTests(ITestOutputHelper output)
@@ -21,7 +21,7 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
 
     private const string Absent = "upstream refuses it for a kind of discovery that it does not have";
 
-    /// <summary>Where the verdict is another on purpose.</summary>
+    /// <summary>The cases in which the result intentionally differs from prometheus-operator, each with the reason.</summary>
     private static readonly Dictionary<string, string> Otherwise = new()
     {
         ["0030-Probe"] = "beside static targets those of Ingresses are not used, so that their rules harm nobody",
@@ -73,7 +73,7 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
         Assert.Equal(cases, same);
     }
 
-    /// <summary>Why it is left out; null where it is taken.</summary>
+    /// <summary>Returns the reason why the resource is skipped, or null if the resource is accepted.</summary>
     private static async Task<string?> JudgeAsync(JsonElement root, PromtoolCheck promtool)
     {
         var kind = root.GetProperty("kind").GetString();
@@ -107,7 +107,7 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
         return rendering.LeftOut.TryGetValue($"{kind} {space}/{name}", out var reason) ? reason : null;
     }
 
-    /// <summary>Those tests never meet an API server, which would have put these in.</summary>
+    /// <summary>Adds the defaults that the API server would set, because the upstream tests run without an API server.</summary>
     private static JsonObject WithDefaults(JsonElement spec)
     {
         var whole = JsonObject.Create(spec.Clone())!;

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Bindings;
 
-/// <summary>Written where there is a place for it, and only when something is new.</summary>
+/// <summary>Verifies that bindings are written only if the CRD has a status subresource and the bindings have changed.</summary>
 public sealed class BindingWriterTests
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);

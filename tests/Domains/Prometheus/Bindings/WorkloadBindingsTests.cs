@@ -5,7 +5,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Bindings;
 
-/// <summary>What the status of a monitor says of the Prometheus that select it.</summary>
+/// <summary>Tests the bindings in a monitor's status, which list each Prometheus that selects the monitor.</summary>
 public sealed class WorkloadBindingsTests
 {
     private static readonly ClusterKey Main = new("prometheus", "monitoring", "main");

@@ -4,7 +4,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Kubelets;
 
-/// <summary>Which address each node has, and in which slice it stands.</summary>
+/// <summary>Tests how each node's address is chosen and assigned to an EndpointSlice.</summary>
 public sealed class KubeletAddressTests
 {
     [Fact]
@@ -20,7 +20,7 @@ public sealed class KubeletAddressTests
         Assert.Equal(["a"], without);
     }
 
-    /// <summary>A machine that was made anew under another name, whose old object nobody has deleted.</summary>
+    /// <summary>A machine was recreated under a new name, and its old Node object was never deleted.</summary>
     [Fact]
     public void Unresponsive_node_is_dropped_only_if_a_reporting_node_shares_its_address()
     {

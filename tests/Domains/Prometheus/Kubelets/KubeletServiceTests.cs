@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Kubelets;
 
-/// <summary>Beside what prometheus-operator has left, or still writes.</summary>
+/// <summary>Tests the kubelet Service in a cluster where prometheus-operator has left objects behind or still updates them.</summary>
 public sealed class KubeletServiceTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -65,7 +65,7 @@ public sealed class KubeletServiceTests
         Assert.Contains("--kubelet-service", await service.SyncAsync(Token), StringComparison.Ordinal);
         Assert.Equal("prometheus-operator", await ManagerAsync());
 
-        // Once it is gone nobody else writes them.
+        // After the other operator is removed, the labels are no longer overwritten.
         time.Advance(TimeSpan.FromMinutes(11));
         Assert.Null(await service.SyncAsync(Token));
         Assert.Equal("gitops-operator", await ManagerAsync());

@@ -7,7 +7,9 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>A Prometheus with a low CPU limit is told of new files as any other, and for that it has to be known.</summary>
+/// <summary>
+/// A Prometheus with a low CPU limit responds slowly. The operator must still read its status in order to request reloads.
+/// </summary>
 public sealed class BusyPrometheusTests
 {
     [Theory]
@@ -46,7 +48,7 @@ public sealed class BusyPrometheusTests
         }
         catch (Exception e) when (e is HttpListenerException or ObjectDisposedException || !server.IsListening)
         {
-            // It was stopped, or its client has given up.
+            // The listener was stopped, or the client canceled the request.
         }
     }
 }

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>Against a server that answers what the test says, in the order in which it is asked.</summary>
+/// <summary>Runs against a scripted API server. Each test supplies the responses in the order in which the requests arrive.</summary>
 public sealed class ClusterObjectsTests
 {
     private static readonly string[] Kinds = ["namespaces", "servicemonitors", "podmonitors", "probes", "prometheusrules", "scrapeconfigs"];
@@ -72,14 +72,14 @@ public sealed class ClusterObjectsTests
                 .Text
         );
 
-        // What the installed definition lets in is passed over; what cannot be read is told.
+        // An unknown field that the installed CRD allows is only a warning. An unparsable value is an error.
         Assert.Equal(
             [(FindingSeverity.Error, "broken", "spec.endpoints"), (FindingSeverity.Warning, "web", "spec.fieldOfTomorrow")],
             now.Findings.Select(finding => (finding.Severity, finding.Subject!.Value.Name, finding.Field))
         );
         Assert.Same(now, objects.Now);
 
-        // Who writes into its status has everybody look for nothing.
+        // A status update must not raise a change notification, which would trigger needless reconcile passes.
         var before = Volatile.Read(ref changes);
         await watches["servicemonitors"]
             .SendAsync(
@@ -98,7 +98,7 @@ public sealed class ClusterObjectsTests
         await Eventually.TrueAsync(() => objects.Now.Objects is [{ Key.Name: "words" }], "gone with its object", Token);
         Assert.True(Volatile.Read(ref changes) > before);
 
-        // Nobody asks any more: after a while nothing of it is watched or kept.
+        // Some time after the last user releases the watch, the cache closes the watches and drops the objects.
         hold.Dispose();
         await Eventually.TrueAsync(
             () =>
@@ -115,7 +115,9 @@ public sealed class ClusterObjectsTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
     }
 
-    /// <summary>Until each kind is watched. A kind without an answer is one that the server does not have.</summary>
+    /// <summary>
+    /// Responds to list requests until every kind is watched. A kind that is missing from <c>items</c> gets a 404 response.
+    /// </summary>
     private static async Task<Dictionary<string, ScriptedApi.Exchange>> AnswerListsAsync(ScriptedApi api, Dictionary<string, string> items)
     {
         var watches = new Dictionary<string, ScriptedApi.Exchange>();

@@ -4,14 +4,14 @@ using GitOpsOperator.Domains.Prometheus.Live;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>Digests stand in files that Prometheus has loaded, so they never change for the same content.</summary>
+/// <summary>Digests are embedded in files that Prometheus has loaded, so the digest of the same content must never change.</summary>
 public sealed class DigestsTests
 {
     [Fact]
     public void Digest_hashes_each_part_with_a_length_prefix() =>
         Assert.Equal(Whole("5:first\n0:\n6:second\n"), Digests.Combine(["first", "", "second"]));
 
-    /// <summary>A letter of two chars stands at every place near the end of what is read at once.</summary>
+    /// <summary>Places a surrogate pair at each position near the end of the read buffer.</summary>
     [Fact]
     public void Digest_handles_surrogate_pairs_at_buffer_boundaries() =>
         Assert.All(

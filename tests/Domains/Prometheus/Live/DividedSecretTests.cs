@@ -3,7 +3,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>What was last at work is kept however large it is: a Secret takes 1 MiB, and real API servers refuse a larger one.</summary>
+/// <summary>
+/// The last known good files must be stored regardless of their size, but the API server rejects a Secret larger than 1 MiB.
+/// </summary>
 public sealed class DividedSecretTests
 {
     private const string Key = "files";
@@ -35,7 +37,7 @@ public sealed class DividedSecretTests
         Assert.Equal(content, Read());
     }
 
-    /// <summary>The operator may end at any moment: until the last write what was kept before is what is read.</summary>
+    /// <summary>The operator can be terminated at any point, so the previous content must remain readable until the final write.</summary>
     [Fact]
     public void Interrupted_write_leaves_the_previous_content_readable()
     {

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
 public sealed class NodeSetTests
 {
-    /// <summary>As that of a node exporter, which nearly every cluster has.</summary>
+    /// <summary>Nearly every cluster has an unrelated DaemonSet, such as the node exporter, of which only the metadata is cached.</summary>
     [Fact]
     public void DaemonSet_with_only_metadata_can_be_converted()
     {
@@ -14,7 +14,9 @@ public sealed class NodeSetTests
         Assert.Null(set.Spec);
     }
 
-    /// <summary>Pods have no owner between the set of prometheus-operator and ours, and names of both kinds may end with digits.</summary>
+    /// <summary>
+    /// During a takeover from prometheus-operator, pods temporarily have no owner. The names of both kinds of pod can end with digits.
+    /// </summary>
     [Fact]
     public void Orphaned_DaemonSet_pod_is_distinguished_from_a_StatefulSet_pod()
     {

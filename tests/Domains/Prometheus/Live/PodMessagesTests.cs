@@ -4,10 +4,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>A status changes with the cause, not with each attempt.</summary>
+/// <summary>Verifies that a status message changes only if the cause changes, and not with each restart attempt.</summary>
 public sealed class PodMessagesTests
 {
-    // As Prometheus 2.42.0 and 3.5.3 wrote them.
+    // These log lines come from Prometheus 2.42.0 and 3.5.3.
     private const string Older =
         "ts=2026-12-21T14:59:14.113Z caller=main.go:469 level=error msg=\"Error loading config (--config.file=/a.yml)\" file=/a.yml "
         + "err=\"parsing YAML file /a.yml: yaml: unmarshal errors:\\n  line 1: field x not found in type config.plain\"";
@@ -42,7 +42,9 @@ public sealed class PodMessagesTests
         "time=2026-12-21T14:59:15.1Z level=INFO source=main.go:1500 msg=\"Loading configuration file\" filename=/a.yml\n"
         + "time=2026-12-21T14:59:19.1Z level=WARN msg=\"Error on ingesting out-of-order samples\" num_dropped=1\n";
 
-    /// <summary>Up to 0.32, from 0.33 on, as JSON, and an end for another reason after a configuration that was loaded.</summary>
+    /// <summary>
+    /// The cases are the log format up to 0.32, the format since 0.33, the JSON format, and an unrelated exit after a successful load.
+    /// </summary>
     [Theory]
     [InlineData("level=error component=configuration msg=\"Loading configuration file failed\" err=\"no such file\"", true)]
     [InlineData("level=ERROR source=main.go:274 msg=\"error loading configuration file\" err=\"bad matcher\"", true)]
@@ -131,7 +133,9 @@ public sealed class PodMessagesTests
         Assert.Equal("ErrImagePull: cannot pull image prometheus:v9", Assert.Single(pulling.Distinct()));
     }
 
-    /// <summary>A status has room for its beginning. Wherever that ends, the secrets in it are found.</summary>
+    /// <summary>
+    /// A status includes only the beginning of a long message. Secrets must be masked regardless of where the message is truncated.
+    /// </summary>
     [Theory]
     [InlineData("https://user:swordfish@example.org/write", "remote_write: [{url: 'https://user:swordfish@example.org/write'}]")]
     [InlineData("swordfish", "scrape_configs: [{basic_auth: {password: swordfish}}]")]

@@ -9,13 +9,13 @@ using GitOpsOperator.TestKit.Etcd;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>What real processes of each release say of themselves, and how it is read.</summary>
+/// <summary>Tests how the operator reads the status of a real Prometheus process, for each release.</summary>
 [Tier(Tier.Long)]
 public sealed class PrometheusEndpointProcessTests
 {
     private const string Digest = "0123456789abcdef";
 
-    /// <summary>What another configuration is marked with, in a job that somebody has copied from there.</summary>
+    /// <summary>The markers of a different configuration. They appear in a job that a user has copied from that configuration.</summary>
     private const string Copied = $"/{PrometheusMarkers.ConfigurationPrefix}fedcba9876543210-of-7/{PrometheusMarkers.GenerationPrefix}9/";
 
     public static TheoryData<string> Versions =>
@@ -36,7 +36,7 @@ public sealed class PrometheusEndpointProcessTests
         var port = LoopbackPorts.Free();
         var configuration = Path.Combine(folder, "prometheus.yaml");
 
-        // One target answers, one does not; of two rules one finds the same series twice, which cannot be divided.
+        // One of the two targets is unreachable. One of the two rules fails because its division matches duplicate series.
         var text = $"""
             global: {"{scrape_interval: 200ms, scrape_timeout: 200ms, evaluation_interval: 200ms}"}
             rule_files: [{folder}/rules.yaml, {folder}/{PrometheusMarkers.Configuration(Digest, 3)}/*.yaml]
@@ -197,7 +197,7 @@ public sealed class PrometheusEndpointProcessTests
         var folder = Directory.CreateTempSubdirectory("prometheus-test-").FullName;
         var data = Directory.CreateDirectory(Path.Combine(folder, "data")).FullName;
 
-        // Ten days of a series, made into blocks by its own tool.
+        // Use promtool to create blocks that contain ten days of one series.
         var from = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() - (long)TimeSpan.FromDays(10).TotalSeconds;
         var samples = Enumerable
             .Range(0, 10 * 24 * 12)
@@ -253,7 +253,7 @@ public sealed class PrometheusEndpointProcessTests
             );
             Assert.InRange(history!.Age, TimeSpan.FromDays(10), TimeSpan.FromDays(10) + TimeSpan.FromMinutes(10));
 
-            // The chunks and the index of each block, which are nearly all of it.
+            // The chunks and the index make up nearly all of a block's size.
             var files = Directory
                 .GetFiles(data, "*", SearchOption.AllDirectories)
                 .Where(file => Path.GetFileName(file) == "index" || Path.GetFileName(Path.GetDirectoryName(file)) == "chunks")

@@ -9,7 +9,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>A reload may take minutes, and may read files that are not published any more.</summary>
+/// <summary>A reload can take minutes, and can read files that have since been replaced.</summary>
 public sealed class ReloadTests : IAsyncLifetime
 {
     private const string Words = "one or more errors occurred";
@@ -69,7 +69,9 @@ public sealed class ReloadTests : IAsyncLifetime
         Assert.Empty(_server.Refusals);
     }
 
-    /// <summary>The second replica was never asked to load the refused files, and has got them all the same.</summary>
+    /// <summary>
+    /// The second replica was never instructed to reload the rejected files, but the kubelet has still delivered them to its pod.
+    /// </summary>
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
@@ -109,7 +111,7 @@ public sealed class ReloadTests : IAsyncLifetime
             TestContext.Current.CancellationToken
         );
 
-    /// <summary>Answers reloads as it is told, and nothing else.</summary>
+    /// <summary>A fake server that returns the configured result for each reload and reports no status.</summary>
     private sealed class Server : IServerAccess
     {
         public Task<string?> Answer { get; set; } = Task.FromResult<string?>(Words);

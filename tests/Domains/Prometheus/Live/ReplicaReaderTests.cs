@@ -8,7 +8,10 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>A pod is ready if every container is. What a Prometheus does is its own word, and that of its own container.</summary>
+/// <summary>
+/// A pod is ready only if all of its containers are ready. A replica's availability depends only on the Prometheus process and its
+/// container.
+/// </summary>
 public sealed class ReplicaReaderTests
 {
     [Theory]

@@ -5,7 +5,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>A Prometheus may have the name of another one's shard, as long as that shard is not asked for.</summary>
+/// <summary>A Prometheus may have the same name as a shard of another Prometheus, provided that the shard is not requested.</summary>
 public sealed class ShardSetsTests
 {
     [Theory]
@@ -37,7 +37,9 @@ public sealed class ShardSetsTests
         Assert.Equal([1, 2], sets.Keys);
     }
 
-    /// <param name="cluster">Null where this operator has not made it.</param>
+    /// <param name="cluster">
+    /// The name of the Prometheus that owns the StatefulSet, or null if this operator did not create the StatefulSet.
+    /// </param>
     private static V1StatefulSet Set(string name, string? cluster, params V1OwnerReference[] owners)
     {
         var labels = new Dictionary<string, string>();

@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>What a process shows is compared at each look, so it must not cost much.</summary>
+/// <summary>The files that a process reports are compared on every observation, so computing their digest must be cheap.</summary>
 public sealed class ShownFilesTests(ITestOutputHelper output)
 {
     private const int Rules = 5000;

@@ -6,7 +6,10 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>A StatefulSet is deleted only for one that the API server takes: its pods would be left without a controller.</summary>
+/// <summary>
+/// The operator deletes a StatefulSet only if the API server accepts the replacement. Otherwise, the pods would be left without a
+/// controller.
+/// </summary>
 public sealed class TriedStatefulSetTests
 {
     [Fact]

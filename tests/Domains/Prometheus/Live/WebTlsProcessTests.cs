@@ -10,7 +10,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
-/// <summary>Real processes of each release that serve over HTTPS with the file that is rendered for them.</summary>
+/// <summary>Runs a real Prometheus of each release over HTTPS, using the rendered web configuration file.</summary>
 [Tier(Tier.Test)]
 public sealed class WebTlsProcessTests
 {
@@ -61,7 +61,7 @@ public sealed class WebTlsProcessTests
         )!;
         try
         {
-            // What the cluster has for it, which is read anew each time.
+            // This variable simulates the certificate in the Secret, which the operator reads for every request.
             var known = first;
             var certificates = new ServerCertificates((_, file, _) => Task.FromResult(file == Certificate ? known.Certificate : null));
             using var endpoints = new PrometheusEndpoints(TimeProvider.System);
@@ -72,14 +72,14 @@ public sealed class WebTlsProcessTests
             );
             Assert.Null(await endpoints.ReloadAsync(await AddressAsync(), cancellationToken));
 
-            // The Secret is renewed before the kubelet brings it, and then the pod has it.
+            // The Secret is renewed first, and the kubelet delivers the new certificate to the pod later.
             known = second;
             Assert.NotNull(await AskAnewAsync());
             await PutAsync(second);
             Assert.NotNull(await AskAnewAsync());
             Assert.False(process.HasExited);
 
-            // Somebody else's certificate is not taken.
+            // The operator rejects a certificate that never appeared in the Secret.
             await PutAsync(Pair());
             Assert.Null(await AskAnewAsync());
 
@@ -90,7 +90,7 @@ public sealed class WebTlsProcessTests
                     cancellationToken
                 );
 
-            // A connection that is there already is not asked for its certificate again.
+            // Open a new connection, because an existing connection does not verify the certificate again.
             async Task<PrometheusProcess?> AskAnewAsync()
             {
                 using var anew = new PrometheusEndpoints(TimeProvider.System);

@@ -3,7 +3,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>A drain of nodes takes one replica of a shard at a time.</summary>
+/// <summary>Verifies that a node drain evicts at most one replica of a shard at a time.</summary>
 public sealed class DisruptionBudgetTests
 {
     [Theory]

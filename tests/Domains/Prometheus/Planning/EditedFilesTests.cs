@@ -8,7 +8,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>Somebody edits files that processes read, and the digest stays where it stands in them.</summary>
+/// <summary>Tests manual edits of the published files that leave the embedded digest unchanged.</summary>
 public sealed class EditedFilesTests
 {
     [Theory]
@@ -28,7 +28,9 @@ public sealed class EditedFilesTests
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
     }
 
-    /// <summary>The edit was undone, and the objects are as they were written: only the process tells of it.</summary>
+    /// <summary>
+    /// The edit was undone, so the Kubernetes objects show no drift. Only the files that the process reports reveal the edit.
+    /// </summary>
     [Fact]
     public async Task Files_are_republished_if_a_replica_has_loaded_an_edit_that_was_later_undone()
     {
@@ -44,7 +46,7 @@ public sealed class EditedFilesTests
         Assert.Equal(2, steps.Count(step => step is ServerStep.Reload));
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
 
-        // Another release has other words for the same.
+        // A different Prometheus release reports the same files in a different format.
         var other = known.With(
             0,
             1,

@@ -8,7 +8,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>Monitors and rules get to work whatever a change of the pods waits for.</summary>
+/// <summary>Verifies that changes to monitors and rules take effect even while a pod change is waiting.</summary>
 public sealed class FilesFirstTests
 {
     private const string Selecting = "serviceMonitorSelector: {}";
@@ -37,7 +37,7 @@ public sealed class FilesFirstTests
         Assert.Contains("serviceMonitor/monitoring/api/0", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
     }
 
-    /// <summary>Such as a Secret of its remote write that is gone.</summary>
+    /// <summary>In this test, the error is a deleted Secret that a remote write endpoint references.</summary>
     [Fact]
     public async Task Error_in_the_Prometheus_spec_does_not_block_rule_changes()
     {
@@ -54,7 +54,7 @@ public sealed class FilesFirstTests
         Assert.All(end.Shards[0].Replicas, replica => Assert.True(replica.Process()!.RuleMarks.SetEquals(end.RuleMarks)));
     }
 
-    /// <summary>The operator is restarted in between, and knows only what it has written down.</summary>
+    /// <summary>The test simulates an operator restart between the changes, so only the stored state is available.</summary>
     [Theory]
     [InlineData("remoteWrite: [{url: \"https://far/write\", authorization: {credentials: {name: own, key: value}}}]", "hidden", null)]
     [InlineData("additionalScrapeConfigs: {name: own, key: value}", "- job_name: hidden", "job_name: [")]
@@ -81,7 +81,7 @@ public sealed class FilesFirstTests
         return live with { Rendered = await assembly.RenderAsync(desired.Document, 1, live, TestContext.Current.CancellationToken) };
     }
 
-    /// <summary>The next one is refused, as by an admission policy, or somebody has deleted it.</summary>
+    /// <summary>The StatefulSet can be missing because an admission policy rejects its replacement, or because a user deleted it.</summary>
     [Fact]
     public async Task Replicas_without_a_StatefulSet_still_load_new_files()
     {
@@ -99,8 +99,8 @@ public sealed class FilesFirstTests
         );
     }
 
-    /// <summary>A cluster whose Secrets all have one entry.</summary>
-    /// <param name="value">Null for a cluster without any Secret.</param>
+    /// <summary>Simulates a cluster in which every Secret has the same single entry.</summary>
+    /// <param name="value">The entry's value, or null for a cluster without Secrets.</param>
     private sealed class OneSecret(string? value) : IReferencedObjects
     {
         public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken) =>
@@ -130,7 +130,9 @@ public sealed class FilesFirstTests
         return desired with { Document = desired.Document with { Objects = [.. desired.Document.Objects, .. rule.Document.Objects] } };
     }
 
-    /// <summary>From this release on the configuration says how long history is kept, and what goes by that is lost.</summary>
+    /// <summary>
+    /// Since Prometheus 3.11, retention is set in the configuration file. Loading a shorter retention permanently deletes data.
+    /// </summary>
     [Fact]
     public async Task Shorter_retention_is_not_loaded_before_approval()
     {
@@ -145,7 +147,7 @@ public sealed class FilesFirstTests
         Assert.Contains("time: \"15d\"", end.Confirmed.Shards[0].Text, StringComparison.Ordinal);
     }
 
-    /// <summary>Its pods are being made anew, or answer inside themselves alone.</summary>
+    /// <summary>No replica responds if the pods are being recreated, or if they listen only on localhost.</summary>
     [Theory]
     [InlineData("version: v3.11.0\nretention: 5d")]
     [InlineData("version: v3.5.3")]
@@ -162,7 +164,9 @@ public sealed class FilesFirstTests
         Assert.Contains("time: \"15d\"", published.Shards[0].Text, StringComparison.Ordinal);
     }
 
-    /// <summary>It has no flag for that, and would delete all but 15 days as soon as it starts.</summary>
+    /// <summary>
+    /// Such a release has no retention flag. Without the setting, Prometheus would delete all data older than 15 days at startup.
+    /// </summary>
     [Fact]
     public async Task Release_that_reads_retention_from_its_configuration_never_gets_files_without_it()
     {
@@ -217,7 +221,7 @@ public sealed class FilesFirstTests
             live.With(0, reload.Ordinal, replica => replica with { Refusal = new(reload.Digest, "field retention not found") });
     }
 
-    /// <summary>Does what the planner says until it has to wait. Files are rendered anew before each decision.</summary>
+    /// <summary>Applies the planner's steps until the planner has to wait. Renders the files again before each decision.</summary>
     private static async Task<PrometheusLive> ActAsync(PrometheusDesired desired, PrometheusLive live)
     {
         live = await live.SeenByAsync(desired);
@@ -248,7 +252,7 @@ public sealed class FilesFirstTests
         Assert.Equal(end.Rendered.Files!.Digest, end.Confirmed!.Digest);
     }
 
-    /// <summary>It would refuse what only the release knows that cannot start.</summary>
+    /// <summary>The new release cannot start, and the old replica would reject settings that only the new release supports.</summary>
     [Fact]
     public async Task Old_replica_gets_compatible_files_until_a_replica_of_the_new_release_starts()
     {
@@ -275,7 +279,7 @@ public sealed class FilesFirstTests
         Assert.Contains("fallback_scrape_protocol", live.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
     }
 
-    /// <summary>One replica is down for weeks, and then a commit is refused.</summary>
+    /// <summary>One replica has been down for weeks when the other replica rejects the files of a new commit.</summary>
     [Fact]
     public async Task Rollback_restores_the_files_that_all_responding_replicas_had_loaded()
     {
@@ -294,7 +298,7 @@ public sealed class FilesFirstTests
         Assert.Contains("serviceMonitor/monitoring/api/0", ((PrometheusFiles)back.Files).Shards[0].Text, StringComparison.Ordinal);
     }
 
-    /// <summary>What a refusal goes back to must not be as old as the fault of one shard.</summary>
+    /// <summary>Otherwise, a rollback would restore files from before the shard became unavailable.</summary>
     [Theory]
     [InlineData("shards: 2", 1, true)]
     [InlineData("shards: 2", 0, true)]
@@ -308,7 +312,7 @@ public sealed class FilesFirstTests
 
         var (end, _) = FollowFiles(selecting, await live.SeenByAsync(selecting));
 
-        // A shard that was removed runs no jobs that could show anything.
+        // A removed shard runs no scrape jobs, so it cannot confirm that the files work.
         Assert.Equal(isKept, end.Confirmed!.Digest == end.Rendered.Files!.Digest);
     }
 
@@ -330,7 +334,7 @@ public sealed class FilesFirstTests
             steps.Add(step);
             live = new PrometheusModel(changed, Hashes).Apply(live, step);
 
-            // The one that was restarted is ready again, and silent as before.
+            // The restarted replica becomes ready again, but the operator still cannot reach it.
             live = step is PrometheusStep.RestartReplica { Ordinal: var ordinal } ? WithSilent(live, ordinal) : live;
         }
 
@@ -338,7 +342,7 @@ public sealed class FilesFirstTests
         Assert.Equal("replica-unreachable", PrometheusPlanner.Next(changed, live).Blocker?.Rule);
     }
 
-    /// <summary>Goes on until something is done to a pod, or has to wait.</summary>
+    /// <summary>Applies the steps that publish, reload and confirm files. Stops when the planner waits or chooses any other step.</summary>
     private static (PrometheusLive End, List<ServerStep> Steps) FollowFiles(PrometheusDesired desired, PrometheusLive live)
     {
         var steps = new List<ServerStep>();

@@ -9,7 +9,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>What is decided on agents otherwise than on servers.</summary>
+/// <summary>Tests the planner decisions that differ between a PrometheusAgent and a Prometheus server.</summary>
 public sealed class PrometheusAgentTests
 {
     private static readonly PrometheusDesired One = Agents("shards: 1");
@@ -67,7 +67,7 @@ public sealed class PrometheusAgentTests
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(after, end));
     }
 
-    /// <summary>The plan is made after each step, so it must not take long either.</summary>
+    /// <summary>The plan is recomputed after each step, so computing it must also be fast.</summary>
     [Fact]
     public async Task Plan_counts_the_restarts_of_thousands_of_DaemonSet_agents()
     {

@@ -8,7 +8,9 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>What loses history waits for a person, and is done when just that has been approved, once.</summary>
+/// <summary>
+/// Verifies that a change that deletes data waits for approval. An approval covers one specific change and can be used only once.
+/// </summary>
 public sealed partial class PrometheusApprovalTests
 {
     private const string Deleting = "persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}";
@@ -132,7 +134,7 @@ public sealed partial class PrometheusApprovalTests
             Assert.True(++seen < 100);
         }
 
-        // Meanwhile the first of two processes had the new retention and the other the old.
+        // The loop included states in which one replica had the new retention and the other still had the old retention.
         Assert.True(seen > 5);
     }
 
@@ -184,7 +186,7 @@ public sealed partial class PrometheusApprovalTests
         );
         Assert.Equal("needs-approval", further.By.Rule);
 
-        // Thought better of: nothing was lost, and the approval is written off.
+        // The user reverts the change before any data is deleted. The approval still counts as used.
         var (end, _) = Walk(Desired(), await taken.SeenByAsync(Desired()));
         Assert.Equal(new(1, []), end.Approval);
     }
@@ -206,7 +208,7 @@ public sealed partial class PrometheusApprovalTests
         Assert.Equal("needs-approval", Assert.IsType<Decision<ServerStep>.Blocked>(decision).By.Rule);
     }
 
-    /// <summary>The volumes are still there, and nobody is left who could be asked what they hold.</summary>
+    /// <summary>The volumes still contain data, but no process is left to report the retention or the version.</summary>
     [Theory]
     [InlineData("retention: 5d", "from 15d to 5d deletes")]
     [InlineData("version: v2.53.3", "2.53.3 may be unable to read the data written by version 3.5.3")]

@@ -6,7 +6,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>The first replica of a new version decides whether the others follow.</summary>
+/// <summary>Verifies that the health of the first upgraded replica determines whether the rollout continues.</summary>
 public sealed class PrometheusCanaryTests
 {
     private static readonly PrometheusDesired Desired = Desired("version: v3.6.0");
@@ -79,7 +79,7 @@ public sealed class PrometheusCanaryTests
         Assert.Equal(1, Assert.Single(steps.OfType<PrometheusStep.RestartReplica>()).Ordinal);
     }
 
-    /// <summary>One of two replicas has been restarted, and has settled.</summary>
+    /// <summary>Returns the state in which one of two replicas has been upgraded and has settled.</summary>
     private static async Task<PrometheusLive> HalfWayAsync(ScrapedTargets before, ScrapedTargets after)
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);

@@ -8,7 +8,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>A document that names no version is no reason for another one.</summary>
+/// <summary>Verifies that a manifest without a version never changes the running version.</summary>
 public sealed class PrometheusDefaultVersionTests
 {
     private const string NoVersion = "version: null";
@@ -34,7 +34,7 @@ public sealed class PrometheusDefaultVersionTests
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
         Assert.DoesNotContain(steps, step => step is PrometheusStep.RestartReplica);
 
-        // Also while there is neither a pod nor a StatefulSet.
+        // The version is also kept while neither pods nor a StatefulSet exist.
         var gone = live with
         {
             Shards = [.. live.Shards.Select(shard => shard with { Set = null, Replicas = [] })],

@@ -9,7 +9,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>What is decided about a change of the live Prometheus.</summary>
+/// <summary>Tests how the planner handles manual changes to the objects of a running Prometheus.</summary>
 public sealed class PrometheusDriftTests
 {
     private static readonly DriftFact Scaled = new(
@@ -42,14 +42,17 @@ public sealed class PrometheusDriftTests
         Assert.Equal("report-only", left.By.Rule);
         Assert.Contains("revert StatefulSet/prometheus-main", left.By.Reason, StringComparison.Ordinal);
 
-        // Its configuration stays the same, so only what git was last seen to ask for tells that this is git's own change.
+        // This commit leaves the configuration unchanged. The planner recognizes it as a Git change only by comparing it with the last
+        // recorded desired state.
         var asked = Reporting(Desired("resources: {requests: {memory: 1Gi}}"));
         var (end, steps) = Walk(asked, await (await RunningAsync(Desired())).SeenByAsync(asked));
         Assert.Equal(2, steps.Count(step => step is PrometheusStep.RestartReplica));
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(asked, end));
     }
 
-    /// <summary>The commit is reverted, or the part that a server has refused stays as it was.</summary>
+    /// <summary>
+    /// Published files are rolled back if the commit is reverted, or if a rejected resource falls back to its last known good version.
+    /// </summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -83,7 +86,9 @@ public sealed class PrometheusDriftTests
         Assert.False(end.Approval.InForce);
     }
 
-    /// <summary>An earlier version of the operator has rendered it, or a neighbour in the namespace.</summary>
+    /// <summary>
+    /// The Service may have been rendered by an earlier operator release, or for another Prometheus in the same namespace.
+    /// </summary>
     [Fact]
     public async Task Report_mode_is_not_blocked_by_another_rendering_of_the_shared_Service()
     {

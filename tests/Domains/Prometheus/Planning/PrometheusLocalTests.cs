@@ -6,7 +6,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>Replicas that answer inside their pods alone.</summary>
+/// <summary>Tests replicas that listen only on localhost, which the operator cannot query.</summary>
 public sealed class PrometheusLocalTests
 {
     private const string Local = "listenLocal: true";

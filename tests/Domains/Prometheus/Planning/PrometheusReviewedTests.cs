@@ -8,7 +8,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>A change that was reviewed, and the live Prometheus as it is when the change is merged.</summary>
+/// <summary>Tests how the reviewed plan of a change is compared with the actual plan at the time of the merge.</summary>
 public sealed class PrometheusReviewedTests
 {
     private const string Where = "pull request 7";
@@ -45,7 +45,7 @@ public sealed class PrometheusReviewedTests
             Assert.Contains(Where, blocked.By.Reason, StringComparison.Ordinal);
         }
 
-        // As when what was reviewed is what would be done again.
+        // Simulate that the current plan matches the reviewed plan again.
         var (_, steps) = Walk(Desired, live with { Held = live.Held! with { Reviewed = live.Held.Reviewed with { Restart = 2 } } });
         Assert.Equal(2, steps.Count(step => step is PrometheusStep.RestartReplica));
     }

@@ -7,7 +7,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>Another version of the operator that renders the same documents differently.</summary>
+/// <summary>Tests pod rollouts, including those after an operator upgrade that renders the same manifests differently.</summary>
 public sealed class PrometheusRolloutTests
 {
     private static readonly PrometheusHashes Newer = Hashes with

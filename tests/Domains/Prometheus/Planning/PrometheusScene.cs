@@ -13,12 +13,15 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>Worlds to ask the planner about: reached from nothing by its own steps, then changed.</summary>
+/// <summary>
+/// Builds states for planner tests. Each state is created by applying the planner's own steps to an empty cluster, and tests then modify
+/// it.
+/// </summary>
 internal static class PrometheusScene
 {
     public static readonly PrometheusHashes Hashes = PrometheusHashes.Rendered;
 
-    /// <summary>Selected by whoever has a <c>serviceMonitorSelector</c>.</summary>
+    /// <summary>A monitor that every Prometheus with a <c>serviceMonitorSelector</c> selects.</summary>
     private const string Monitor = """
         apiVersion: monitoring.coreos.com/v1
         kind: ServiceMonitor
@@ -54,7 +57,10 @@ internal static class PrometheusScene
         return Of(("clusters/main.yaml", text + "\n---\n" + Monitor));
     }
 
-    /// <summary>Two agents that send what a monitor finds, where the fields do not say otherwise; one on each node selects none.</summary>
+    /// <summary>
+    /// Returns a PrometheusAgent that has two replicas by default and selects the ServiceMonitor. In DaemonSet mode, the agent selects no
+    /// monitor.
+    /// </summary>
     public static PrometheusDesired Agents(string spec)
     {
         var onEachNode = spec.Contains("DaemonSet", StringComparison.Ordinal);
@@ -76,7 +82,7 @@ internal static class PrometheusScene
         return Of(("clusters/edge.yaml", text + string.Concat(fields.Select(field => $"  {field}\n")) + "---\n" + Monitor));
     }
 
-    /// <summary>The one Prometheus that these files define.</summary>
+    /// <summary>Returns the single Prometheus that the files define.</summary>
     public static PrometheusDesired Of(params (string Path, string Text)[] files)
     {
         var state = new DocumentReader(MonitoringKind.All).Read([
@@ -90,7 +96,7 @@ internal static class PrometheusScene
     public static PrometheusLive Nothing(PrometheusDesired desired) =>
         new() { Cluster = desired.Cluster, RuleDigests = [null, null, null] };
 
-    /// <summary>The same world, as it is seen by who wants something else of it.</summary>
+    /// <summary>Returns the same live state with the files rendered for the given desired state.</summary>
     public static async Task<PrometheusLive> SeenByAsync(this PrometheusLive live, PrometheusDesired desired)
     {
         using var promtool = new PromtoolCheck("/there/is/none");
@@ -113,7 +119,7 @@ internal static class PrometheusScene
         return end;
     }
 
-    /// <summary>Goes on until the planner has nothing more to do, or is held.</summary>
+    /// <summary>Applies the planner's steps until the planner converges or cannot make progress.</summary>
     public static (PrometheusLive End, ImmutableArray<ServerStep> Steps) Walk(
         PrometheusDesired desired,
         PrometheusLive live,

@@ -7,7 +7,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>Targets go from shard to shard: whoever gets them has found them before the other lets go.</summary>
+/// <summary>Verifies that when targets move between shards, the new shard discovers them before the old shard drops them.</summary>
 public sealed class PrometheusShardTests
 {
     private const string ByZone = "shardingStrategy: {mode: Topology, topology: {values: [north, south]}}";
@@ -37,7 +37,7 @@ public sealed class PrometheusShardTests
         Assert.Equal([0, 1, 2], Reloads(steps));
         Assert.Equal(3, end.Shards.Count(shard => shard.Set is not null));
 
-        // Just after the first has loaded what it takes over, it has not found anything yet.
+        // The first shard has just loaded its new configuration, but has not discovered any targets yet.
         var model = new PrometheusModel(One, Hashes);
         live = model.Apply(
             model.Apply(live, Step<ServerStep.Publish>(live)),
@@ -58,7 +58,7 @@ public sealed class PrometheusShardTests
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Three, end));
     }
 
-    /// <summary>The pod of the second shard may wait for a node for as long as it likes.</summary>
+    /// <summary>The pod of the second shard can remain unscheduled indefinitely.</summary>
     [Fact]
     public async Task First_shard_keeps_all_zones_until_the_other_shards_discover_their_targets()
     {

@@ -7,7 +7,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>Volumes grow; they neither shrink nor become others.</summary>
+/// <summary>Verifies that volumes can be expanded, but cannot be shrunk or replaced.</summary>
 public sealed class PrometheusStorageTests
 {
     private const string Larger = "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 2Gi}}}}}";
@@ -35,7 +35,7 @@ public sealed class PrometheusStorageTests
         Assert.Equal(live.Shards[0].Replicas.Select(replica => replica.PodUid), end.Shards[0].Replicas.Select(replica => replica.PodUid));
     }
 
-    /// <summary>Kubernetes refuses each of these changes of a StatefulSet.</summary>
+    /// <summary>Kubernetes rejects each of these changes to an existing StatefulSet.</summary>
     [Theory]
     [InlineData(Larger)]
     [InlineData("serviceName: other")]
@@ -80,7 +80,7 @@ public sealed class PrometheusStorageTests
         Assert.Equal([risk, risk], restarts.Select(step => step.Risk));
     }
 
-    /// <summary>Such as 10Ti for 1Ti, which the provider refuses.</summary>
+    /// <summary>For example, a user requests 10Ti instead of 1Ti by mistake, and the storage provider rejects the expansion.</summary>
     [Fact]
     public async Task Failed_volume_expansion_is_reported_and_can_be_reverted()
     {
@@ -122,7 +122,7 @@ public sealed class PrometheusStorageTests
             live = model.Apply(live, act.Step);
             taken++;
 
-            // Whoever begins here has nothing but what is there.
+            // An operator that starts at this point has only the live state to work from.
             var (end, _) = Walk(desired, live);
             Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
             Assert.All(end.Shards[0].Claims, claim => Assert.Equal("2Gi", claim.Size.ToString()));
@@ -147,7 +147,9 @@ public sealed class PrometheusStorageTests
         Assert.Contains(why, refused.By.Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>Kubernetes' controller makes no pod beyond the first one whose volumes are others than the StatefulSet's.</summary>
+    /// <summary>
+    /// The StatefulSet controller creates no pod with a higher ordinal than the first pod whose volumes differ from the template.
+    /// </summary>
     [Fact]
     public async Task Volumes_are_added_one_replica_at_a_time_from_the_lowest_ordinal()
     {

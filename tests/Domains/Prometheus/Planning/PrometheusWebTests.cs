@@ -9,7 +9,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>Going over to HTTPS.</summary>
+/// <summary>Tests the migration of the Prometheus web server to HTTPS.</summary>
 public sealed class PrometheusWebTests
 {
     private const string Encrypted =

@@ -8,8 +8,8 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
 /// <summary>
-/// What promtool takes a running Prometheus may refuse as a whole, and does not say for whom: a function that its release lacks, a
-/// certificate beside another one's key.
+/// A running Prometheus can reject a configuration that promtool accepts, without identifying the resource at fault. Examples are a
+/// function that the release lacks, and a certificate that does not match its key.
 /// </summary>
 public sealed class RefusedPartTests
 {
@@ -17,7 +17,7 @@ public sealed class RefusedPartTests
     private const string Usual = "scrapeInterval: 30s";
     private const string Rejected = "configuration-rejected";
 
-    /// <summary>Names of those whose change is refused, and of all that change.</summary>
+    /// <summary>Each case lists the resources whose change is rejected, followed by all resources that change.</summary>
     [Theory]
     [InlineData("rule-b", "rule-a rule-b rule-c monitor-a monitor-b")]
     [InlineData("monitor-b", "rule-a rule-b monitor-a monitor-b monitor-c")]
@@ -38,11 +38,11 @@ public sealed class RefusedPartTests
             fault => Assert.Contains("rejected this resource: prometheus-main-", fault, StringComparison.Ordinal)
         );
 
-        // Who is refused has the next word.
+        // A rejected resource becomes active after its owner corrects it.
         AssertAtWork(await FollowAsync(Team(Usual, "", changed), end), "", changed);
     }
 
-    /// <summary>A change of the Prometheus itself comes in the same commit, and is not to blame.</summary>
+    /// <summary>The same commit also contains a valid change to the Prometheus spec.</summary>
     [Fact]
     public async Task Prometheus_spec_change_is_applied_when_a_rule_in_the_same_commit_is_rejected()
     {
@@ -55,7 +55,7 @@ public sealed class RefusedPartTests
         Assert.Contains("scrape_interval: 40s", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
     }
 
-    /// <summary>The second field is rendered into the job of every monitor.</summary>
+    /// <summary>Unlike <c>externalLabels</c>, <c>enforcedNamespaceLabel</c> is rendered into the job of every monitor.</summary>
     [Theory]
     [InlineData($"externalLabels: {{a: {Refused}}}", "")]
     [InlineData($"externalLabels: {{a: {Refused}}}", "rule-b monitor-a")]
@@ -84,7 +84,7 @@ public sealed class RefusedPartTests
         Assert.Null(live.Rejected);
     }
 
-    /// <summary>As when a Helm release is renamed.</summary>
+    /// <summary>Labels and selectors change together when a Helm release is renamed.</summary>
     [Fact]
     public async Task Resources_survive_a_label_and_selector_change_while_a_field_is_rejected()
     {
@@ -122,7 +122,7 @@ public sealed class RefusedPartTests
         Assert.DoesNotContain("old-monitor-b", end.Confirmed.Shards[0].Text, StringComparison.Ordinal);
     }
 
-    /// <summary>The refused monitor has another job with each of the two documents.</summary>
+    /// <summary>The old and the new Prometheus spec render different jobs for the rejected monitor.</summary>
     [Fact]
     public async Task Rejected_monitor_does_not_block_a_Prometheus_spec_change()
     {
@@ -135,7 +135,7 @@ public sealed class RefusedPartTests
         Assert.Contains("sample_limit: 77", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
     }
 
-    /// <summary>What was at work is refused as well by now, and nothing that has changed can be held back.</summary>
+    /// <summary>The replicas also reject the fallback configuration, and no changed resource is left to hold back.</summary>
     [Fact]
     public async Task Rejected_fallback_is_not_retried_indefinitely()
     {
@@ -176,7 +176,7 @@ public sealed class RefusedPartTests
         }
     }
 
-    /// <param name="release">The label that monitors and rules have and are selected by. Null if all are selected.</param>
+    /// <param name="release">The label value by which the monitors and rules are selected, or null to select all of them.</param>
     private static PrometheusDesired Team(string own, string bad, string changed, string? release = null)
     {
         var labels = release is null ? "{}" : $"{{release: {release}}}";
@@ -219,8 +219,10 @@ public sealed class RefusedPartTests
             (changed.Split(' ').Contains(name) ? $"new-{name}" : $"old-{name}") + (bad.Split(' ').Contains(name) ? $"-{Refused}" : "");
     }
 
-    /// <summary>Does what the planner says until it has nothing more to say. Files are rendered anew before each decision.</summary>
-    /// <param name="blocker">The rule of the blocker that it ends with. Null if it converges.</param>
+    /// <summary>
+    /// Applies the planner's steps until the planner converges or is blocked. Renders the files again before each decision.
+    /// </summary>
+    /// <param name="blocker">The rule ID of the expected blocker, or null if the planner should converge.</param>
     private static async Task<PrometheusLive> FollowAsync(
         PrometheusDesired desired,
         PrometheusLive live,

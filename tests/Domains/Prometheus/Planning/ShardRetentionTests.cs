@@ -4,7 +4,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>What becomes of the pods of removed shards.</summary>
+/// <summary>Tests how long the pods of removed shards keep running.</summary>
 public sealed class ShardRetentionTests
 {
     private const string Selecting = "serviceMonitorSelector: {}";

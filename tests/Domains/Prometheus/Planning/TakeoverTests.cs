@@ -9,7 +9,10 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>What prometheus-operator has made is left alone until that one releases it, and then goes over with all it has.</summary>
+/// <summary>
+/// Verifies that the operator does not modify the objects of prometheus-operator until they are released, and then adopts them with their
+/// data.
+/// </summary>
 public sealed class TakeoverTests
 {
     [Theory]
@@ -69,7 +72,7 @@ public sealed class TakeoverTests
         Assert.Equal(live.Shards[0].Replicas.Length, steps.OfType<PrometheusStep.RestartReplica>().Count());
     }
 
-    /// <summary>Beside them, others would send everything twice for ever.</summary>
+    /// <summary>If agents of both modes ran side by side, they would send every sample twice indefinitely.</summary>
     [Theory]
     [InlineData(OtherOperatorState.Managed, "other-operator-active")]
     [InlineData(OtherOperatorState.Released, "other-mode")]
@@ -106,7 +109,7 @@ public sealed class TakeoverTests
         Assert.True(taken >= 3);
     }
 
-    /// <summary>Whoever reads the pull request knows what will come before anybody pauses anything.</summary>
+    /// <summary>Reviewers of the pull request can see the planned steps before they pause prometheus-operator.</summary>
     [Fact]
     public async Task Plan_shows_the_takeover_before_the_other_operator_is_paused()
     {
@@ -132,7 +135,10 @@ public sealed class TakeoverTests
         Assert.DoesNotContain(steps, step => step is ServerStep.TakeOver);
     }
 
-    /// <summary>As behind the NetworkPolicy of kube-prometheus: both replicas would seem to be down, and be restarted at once.</summary>
+    /// <summary>
+    /// The NetworkPolicy of kube-prometheus causes this situation. Both replicas would appear to be down, and would be restarted
+    /// simultaneously.
+    /// </summary>
     [Fact]
     public async Task Takeover_is_blocked_if_a_serving_pod_is_unreachable()
     {
@@ -155,7 +161,7 @@ public sealed class TakeoverTests
         Assert.All(steps, step => Assert.IsType<ServerStep.Publish>(step));
     }
 
-    /// <summary>Taken for silent, both would be restarted at once.</summary>
+    /// <summary>If both replicas counted as unresponsive, the operator would restart them simultaneously.</summary>
     [Fact]
     public void Upstream_pod_with_TLS_counts_as_serving_based_on_its_readiness()
     {
@@ -208,7 +214,10 @@ public sealed class TakeoverTests
         Assert.Equal((true, true, null), (server?.Ready, server?.HasSettled, server?.ConfigurationDigest));
     }
 
-    /// <summary>Its pods read their files until they are restarted, and it finds them again should it come back.</summary>
+    /// <summary>
+    /// The pods of prometheus-operator read the original files until they are restarted. prometheus-operator also needs those files if the
+    /// takeover is reverted.
+    /// </summary>
     [Fact]
     public void Files_get_names_distinct_from_upstream_but_keep_the_rule_folder()
     {
@@ -222,7 +231,7 @@ public sealed class TakeoverTests
         Assert.Equal((null, null), (apart.ConfigurationOf(own.Configuration(1)), apart.RulesOf(own.Rules(2))));
     }
 
-    /// <summary>The same Prometheus as it would be had the other operator made it.</summary>
+    /// <summary>Returns the state that the Prometheus would have if prometheus-operator had created it.</summary>
     private static async Task<PrometheusLive> MadeByOtherAsync(PrometheusDesired desired, OtherOperatorState hold)
     {
         var running = await RunningAsync(desired);

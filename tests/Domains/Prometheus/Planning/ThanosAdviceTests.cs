@@ -5,7 +5,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>What a plan says of history that is uploaded, or no more.</summary>
+/// <summary>Tests the plan's warnings about enabling, disabling and misconfiguring Thanos uploads.</summary>
 public sealed class ThanosAdviceTests
 {
     private const string Uploading = "thanos: {objectStorageConfig: {name: bucket, key: bucket.yaml}}";

@@ -5,7 +5,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 
-/// <summary>What a reviewer is told of a step from version 2 to 3.</summary>
+/// <summary>Tests the plan's warnings about an upgrade from Prometheus 2 to Prometheus 3.</summary>
 public sealed class UpgradeAdviceTests
 {
     private const string Documents = """
@@ -63,7 +63,7 @@ public sealed class UpgradeAdviceTests
     public async Task Upgrade_within_a_major_version_produces_no_advice(string from, string to) =>
         Assert.Empty(await AdviceAsync(from, to));
 
-    /// <summary>One bound of several in a regular expression is overlooked as easily.</summary>
+    /// <summary>An integer bucket bound is also easy to overlook when it is one of several alternatives in a regular expression.</summary>
     [Fact]
     public async Task Integer_bucket_bound_in_a_regex_alternation_is_detected()
     {

@@ -6,10 +6,12 @@ using GitOpsOperator.Servers.Tests.Proofs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Proofs;
 
-/// <summary>What processes of Prometheus do in a world.</summary>
+/// <summary>Models the behavior of Prometheus processes for the model check.</summary>
 internal sealed class PrometheusMoves(ImmutableArray<PrometheusWish> wishes) : ServerMoves([.. wishes])
 {
-    /// <summary>A process that keeps its history for longer is to be started with less.</summary>
+    /// <summary>
+    /// Reports a violation if the step would start a process with a shorter retention than a running process of the same shard has.
+    /// </summary>
     public static IEnumerable<string> BrokenBy(ServerWorld world, ServerStep step)
     {
         var (shard, kept) = step switch

@@ -10,8 +10,10 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
 {
     private const int TooMany = 1_000_000;
 
-    /// <summary>What git may want: changes that are told to processes, that restart them, that move targets, that are refused, or only
-    /// by pods of one template, that wait for an approval.</summary>
+    /// <summary>
+    /// The desired states that a commit can request. They cover changes that need a reload, restart pods, move targets or need approval.
+    /// They also cover configurations that every pod rejects, or that only pods of one template reject.
+    /// </summary>
     private static readonly Dictionary<char, (string Spec, bool IsRefused)> Wishes = new()
     {
         ['a'] = ("replicas: 2", false),
@@ -25,12 +27,12 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
         ['s'] = ("replicas: 1\nshards: 2\nscrapeInterval: 11s", true),
         ['i'] = ("replicas: 1\nshards: 2\nscrapeInterval: 10s", false),
 
-        // Shards and pods at once, with and without others of a shard to go on.
+        // These states change the shards and the pods together, with and without a second replica in each shard.
         ['x'] = ("replicas: 1\nshards: 2\nexternalUrl: https://prometheus.example", false),
         ['p'] = ("replicas: 2\nshards: 2", false),
         ['q'] = ("replicas: 2\nshards: 2\nscrapeInterval: 10s\nexternalUrl: https://prometheus.example", false),
 
-        // Agents of a removed shard end.
+        // Uppercase names are agents. The agents of a removed shard are terminated.
         ['A'] = ("replicas: 1", false),
         ['B'] = ("replicas: 1\nshards: 2", false),
         ['C'] = ("replicas: 1\nexternalUrl: https://prometheus.example", false),
@@ -67,7 +69,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
         Assert.True(explorer.Ends["Converged"] >= 1);
     }
 
-    /// <summary>A property that nothing can break proves nothing: each planner here is wrong in one way and is caught by name.</summary>
+    /// <summary>Verifies that the properties can fail. Each mutated planner has one defect and must violate the named property.</summary>
     [Theory]
     [Tier(Tier.Long)]
     [InlineData(nameof(ServerMutants.RestartsWithoutWaiting), "ac", "one-restart-at-a-time")]
@@ -95,7 +97,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
         output.WriteLine(explorer.Broken[property]);
     }
 
-    /// <summary>A shard lets go of targets that another one has not found yet.</summary>
+    /// <summary>A mutated planner that lets a shard drop targets before another shard has discovered them.</summary>
     private static Decision<ServerStep> ReloadsWithoutWaiting(ServerWish wish, ServersLive live)
     {
         var right = wish.Decide(live);
@@ -128,7 +130,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
             wishes.Add(await PrometheusWish.OfAsync(name, Wishes[name].Spec, Wishes[name].IsRefused));
         }
 
-        // Several replicas, targets that move in several ways and all that can go wrong are too many worlds together.
+        // Multiple replicas, target moves and all faults together would produce too many states.
         var isLarge = desired.IndexOfAny(['p', 'q']) >= 0;
         var explorer = new ServerExplorer(wishes[0], new PrometheusMoves(wishes.ToImmutable()), next)
         {
@@ -141,7 +143,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
         explorer.Explore(TooMany, until, TestContext.Current.CancellationToken);
         if (isLarge)
         {
-            // Those that fewest steps lead to were walked.
+            // Reaching the state limit is expected here. The search is breadth-first, so it has covered the states with the shortest paths.
             explorer.Broken.Remove("finitely-many-states");
         }
 

@@ -8,7 +8,9 @@ using GitOpsOperator.Servers.Tests.Proofs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Proofs;
 
-/// <summary>Something that git may want of a Prometheus. There are two targets, of which each of two shards has one.</summary>
+/// <summary>
+/// A desired state of a Prometheus for the model check. The model has two targets. With two shards, each shard scrapes one target.
+/// </summary>
 internal sealed class PrometheusWish : ServerWish
 {
     public const int EvenTarget = 1;
@@ -19,10 +21,13 @@ internal sealed class PrometheusWish : ServerWish
 
     private readonly PrometheusHashes _hashes;
 
-    /// <summary>By how many shards there are, and among how many targets were divided before; 0 if nobody knows.</summary>
+    /// <summary>
+    /// The rendered files, keyed by the number of shards and by the previous number of scraping shards. The previous number is 0 if it is
+    /// unknown.
+    /// </summary>
     private readonly Dictionary<(int Shards, int Before), RenderedFiles> _rendered;
 
-    /// <summary>Among how many shards each configuration divides targets.</summary>
+    /// <summary>The number of shards among which each configuration divides the targets.</summary>
     private readonly Dictionary<(int Shard, string Digest), int> _divisions;
 
     private PrometheusWish(char name, PrometheusDesired desired, Dictionary<(int, int), RenderedFiles> rendered, bool isRefused)
@@ -44,7 +49,7 @@ internal sealed class PrometheusWish : ServerWish
 
     public override ServersLive Nothing => PrometheusScene.Nothing(_desired);
 
-    /// <param name="name">In upper case for agents.</param>
+    /// <param name="name">The name of the desired state. An uppercase letter creates a PrometheusAgent.</param>
     public static async Task<PrometheusWish> OfAsync(char name, string spec, bool isRefused = false)
     {
         var desired = Make(name, spec);
@@ -82,7 +87,7 @@ internal sealed class PrometheusWish : ServerWish
     public override bool HasWritten(ShardLive shard) =>
         (TargetsOf(0, shard.ConfigurationDigest!) ?? TargetsOf(1, shard.ConfigurationDigest!)) is > 0;
 
-    /// <summary>What keeps history is what the flags of its processes say.</summary>
+    /// <summary>Adds the retention flag, because the command-line flags determine how long a process keeps data.</summary>
     public override ShardSetLive Started(ShardSetLive set) =>
         _desired.Retention.TimeText is { } time ? set with { Arguments = [$"--storage.tsdb.retention.time={time}"] } : set;
 
@@ -93,7 +98,10 @@ internal sealed class PrometheusWish : ServerWish
         ServerWorld.Short(((PrometheusProcess)server).ConfigurationDigest)
         + ServerWorld.Short(((PrometheusProcess)server).ConfigurationGeneration);
 
-    /// <summary>Returns the targets that a shard has by a configuration of this wish. Null if it is of another.</summary>
+    /// <summary>
+    /// Returns the targets that a shard scrapes with the given configuration, or null if the configuration belongs to another desired
+    /// state.
+    /// </summary>
     public int? TargetsOf(int shard, string digest) =>
         DivisionOf(shard, digest) switch
         {
@@ -103,7 +111,10 @@ internal sealed class PrometheusWish : ServerWish
             _ => shard == 0 ? EvenTarget : OddTarget,
         };
 
-    /// <summary>Returns among how many shards a configuration of this wish divides targets. Null if it is of another.</summary>
+    /// <summary>
+    /// Returns the number of shards among which the configuration divides the targets, or null if the configuration belongs to another
+    /// desired state.
+    /// </summary>
     public int? DivisionOf(int shard, string digest) => _divisions.TryGetValue((shard, digest), out var count) ? count : null;
 
     private static PrometheusHashes HashesOf(PrometheusDesired desired)

@@ -6,8 +6,8 @@ using GitOpsOperator.Reconcile.Tests.Proofs;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Proofs;
 
 /// <summary>
-/// What an operator recorded of one real Prometheus, held against what the model knew at each pass to come next. That a process does not
-/// answer for a moment needs no reason.
+/// Compares the recorded reconcile passes of a real Prometheus with the model's prediction for each pass. A briefly unresponsive process
+/// does not count as a disagreement.
 /// </summary>
 internal sealed class RecordedPrometheus(IReadOnlyList<RecordedPass<PrometheusFacts>> passes)
 {
@@ -18,7 +18,7 @@ internal sealed class RecordedPrometheus(IReadOnlyList<RecordedPass<PrometheusFa
 
     public int Transitions => Math.Max(0, passes.Count - 1);
 
-    /// <summary>Where what was seen is not what the model knew, in the order in which it happened.</summary>
+    /// <summary>Returns the observations that the model did not predict, in chronological order.</summary>
     public IEnumerable<string> Disagreements() =>
         passes
             .Zip(passes.Skip(1))

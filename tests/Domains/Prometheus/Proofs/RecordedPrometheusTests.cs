@@ -8,8 +8,10 @@ using GitOpsOperator.Reconcile.Tests.Proofs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Proofs;
 
-/// <summary>A recording of what went as the model says is believed, and each thing that did not go so is named. Real recordings are judged
-/// by the end-to-end tests.</summary>
+/// <summary>
+/// Verifies that a recording that follows the model is accepted, and that each deviation is reported. The end-to-end tests check real
+/// recordings.
+/// </summary>
 public sealed class RecordedPrometheusTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -35,8 +37,8 @@ public sealed class RecordedPrometheusTests
         Assert.Contains(run.Disagreements(), disagreement => disagreement.Contains(named, StringComparison.Ordinal));
     }
 
-    /// <summary>Nothing becomes a Prometheus, which then becomes one of another version.</summary>
-    /// <param name="leftOut">Passes that decided on such a step are missing.</param>
+    /// <summary>Records the passes that create a Prometheus and then upgrade it to another version.</summary>
+    /// <param name="leftOut">Selects the steps whose passes are omitted from the recording.</param>
     private static async Task<List<RecordedPass<PrometheusFacts>>> PassesAsync(Func<ServerStep, bool> leftOut)
     {
         var passes = new List<RecordedPass<PrometheusFacts>>();

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
 public sealed class ConfigWriterTests
 {
-    /// <summary>Each would be something else, or break the file, if it were written as it is.</summary>
+    /// <summary>Without quotes, each of these strings would be parsed as a different value or would make the file invalid.</summary>
     [Theory]
     [InlineData("")]
     [InlineData("~")]

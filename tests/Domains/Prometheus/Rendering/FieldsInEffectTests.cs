@@ -14,13 +14,13 @@ using GitOpsOperator.Specs.Tests;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
 /// <summary>
-/// No field of the table is read and forgotten: of each, wherever it stands, two values that differ make something differ that is rendered,
-/// or the document gets a finding that says that the field does nothing here. Documents are made from the table itself.
+/// Verifies that no field in the field table is silently ignored. For each field path, two different values must render differently, or a
+/// finding must report that the field has no effect. The manifests are generated from the field table.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class FieldsInEffectTests
 {
-    /// <summary>What this test cannot see the effect of.</summary>
+    /// <summary>The fields whose effect this test cannot observe, each with the reason.</summary>
     private static readonly ImmutableSortedDictionary<string, string> Elsewhere = ImmutableSortedDictionary.CreateRange<string, string>([
         new("additionalAlertManagerConfigs.optional", "every Secret is there in this test; PrometheusAssemblyTests has one that is not"),
         new("additionalAlertRelabelConfigs.optional", "as above"),
@@ -95,7 +95,7 @@ public sealed class FieldsInEffectTests
         return false;
     }
 
-    /// <returns>Null where a finding says that the field has no effect.</returns>
+    /// <returns>The rendered output, or null if a finding reports that the field has no effect.</returns>
     private static async Task<string?> RenderAsync(string kind, FieldPath path, JsonNode? value, Dictionary<string, JsonObject> documents)
     {
         if (kind == MonitoringKind.PrometheusAgent.Name)
@@ -116,7 +116,7 @@ public sealed class FieldsInEffectTests
             )
             .ToList();
         var state = new DocumentReader(MonitoringKind.All).Read(files);
-        // Some fields are refused alone: the company that they need is tried by cases of their own.
+        // Some fields are rejected unless related fields are also set. Separate test cases cover those combinations.
         if (
             path.IsRefusedAlone(state.Findings)
             || state.Findings.Any(finding =>
@@ -168,7 +168,7 @@ public sealed class FieldsInEffectTests
         );
     }
 
-    /// <summary>The same without what only a server has.</summary>
+    /// <summary>Converts a Prometheus manifest to a PrometheusAgent manifest by removing the server-only fields.</summary>
     private static JsonObject AsAgents(JsonObject server)
     {
         var fields = MonitoringFieldTable.Table.GetFields("PrometheusAgentSpec").Select(field => field.Name).ToHashSet();
@@ -206,7 +206,7 @@ public sealed class FieldsInEffectTests
             ["ScrapeConfig"] = Document("v1alpha1", "ScrapeConfig", """{"staticConfigs": [{"targets": ["example.org:80"]}]}"""),
         };
 
-    /// <summary>The same with what some fields do nothing without.</summary>
+    /// <summary>Returns base manifests that include the related settings that some fields need in order to take effect.</summary>
     private static Dictionary<string, JsonObject> InCompany(string version) =>
         new(StringComparer.Ordinal)
         {
@@ -294,7 +294,7 @@ public sealed class FieldsInEffectTests
             ["spec"] = JsonNode.Parse(spec),
         };
 
-    /// <summary>A cluster that has every Secret and every ConfigMap, with whatever entry is asked for.</summary>
+    /// <summary>Simulates a cluster in which every requested Secret, ConfigMap and key exists.</summary>
     private sealed class Everything : IReferencedObjects
     {
         public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken) =>

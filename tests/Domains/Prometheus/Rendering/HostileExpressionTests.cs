@@ -4,7 +4,7 @@ using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>Expressions of rules, as somebody writes them who wants to keep the operator busy.</summary>
+/// <summary>Tests rule expressions that are crafted to make the operator spend excessive CPU time.</summary>
 [Tier(Tier.Test)]
 public sealed class HostileExpressionTests
 {

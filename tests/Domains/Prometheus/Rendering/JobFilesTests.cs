@@ -20,8 +20,11 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>More monitors than one Secret has room for.</summary>
-/// <remarks>Alone, since a process remembers the jobs of so many Prometheus, and tests beside it render more.</remarks>
+/// <summary>Tests configurations with more monitors than fit in one Secret.</summary>
+/// <remarks>
+/// These tests do not run in parallel. The job cache holds a limited number of Prometheus instances, and other tests would evict its
+/// entries.
+/// </remarks>
 [Collection(nameof(JobFilesTests))]
 [CollectionDefinition(nameof(JobFilesTests), DisableParallelization = true)]
 public sealed partial class JobFilesTests(ITestOutputHelper output)
@@ -47,12 +50,12 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
             jobs => Assert.DoesNotContain("$(SHARD)", JobFiles.Write(jobs, 0, 1, Desired(1).Spec, null), StringComparison.Ordinal)
         );
 
-        // Few again: what pods have mounted is used on, so that none is restarted.
+        // If the number of monitors drops again, the mounted Secrets remain in use, so that no pod is restarted.
         Assert.Equal(files.Jobs.Length, (await FilesAsync(Desired(Few), files)).Jobs.Length);
         Assert.Empty((await FilesAsync(Desired(Few))).Jobs);
     }
 
-    /// <summary>By a name of its own, since what is remembered is of a Prometheus.</summary>
+    /// <summary>The Prometheus has a unique name, because jobs are cached for each Prometheus.</summary>
     [Fact]
     public async Task Only_the_job_file_of_a_changed_monitor_is_rebuilt()
     {
@@ -161,7 +164,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         return live;
     }
 
-    /// <summary>A real process, which finds the files, then does not find them: that is no error to it, and does not pass unseen.</summary>
+    /// <summary>Prometheus does not treat missing job files as an error, so the operator must detect them.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Real_Prometheus_reports_loaded_job_files_and_missing_ones_are_detected()
@@ -175,7 +178,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         {
             foreach (var (name, text) in PrometheusRendering.Jobs(desired, files, 0, index, "1a2b").Data)
             {
-                // Without a cluster to discover in.
+                // Remove the Kubernetes service discovery, because this test has no cluster.
                 await File.WriteAllTextAsync(
                     Path.Combine(jobs, name),
                     Discovery().Replace(Encoding.UTF8.GetString(text), ""),

@@ -6,7 +6,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>A folder of golden: one Prometheus and what it may select in input.yaml, the file of each shard beside it.</summary>
+/// <summary>
+/// Reads the test cases in the <c>golden</c> folder. In each case, <c>input.yaml</c> defines one Prometheus and its resources, and each
+/// shard has an expected configuration file.
+/// </summary>
 internal static class OwnCase
 {
     public static readonly string Folder = GoldenFolder.At("Domains/Prometheus/golden");

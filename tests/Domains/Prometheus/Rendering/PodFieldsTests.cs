@@ -4,7 +4,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>What a document says of the pod beyond Prometheus itself.</summary>
+/// <summary>Tests the manifest fields that customize the pod.</summary>
 public sealed class PodFieldsTests
 {
     [Fact]
@@ -17,7 +17,10 @@ public sealed class PodFieldsTests
         Assert.Equal(["--upstream=127.0.0.1:9090"], containers[1].Args);
     }
 
-    /// <summary>Many documents give the reloader more memory, and Kubernetes refuses a container without an image.</summary>
+    /// <summary>
+    /// Many manifests override the config reloader's memory. This operator has no reloader, and Kubernetes would reject a container without
+    /// an image.
+    /// </summary>
     [Fact]
     public void Overrides_for_the_config_reloader_containers_are_dropped()
     {
@@ -44,12 +47,12 @@ public sealed class PodFieldsTests
             ).Containers
         );
 
-        // Laid over: what it does not name is as before.
+        // Fields that the override does not set keep their rendered values.
         Assert.Equal(plain.Args, merged.Args);
         Assert.Equal(plain.StartupProbe.HttpGet.Path, merged.StartupProbe.HttpGet.Path);
         Assert.Equal(["ALL"], merged.SecurityContext.Capabilities.Drop);
 
-        // Lists go by the key that Kubernetes gives them.
+        // Lists are merged by the merge keys that Kubernetes defines.
         Assert.Equal(7, merged.StartupProbe.FailureThreshold);
         Assert.False(merged.SecurityContext.ReadOnlyRootFilesystem);
         Assert.Equal(["POD_NAME", "GOGC"], merged.Env.Select(variable => variable.Name));
@@ -189,7 +192,10 @@ public sealed class PodFieldsTests
         Assert.Equal(there, PrometheusRendering.ServiceHash(plain, there));
     }
 
-    /// <summary>An upgrade of the operator changes it for nobody else, and two Prometheus do not take turns in changing it.</summary>
+    /// <summary>
+    /// An operator upgrade must not change the Service for other users. Two Prometheus instances must also not overwrite each other's
+    /// version of the Service.
+    /// </summary>
     [Fact]
     public void Shared_Service_uses_a_numeric_target_port_only_if_a_pod_renames_the_port()
     {

@@ -4,8 +4,10 @@ using GitOpsOperator.Reconcile.Tests;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>Real promtools, as <c>scripts/binaries.sh prometheus</c> fetches them:
-/// <c>.cache/binaries/prometheus/VERSION/promtool</c>.</summary>
+/// <summary>
+/// Runs the real promtool binaries that <c>scripts/binaries.sh prometheus</c> downloads to
+/// <c>.cache/binaries/prometheus/VERSION/promtool</c>.
+/// </summary>
 internal static class Promtool
 {
     public static IReadOnlyList<PrometheusVersion> Versions { get; } =
@@ -22,15 +24,17 @@ internal static class Promtool
 
     private static string Folder => Path.GetFullPath(Path.Combine(GoldenFolder.At("."), "..", ".cache", "binaries", "prometheus"));
 
-    /// <summary>Those of the same major version: first the oldest that knows all keys of the version, then newer ones, the oldest
-    /// last.</summary>
+    /// <summary>
+    /// Returns the promtool versions that have the same major version. Versions at or above the given version come first, in ascending
+    /// order. Older versions follow in descending order.
+    /// </summary>
     public static IEnumerable<PrometheusVersion> Matching(PrometheusVersion version)
     {
         var ofMajor = Versions.Where(candidate => candidate.Major == version.Major).ToArray();
         return ofMajor.Where(candidate => candidate >= version).Concat(ofMajor.Where(candidate => candidate < version).Reverse());
     }
 
-    /// <summary>Null where it is accepted, else promtool's words on one line.</summary>
+    /// <summary>Returns null if promtool accepts the file. Otherwise, returns promtool's output as a single line.</summary>
     public static async Task<string?> CheckAsync(PrometheusVersion version, string file, bool isAgent, CancellationToken cancellationToken)
     {
         var (exitCode, said) = await RunAsync(version, [file], isAgent, cancellationToken);
@@ -45,7 +49,9 @@ internal static class Promtool
         );
     }
 
-    /// <summary>Those of many files that are accepted: a start of promtool takes longer than to read one.</summary>
+    /// <summary>
+    /// Returns the files that promtool accepts. One process checks all files, because starting promtool takes longer than checking a file.
+    /// </summary>
     public static async Task<IEnumerable<string>> AcceptedAsync(
         PrometheusVersion version,
         IReadOnlyCollection<string> files,

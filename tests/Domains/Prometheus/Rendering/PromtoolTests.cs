@@ -3,13 +3,13 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>Every configuration that we render is checked by the promtool that matches its version best.</summary>
+/// <summary>Validates every rendered configuration with the promtool that best matches its Prometheus version.</summary>
 [Tier(Tier.Test)]
 public sealed partial class PromtoolTests(ITestOutputHelper output)
 {
     /// <summary>
-    /// What promtool may say against a file, and why that is no fault of the rendering. Fields are named one by one: one that no Prometheus
-    /// knows is a fault.
+    /// The promtool errors that do not indicate a rendering defect, each with the reason. Fields are listed individually, so that a field
+    /// that no Prometheus release supports still fails the test.
     /// </summary>
     private static readonly (Regex Words, string Reason)[] Exceptions =
     [
@@ -105,7 +105,10 @@ public sealed partial class PromtoolTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>A promtool that was built without a service discovery cannot judge a file that has it: the next one is asked.</summary>
+    /// <summary>
+    /// Returns promtool's error, or null if the file is valid. Tries the next promtool if one was built without a service discovery that
+    /// the file uses.
+    /// </summary>
     private static async Task<string?> RefusalAsync(RenderingInput input, string file, CancellationToken cancellationToken)
     {
         var words = "no promtool of this major version";

@@ -3,7 +3,9 @@ using GitOpsOperator.Reconcile.Tests;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>Whole files as each shard's Prometheus reads them, and what is said of them. UPDATE_GOLDEN=1 rewrites them.</summary>
+/// <summary>
+/// Compares each shard's complete configuration and the rendering notes with golden files. Set <c>UPDATE_GOLDEN=1</c> to rewrite the files.
+/// </summary>
 public sealed class RenderingGoldenTests
 {
     public static TheoryData<string> Cases => [.. OwnCase.Names];

@@ -9,7 +9,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>Rules that need more than one ConfigMap.</summary>
+/// <summary>Tests how rule files are distributed if they need more than one ConfigMap.</summary>
 public sealed class RuleDistributionTests
 {
     private const int Half = PrometheusLimits.RuleMapBytes / 2;
@@ -20,7 +20,7 @@ public sealed class RuleDistributionTests
         var first = Distribute(Files(("b", Half), ("c", Half / 2), ("d", Half), ("e", 10)), []);
         Assert.Equal(["b c e", "d"], Names(first));
 
-        // Packed anew in order, each would move on by one.
+        // If the files were repacked in name order, adding "a" would shift the other files.
         var more = Distribute(Files(("a", Half), ("b", Half), ("c", Half / 2), ("d", Half), ("e", 10)), first);
         Assert.Equal(["b c e", "d"], Names(more).Select(map => map.Replace("a ", "", StringComparison.Ordinal)));
         Assert.Equal(
@@ -46,7 +46,7 @@ public sealed class RuleDistributionTests
         Assert.Equal(["a", "b"], Names(grown));
     }
 
-    /// <summary>Pods are restarted for a ConfigMap that they do not mount.</summary>
+    /// <summary>Adding a ConfigMap that the pods do not mount yet requires a restart.</summary>
     [Fact]
     public void Mounted_ConfigMaps_are_filled_before_a_new_one_is_added()
     {
@@ -55,7 +55,7 @@ public sealed class RuleDistributionTests
         Assert.Equal(["a d", "b e", "c f", "g"], Names(RuleFile.Distribute(files, [], mounted: 3)));
     }
 
-    /// <summary>Pods mount more than there are; where that is not enough they are restarted once, for many more.</summary>
+    /// <summary>Pods mount spare ConfigMaps. When the spares run out, a single restart mounts many more.</summary>
     [Fact]
     public async Task Pods_restart_only_when_rules_outgrow_the_mounted_ConfigMaps()
     {
@@ -87,7 +87,7 @@ public sealed class RuleDistributionTests
         ImmutableArray<MarkedRules> before
     ) => RuleFile.Distribute(files, before, mounted: 12);
 
-    /// <summary>A Prometheus with rules that need so many ConfigMaps.</summary>
+    /// <summary>Returns a Prometheus whose rules need the given number of ConfigMaps.</summary>
     private static PrometheusDesired Desired(int maps) =>
         PrometheusScene.Of([
             (
@@ -127,7 +127,7 @@ public sealed class RuleDistributionTests
     private static ImmutableSortedDictionary<string, string> Files(params (string Name, int Size)[] files) =>
         files.ToImmutableSortedDictionary(file => file.Name, file => new string('x', file.Size - file.Name.Length), StringComparer.Ordinal);
 
-    /// <summary>Without the file that bears the digest.</summary>
+    /// <summary>Returns the file names in each ConfigMap, excluding the marker file that contains the digest.</summary>
     private static IEnumerable<string> Names(ImmutableArray<MarkedRules> maps) =>
         maps.Select(map => string.Join(' ', map.Files.Keys.Where(name => name != RuleFile.MarkerFile)));
 }

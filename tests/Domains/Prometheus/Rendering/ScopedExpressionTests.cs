@@ -5,11 +5,11 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>Where <c>enforcedNamespaceLabel</c> is given, rules read the series of their namespace alone.</summary>
+/// <summary>Verifies that if <c>enforcedNamespaceLabel</c> is set, rules read only the series of their own namespace.</summary>
 [Tier(Tier.Test)]
 public sealed class ScopedExpressionTests
 {
-    /// <summary>Prometheus' own parser puts the matcher in as we do.</summary>
+    /// <summary>promtool serves as the reference, because it uses the Prometheus parser.</summary>
     [Theory]
     [InlineData("up")]
     [InlineData("up == 0")]
@@ -43,7 +43,9 @@ public sealed class ScopedExpressionTests
         Assert.Equal(expected, await PromqlAsync("format", ScopedExpression.Rewrite(expression, "namespace", "team-a")));
     }
 
-    /// <summary>The promtool at hand does not know the modifier yet.</summary>
+    /// <summary>
+    /// The expected values are written out, because the promtool that the tests use does not support the <c>fill</c> modifier.
+    /// </summary>
     [Theory]
     [InlineData("a + fill(0) b", "a{n=\"x\"} + fill(0) b{n=\"x\"}")]
     [InlineData("a + on(c) FILL_LEFT (-1) fill_right(1) b", "a{n=\"x\"} + on(c) FILL_LEFT (-1) fill_right(1) b{n=\"x\"}")]

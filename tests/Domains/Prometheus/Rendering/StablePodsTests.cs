@@ -6,8 +6,8 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
 /// <summary>
-/// Hashes by which pods are restarted, as operators have written them. Where one of them changes, every Prometheus of every user is
-/// restarted with its next change of whatever kind: change it here only together with a line of the changelog.
+/// Pins the hashes that released operators use to decide on pod restarts. If a hash changes, every Prometheus restarts at its next manifest
+/// change. Update a hash only together with a changelog entry.
 /// </summary>
 public sealed class StablePodsTests
 {
@@ -21,8 +21,8 @@ public sealed class StablePodsTests
         );
 
     /// <summary>
-    /// Defaults are put into a document before it is hashed. With one more, every document that leaves the field out has changed, and its
-    /// pods get the newest rendering. Apply a new default where the field is read.
+    /// Defaults are applied to a manifest before it is hashed. A new default would change the hash of every manifest that omits the field,
+    /// and roll out the newest rendering to its pods. Instead, apply a new default in the code that reads the field.
     /// </summary>
     [Theory]
     [InlineData("Prometheus", "97fa9bf2d9e6f720")]

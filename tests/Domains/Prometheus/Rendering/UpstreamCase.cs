@@ -11,16 +11,19 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
 /// <summary>
-/// A case of prometheus-operator's own tests: documents in NAME.input.json, the configuration that it renders for them in
-/// NAME.expected.yml. The folder belongs to no repository; it is found by GOLDEN_DIR, or as <c>shared/golden</c> beside or above the
-/// checkout.
+/// Reads the test cases of prometheus-operator. <c>NAME.input.json</c> contains the manifests, and <c>NAME.expected.yml</c> contains the
+/// configuration that prometheus-operator renders. The cases are not stored in the repository. They are read from <c>GOLDEN_DIR</c>, or
+/// from <c>shared/golden</c> beside or above the checkout.
 /// </summary>
 internal static class UpstreamCase
 {
-    /// <summary>Those of prometheus-operator 0.87.1.</summary>
+    /// <summary>The folder with the cases of prometheus-operator 0.87.1, or null if the folder is missing.</summary>
     public static string? Folder => CaseFolder.Find("golden", "GOLDEN_DIR");
 
-    /// <summary>Those of 0.93.0, which knows later releases of Prometheus and more fields.</summary>
+    /// <summary>
+    /// The folder with the cases of prometheus-operator 0.93.0, or null if the folder is missing. These cases cover later Prometheus
+    /// releases and more fields.
+    /// </summary>
     public static string? LaterFolder => CaseFolder.Find("golden-0.93", "GOLDEN_LATER_DIR");
 
     public static RenderingInput Read(string file)
@@ -55,7 +58,7 @@ internal static class UpstreamCase
         };
     }
 
-    /// <summary>Upstream passes over <c>shardingStrategy</c> unless a feature gate is open.</summary>
+    /// <summary>Returns the spec. Like prometheus-operator, ignores <c>shardingStrategy</c> unless the feature gate is enabled.</summary>
     private static SpecNode SpecOf(JsonElement prometheus, JsonElement options)
     {
         var spec = new SpecNode(prometheus.GetProperty("spec").Clone());
@@ -82,8 +85,8 @@ internal static class UpstreamCase
     }
 
     /// <summary>
-    /// Nothing tells a Secret from a ConfigMap but that a Secret's data is in base64. One that could be either serves as both: a field asks
-    /// for the one it means.
+    /// Reads the referenced values. The cases do not record whether an object is a Secret or a ConfigMap. A value that is valid Base64 is
+    /// therefore registered as both, and each reference selects the kind that it needs.
     /// </summary>
     private static ReferencedValues Values(JsonElement root)
     {

@@ -2,14 +2,17 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>The configurations that prometheus-operator renders for the documents of its own tests, against ours.</summary>
+/// <summary>
+/// Compares the operator's configurations with the configurations that prometheus-operator renders for its own test cases.
+/// </summary>
 public sealed class UpstreamRenderingTests(ITestOutputHelper output)
 {
     [Fact]
     public void Configurations_match_the_prometheus_operator_output() => Compare(UpstreamCase.Folder);
 
     /// <summary>
-    /// Keys of a job stand in the order of the earlier one: that means the same, and another order would have every Prometheus reload.
+    /// The operator keeps the key order of the earlier prometheus-operator release. The order has no meaning, but changing it would reload
+    /// every Prometheus.
     /// </summary>
     [Fact]
     public void Configurations_match_a_later_prometheus_operator_except_for_key_order() =>

@@ -7,7 +7,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>The web server's own file, and the settings with which there would be no server.</summary>
+/// <summary>Tests the web configuration file, and the validation of settings that would make the web server unusable.</summary>
 public sealed class WebConfigurationTests
 {
     [Fact]

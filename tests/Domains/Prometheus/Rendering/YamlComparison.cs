@@ -3,11 +3,13 @@ using YamlDotNet.RepresentationModel;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>Compares what two YAML texts say: every key, the order of lists and of keys, and text told from numbers and booleans.</summary>
+/// <summary>
+/// Compares two YAML documents by content, including the order of keys and list items. A string never equals a number or a Boolean.
+/// </summary>
 internal static class YamlComparison
 {
-    /// <summary>Where they differ first; null where they say the same.</summary>
-    /// <param name="inAnyOrder">Whether keys may stand in another order.</param>
+    /// <summary>Describes the first difference, or returns null if the documents are equivalent.</summary>
+    /// <param name="inAnyOrder">Whether to ignore the order of keys.</param>
     public static string? FirstDifference(string expected, string actual, bool inAnyOrder = false) =>
         Compare(Root(expected), Root(actual), "", inAnyOrder);
 

@@ -6,10 +6,10 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
-/// <summary>Shards that each scrape one zone.</summary>
+/// <summary>Tests topology sharding, in which each shard scrapes the targets of one zone.</summary>
 public sealed class ZoneShardsTests
 {
-    /// <summary>A target has one zone and one hash, so one shard has to have both.</summary>
+    /// <summary>Each target has one zone and one hash value, so every combination of the two must belong to exactly one shard.</summary>
     [Fact]
     public void Each_zone_partition_maps_to_exactly_one_shard()
     {

@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Reporting;
 
-/// <summary>Whoever has merged a monitor or a rule sees whether it is at work.</summary>
+/// <summary>Verifies that the status shows whether each merged monitor or rule is active.</summary>
 public sealed class SelectedPartsTests
 {
     private const string Prometheus = """

@@ -10,7 +10,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 
-/// <summary>What Prometheus would not start with is told where it stands.</summary>
+/// <summary>Verifies that flags that would prevent Prometheus from starting are reported at their location in the manifest.</summary>
 public sealed class AdditionalArgumentTests
 {
     [Theory]
@@ -115,7 +115,7 @@ public sealed class AdditionalArgumentTests
         Assert.Equal(7, finding.Location.Line);
     }
 
-    /// <summary>A flag that the operator gives and this rule does not know would get past it.</summary>
+    /// <summary>If validation did not know a flag that the operator sets, a user could add a duplicate without an error.</summary>
     [Fact]
     public void Validation_knows_every_flag_that_the_operator_sets()
     {
@@ -172,7 +172,10 @@ public sealed class AdditionalArgumentTests
         Assert.All(given, name => Assert.NotNull(PrometheusFlags.Sidecar.TypeOf(name)));
     }
 
-    /// <summary>Some are given by the versions of both, and nobody else may give those then.</summary>
+    /// <summary>
+    /// The operator sets some flags depending on the Prometheus and Thanos versions. Users may set those flags only if the operator does
+    /// not.
+    /// </summary>
     [Theory]
     [InlineData("version: v3.9.0", "", true)]
     [InlineData("version: v3.8.0", "", false)]
@@ -190,7 +193,7 @@ public sealed class AdditionalArgumentTests
         Assert.Equal(isGiven ? 1 : 0, findings.Count(finding => finding.Severity == FindingSeverity.Error));
     }
 
-    /// <summary>It takes one cipher by each flag, and ends with "invalid cipher suite" where several are joined.</summary>
+    /// <summary>Thanos expects one cipher per flag. It exits with "invalid cipher suite" if a flag lists several ciphers.</summary>
     [Fact]
     public void Sidecar_gets_one_flag_per_cipher_and_curve()
     {
@@ -206,7 +209,7 @@ public sealed class AdditionalArgumentTests
         );
     }
 
-    /// <summary>Debian has the lock the other way round, and builds without the receiver.</summary>
+    /// <summary>The excluded flags are missing from Debian's builds, which invert the lockfile flag and omit the OTLP receiver.</summary>
     [Theory]
     [InlineData("2.42.0", "storage.tsdb.no-lockfile")]
     [InlineData("2.53.3", "storage.tsdb.no-lockfile")]

@@ -12,7 +12,7 @@ using k8s;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 
-/// <summary>What holds for every valid document, tried with documents that nobody has thought of.</summary>
+/// <summary>Uses randomly generated manifests to check properties that must hold for every valid manifest.</summary>
 public sealed class GeneratedDocumentTests
 {
     private const int Few = 100;
@@ -72,7 +72,9 @@ public sealed class GeneratedDocumentTests
         );
     }
 
-    /// <summary>An operator that is started while git cannot be read goes by what Kubernetes holds of the document.</summary>
+    /// <summary>
+    /// If Git is unavailable when the operator starts, the operator uses the copy of the manifest that is stored in Kubernetes.
+    /// </summary>
     [Theory]
     [MemberData(nameof(KindsAndCounts))]
     public void Manifest_stored_in_Kubernetes_renders_the_same_as_the_manifest_in_Git(string kind, int count) =>
@@ -98,7 +100,9 @@ public sealed class GeneratedDocumentTests
             kind == MonitoringKind.Prometheus.Name ? Server : Agent
         );
 
-    /// <summary>The hashes by which objects are found outdated, and the digest of the files; maps have no order in them.</summary>
+    /// <summary>
+    /// Returns the hashes that identify outdated objects, and the digest of the files. These values do not depend on the order of map keys.
+    /// </summary>
     private static string Text(PrometheusDesired desired) =>
         $"{PrometheusRendering.StatefulSetHash(desired, 0)} {PrometheusRendering.TemplateHash(desired, 0)} {FilesOf(desired)}";
 
@@ -129,7 +133,10 @@ public sealed class GeneratedDocumentTests
         }
     }
 
-    /// <summary>Of two shards, as the others differ in the number alone. Null where the operator refuses to make them.</summary>
+    /// <summary>
+    /// Renders the files of at most two shards, because further shards differ only in their index. Returns null if the operator rejects the
+    /// configuration.
+    /// </summary>
     private static PrometheusFiles? FilesOf(PrometheusDesired desired)
     {
         using var promtool = new PromtoolCheck("/there/is/none");

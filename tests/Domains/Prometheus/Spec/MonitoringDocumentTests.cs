@@ -380,7 +380,7 @@ public sealed class MonitoringDocumentTests
     [Fact]
     public void Every_unsupported_field_path_exists_in_the_field_table()
     {
-        // A slip in the list would turn a warning into silence.
+        // A typo in the list would silently suppress the warning for that field.
         foreach (var kind in MonitoringKind.All.Cast<MonitoringKind>())
         {
             Assert.All(

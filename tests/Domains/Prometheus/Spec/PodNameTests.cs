@@ -7,10 +7,13 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 
-/// <summary>Names for which Kubernetes would refuse the StatefulSet, or make no pod of it, are told in review.</summary>
+/// <summary>Verifies that validation reports names that would make Kubernetes reject the StatefulSet or fail to create its pods.</summary>
 public sealed class PodNameTests
 {
-    /// <summary>Pods have a label with the StatefulSet's name, a hyphen and up to 10 digits, which takes 63 characters.</summary>
+    /// <summary>
+    /// Each pod has a label that consists of the StatefulSet's name, a hyphen and up to 10 digits. A label value is limited to 63
+    /// characters.
+    /// </summary>
     [Theory]
     [InlineData(40, 1, true)]
     [InlineData(33, 2, true)]
@@ -78,7 +81,9 @@ public sealed class PodNameTests
     public void Unusable_field_value_is_reported_at_its_field(string field, string? expected) =>
         Assert.Equal(expected, Findings("main", field).SingleOrDefault()?.Field);
 
-    /// <summary>Their number grows with the rules, so that the document cannot be refused for them.</summary>
+    /// <summary>
+    /// The number of rule volumes grows with the rules, so validation cannot reject the manifest in advance for a long volume name.
+    /// </summary>
     [Fact]
     public void Rule_volume_names_stay_valid_for_long_names_and_are_recognized_in_the_pod()
     {
@@ -94,7 +99,7 @@ public sealed class PodNameTests
         );
     }
 
-    /// <summary>Whoever asks for a second shard does not stop a Prometheus that had the name before.</summary>
+    /// <summary>Adding a shard must not invalidate an existing Prometheus that already has the shard's name.</summary>
     [Theory]
     [InlineData("main-confirmed", "Error 6 metadata.name", "main")]
     [InlineData("main-configuration", "Warning 6 metadata.name", "main main-configuration")]

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Tests;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 
 /// <summary>
-/// Documents that an earlier release took and that run. A later one may warn of them, but not refuse them: nobody would look after their
-/// Prometheus any more. Add to them, and take none away.
+/// Lists working manifests that an earlier release accepted. Later releases may warn about these manifests, but rejecting one would leave
+/// its Prometheus unmanaged. Add cases, but never remove any.
 /// </summary>
 public sealed class ReleasedDocumentTests
 {

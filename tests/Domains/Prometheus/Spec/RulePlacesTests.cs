@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 
-/// <summary>What promtool has against a rule is reported at the line that its author wrote.</summary>
+/// <summary>Verifies that a promtool error is reported at the rule's line in the original manifest.</summary>
 [Tier(Tier.Test)]
 public sealed class RulePlacesTests
 {

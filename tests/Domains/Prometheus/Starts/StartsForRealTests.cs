@@ -11,8 +11,8 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Starts;
 
 /// <summary>
-/// Documents with many fields that are valid, each started as its pod would be: with the rendered arguments, files and volumes. It has to
-/// become ready, to scrape itself and to evaluate a rule on what it scraped.
+/// Starts a real Prometheus with the arguments, files and volumes rendered from valid manifests that set many fields. Prometheus must
+/// become ready, scrape itself and evaluate a rule on the scraped data.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class StartsForRealTests
@@ -30,7 +30,7 @@ public sealed class StartsForRealTests
         spec: {groups: [{name: alive, interval: 1s, query_offset: 0s, labels: {team: a}, rules: [{record: alive, expr: up == 1}]}]}
         """;
 
-    /// <summary>A rule that needs no target, since generated limits and shards may rightly leave none.</summary>
+    /// <summary>A rule that needs no target, because generated limits and shard counts can legitimately exclude every target.</summary>
     private const string Rule = """
         apiVersion: monitoring.coreos.com/v1
         kind: PrometheusRule
@@ -38,7 +38,7 @@ public sealed class StartsForRealTests
         spec: {groups: [{name: alive, interval: 1s, query_offset: 0s, rules: [{record: alive, expr: vector(1)}]}]}
         """;
 
-    /// <summary>Each is the lines of a spec; what goes together is together, since each start takes a second.</summary>
+    /// <summary>The specs to test. Each spec combines many compatible fields, because each start takes a second.</summary>
     private static readonly Dictionary<string, string> Specs = new(StringComparer.Ordinal)
     {
         ["logs, receivers and limits"] = """
@@ -98,7 +98,7 @@ public sealed class StartsForRealTests
     {
         var version = Binaries.Prometheus(release);
 
-        // Debian's builds have no receiver for OTLP, and the oldest no discovery of Kubernetes, by which Alertmanagers are found.
+        // Debian's builds have no OTLP receiver. The oldest build also lacks the Kubernetes service discovery that finds Alertmanagers.
         var lacking = release == Binaries.Old ? "enableOTLPReceiver: false, alerting: null" : "enableOTLPReceiver: false";
         var usual = $$"""
             apiVersion: monitoring.coreos.com/v1

@@ -1,4 +1,4 @@
-# Each agent has the API server show it the pods of its own node alone, and nothing is divided by address.
+# Each agent discovers only the pods on its own node, and targets are not sharded by address.
 apiVersion: monitoring.coreos.com/v1alpha1
 kind: PrometheusAgent
 metadata: {name: edge, namespace: monitoring}

@@ -1,4 +1,4 @@
-# Agents get neither rules nor alerting, and what a server keeps is none of theirs.
+# Agents get no rules, alerting or server storage settings.
 apiVersion: monitoring.coreos.com/v1alpha1
 kind: PrometheusAgent
 metadata:

@@ -1,4 +1,4 @@
-# The members of an etcd cluster, scraped with a client certificate, by a Prometheus that alerts and writes elsewhere.
+# A Prometheus with alerting and remote write scrapes the members of an etcd cluster, using a client certificate.
 apiVersion: monitoring.coreos.com/v1
 kind: Prometheus
 metadata: {name: main, namespace: monitoring}

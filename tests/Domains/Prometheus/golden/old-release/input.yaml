@@ -1,4 +1,4 @@
-# What the release does not know is left out, and said.
+# Settings that the release does not support are omitted and reported in notes.
 apiVersion: monitoring.coreos.com/v1
 kind: Prometheus
 metadata: {name: main, namespace: monitoring}

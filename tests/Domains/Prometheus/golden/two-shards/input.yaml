@@ -1,4 +1,4 @@
-# Each target is scraped by one of two shards; the namespace label is forced upon all.
+# Each target is scraped by one of two shards. The namespace label is enforced on all targets.
 apiVersion: monitoring.coreos.com/v1
 kind: Prometheus
 metadata: {name: main, namespace: monitoring}
