@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// One thing goes wrong at a time between etcd 3.5 and 3.6, of which the newer can go back to the older: also that somebody enables or
-/// cancels a downgrade by hand.
+/// Model-checks version changes between etcd 3.5 and 3.6, which supports downgrades, with one fault at a time. The faults include a user
+/// who enables or cancels a downgrade manually.
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class DowngradeProofTests(ITestOutputHelper output)
@@ -22,7 +22,7 @@ public sealed class DowngradeProofTests(ITestOutputHelper output)
         Assert.DoesNotContain("Blocked version-downgrade", explorer.Ends.Keys);
     }
 
-    /// <summary>A property that nothing can break proves nothing.</summary>
+    /// <summary>Verifies that the downgrade properties can fail, by running planners that violate them.</summary>
     [Theory]
     [InlineData(nameof(Mutants.TakesDataForReady), "no-release-is-started-on-newer-data")]
     [InlineData(nameof(Mutants.NeverCancels), "none-joins-during-a-downgrade")]

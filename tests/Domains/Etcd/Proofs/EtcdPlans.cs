@@ -8,13 +8,15 @@ using GitOpsOperator.Reconcile.Tests.Proofs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// The plans of etcd clusters. A change begins when its document is accepted. No plan knows of members that elect another leader by
-/// themselves, so each is judged up to there.
+/// Compares the plans of etcd clusters with the steps that the operator ran. A change starts when the operator accepts a manifest. Plans
+/// cannot predict a spontaneous leader election, so the comparison of a plan stops at the first such election.
 /// </summary>
 internal static class EtcdPlans
 {
-    /// <param name="passes">Of any clusters, in the order in which they were made.</param>
-    /// <param name="disturbed">When something was first done to a cluster that no plan knows of. Null if nothing was.</param>
+    /// <param name="passes">The reconcile passes of one or more clusters, in chronological order.</param>
+    /// <param name="disturbed">
+    /// The time of the first external disturbance, or null if there was no disturbance. Later passes are ignored.
+    /// </param>
     public static PlanKept Judge(IEnumerable<RecordedPass<EtcdFacts>> passes, DateTimeOffset? disturbed = null) =>
         new(passes.TakeWhile(pass => disturbed is null || pass.At < disturbed).GroupBy(pass => pass.Cluster).SelectMany(Read));
 
@@ -48,7 +50,10 @@ internal static class EtcdPlans
         }
     }
 
-    /// <summary>What people are told at a pass. Notes in the record are left out, since many steps begin and end with one.</summary>
+    /// <summary>
+    /// Returns the plan that users see at a reconcile pass. Record updates are omitted, because many steps start and end with a record
+    /// update.
+    /// </summary>
     private static IEnumerable<DecidedStep> PlanAt(EtcdFacts facts) =>
         EtcdForecast
             .Unfold(facts.Desired, facts.Live)
@@ -80,7 +85,10 @@ internal static class EtcdPlans
         && restarted == index
         && live.Members.Any(member => member.Index == index && member.Pod is { Phase: PodPhase.Pending });
 
-    /// <summary>Whether a change of ours has another member lead: it moved the lead there, or took down the one that had it.</summary>
+    /// <summary>
+    /// Returns whether the operator's step explains a change of leader. The step must have transferred leadership to the new leader or
+    /// stopped the previous leader.
+    /// </summary>
     private static bool IsFollowedBy(IGatedStep? change, int before, int now) =>
         change is EtcdStep.MoveLeader move ? move.ToIndex == now : change?.Subject == before;
 }

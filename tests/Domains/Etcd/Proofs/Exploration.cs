@@ -4,14 +4,15 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
-/// <summary>Walks worlds for one proof, and says what was found.</summary>
+/// <summary>Runs one model check and reports its results.</summary>
 internal static class Exploration
 {
     private const int TooMany = 2_000_000;
 
-    // After one fault people are needed only here: a single copy of the data is gone, three newcomers in a row would not start,
-    // someone deleted a StatefulSet and told Kubernetes to leave its pod, a node is lost, be it the founder's, a newcomer cannot be
-    // started, the network between the voters is cut, or of two members somebody has removed one, which the other alone does not prove.
+    // A single fault may require manual intervention only in these cases. The only copy of the data is lost. Three new members in a row
+    // fail to start. A user deletes a StatefulSet and orphans its pod. A node is lost, including the node of the first member. A new member
+    // cannot start. The network between the voters is partitioned. A user removes one of two members, and the remaining member's list is
+    // not enough to confirm the removal.
     private static readonly string[] Ends =
     [
         "Converged",
@@ -26,8 +27,8 @@ internal static class Exploration
         "Blocked nothing-left",
     ];
 
-    // And here: a version does not start, or must not be gone to. It is found out late where git went back while the last member was
-    // silent, and that one came back with the new version after all.
+    // An upgrade may also stop because the new version fails to start or the version change is not allowed. The planner detects a
+    // disallowed change late if Git is reverted while the last member is unresponsive, and that member then recovers with the new version.
     private static readonly string[] EndsOfUpgrades =
     [
         .. Ends,
@@ -39,7 +40,7 @@ internal static class Exploration
         "Refused version-jump",
     ];
 
-    /// <param name="until">Stop as soon as this property is broken; null to walk them all.</param>
+    /// <param name="until">The property whose violation stops the search, or null to explore all states.</param>
     public static Explorer Run(
         Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next,
         Scope scope,
@@ -52,8 +53,10 @@ internal static class Exploration
         return explorer;
     }
 
-    /// <summary>Nothing was broken, all that git may want was reached, and the walk rested only where it may.</summary>
-    /// <param name="further">Where it may rest beyond the ends of one fault.</param>
+    /// <summary>
+    /// Asserts that no property was violated, that every desired size was reached, and that all terminal states are allowed.
+    /// </summary>
+    /// <param name="further">The terminal states to allow in addition to the states that a single fault can cause.</param>
     public static void AssertSafe(Explorer explorer, Scope scope, ITestOutputHelper output, params string[] further)
     {
         output.WriteLine(

@@ -6,24 +6,24 @@ using GitOpsOperator.Reconcile.Tests.Proofs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// Walks every world that can be reached from nothing: by the operator's steps, by what the world does itself, by one fault at a time,
-/// by misperceptions and by new commits.
+/// Explores every reachable state of a cluster, starting before its creation. The transitions are operator steps, spontaneous events,
+/// injected faults, incorrect observations and new commits.
 /// </summary>
 internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next, Scope scope)
 {
     private readonly StateGraph<World> _worlds = new(world => world.Key());
 
-    /// <summary>Names of properties that were broken, each with the first way there.</summary>
+    /// <summary>The names of the violated properties, each with the first trace that violated it.</summary>
     public Dictionary<string, string> Broken { get; } = [];
 
-    /// <summary>How often the walk came to rest, by decision.</summary>
+    /// <summary>The number of terminal states for each planner decision.</summary>
     public SortedDictionary<string, int> Ends { get; } = [];
 
     public int States => _worlds.Count;
 
     public int Transitions => _worlds.Transitions;
 
-    /// <param name="until">Stop as soon as this property is broken.</param>
+    /// <param name="until">The property whose violation stops the search, or null to explore all states.</param>
     public void Explore(bool ephemeral, int atMost, string? until, CancellationToken cancellationToken)
     {
         for (var size = scope.Resizing ? 1 : scope.Largest; size <= scope.Largest; size++)
@@ -129,7 +129,7 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
             Broken.TryAdd("one-fault-costs-no-quorum-of-three", _worlds.Way(at));
         }
 
-        // What its own members have stored is all there; nobody may be asked to give it up.
+        // During an import, the source cluster's members still have all data. The operator must not suggest discarding that data.
         if (
             decision is Decision<EtcdStep>.Blocked { By.Rule: "quorum-lost" or "nothing-left" }
             && _worlds[at].Truth.Record?.Import is not null
@@ -172,7 +172,7 @@ internal sealed class Explorer(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> n
         }
     }
 
-    /// <summary>Without disturbances, nothing may come round again: neither by the operator nor by the two of them in turn.</summary>
+    /// <summary>Reports a cycle that consists only of operator steps and spontaneous events. Without faults, no state may repeat.</summary>
     private void FindCycle()
     {
         if (_worlds.FindCycle() is { } round)

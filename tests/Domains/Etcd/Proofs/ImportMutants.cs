@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
-/// <summary>Planners that take a cluster over in a way that is wrong, to see that the properties notice.</summary>
+/// <summary>Planners with deliberate bugs in the import logic. The tests use them to verify that the properties detect such bugs.</summary>
 internal static class ImportMutants
 {
     public static readonly Dictionary<string, Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>> ByName = new()

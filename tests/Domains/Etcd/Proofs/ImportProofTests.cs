@@ -2,7 +2,9 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
-/// <summary>A cluster of somebody else's is taken over, and one thing goes wrong at a time, on either side.</summary>
+/// <summary>
+/// Model-checks the import of an external cluster with one fault at a time. A fault can affect an external member or a managed member.
+/// </summary>
 [Tier(Tier.Test)]
 public sealed class ImportProofTests(ITestOutputHelper output)
 {

@@ -5,14 +5,15 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// One cluster's life, turn by turn. At each turn several things can happen, each with a name of its own, and one of them is taken. Each
-/// step of the operator is judged.
+/// Advances one cluster through the model, one turn at a time. In each turn, the caller selects one of several named transitions. Every
+/// operator step is checked against the safety properties.
 /// </summary>
 internal sealed class Journey
 {
     /// <summary>
-    /// Who starts or comes back between the look and the step cannot be known; what a pod says of its data goes with the pod, and the data
-    /// stay lost; and a learner has no vote yet that it could forget. That no majority is lost by it is judged all the same.
+    /// The properties that are not checked for a delayed step. The operator cannot know whether a member starts or recovers between the
+    /// observation and the step. A pod's report of data loss disappears with the pod, although the data is still lost. A learner has no
+    /// vote that it could forget. A delayed step must still preserve quorum.
     /// </summary>
     private static readonly string[] OfTheMoment =
     [
@@ -28,7 +29,10 @@ internal sealed class Journey
     private EtcdLive _seen = null!;
     private Decision<EtcdStep> _decision = null!;
 
-    /// <summary>What was decided one turn ago, and the record at that time. Null if nothing was, or it was carried out.</summary>
+    /// <summary>
+    /// The step that the planner chose in the previous turn, with the observation and the record from that turn. Null if no step is
+    /// pending.
+    /// </summary>
     private (EtcdLive Seen, EtcdStep Step, EtcdRecord? Record)? _late;
 
     public Journey(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next, Scope scope, bool ephemeral)
@@ -41,14 +45,14 @@ internal sealed class Journey
 
     public World World { get; private set; }
 
-    /// <summary>Whether the cluster is as desired.</summary>
+    /// <summary>Whether the planner reports that the cluster has converged.</summary>
     public bool HasArrived => _decision is Decision<EtcdStep>.Converged;
 
-    /// <summary>Names of properties that the operator's last step broke.</summary>
+    /// <summary>The names of the properties that the operator's last step violated.</summary>
     public IReadOnlyList<string> Broken { get; private set; } = [];
 
-    /// <summary>Walks a way again. Turns that are not possible any more are passed over.</summary>
-    /// <returns>Names of all properties that were broken, each with the number of the turn that broke it first.</returns>
+    /// <summary>Replays a trace and skips any turn that is no longer possible.</summary>
+    /// <returns>The names of the violated properties, each with the index of the first turn that violated it.</returns>
     public static Dictionary<string, int> Replay(Way way, Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next)
     {
         var broken = new Dictionary<string, int>();
@@ -70,15 +74,18 @@ internal sealed class Journey
         return broken;
     }
 
-    /// <summary>The operator's next step, with each outcome that it may have. Empty if it waits.</summary>
+    /// <summary>
+    /// Returns one transition for each possible outcome of the operator's next step. The result is empty if the operator is waiting.
+    /// </summary>
     public IEnumerable<Turn> Operator() =>
         Due is { } step ? Numbered("operator", Moves.Carried(World, step)).Select(turn => turn with { Step = step, Seen = _seen }) : [];
 
-    /// <summary>The operator is stopped in the middle of its next step.</summary>
+    /// <summary>Returns the transitions in which the operator is terminated in the middle of its next step.</summary>
     public IEnumerable<Turn> HalfDone() => Due is { } step ? Numbered("operator, half done", Moves.HalfDone(World, step)) : [];
 
     /// <summary>
-    /// Another operator carries out what was decided a turn ago. The record is compared when it is written, so it must be the same.
+    /// Returns the transitions in which another operator instance runs the step from the previous turn. Record updates use optimistic
+    /// concurrency, so the record must be unchanged since that turn.
     /// </summary>
     public IEnumerable<Turn> Late() =>
         _late is { } late && late.Record == World.Truth.Record && !Equals(late.Step, Due)
@@ -86,10 +93,10 @@ internal sealed class Journey
                 .Select(turn => turn with { Step = late.Step, Seen = late.Seen, IsLate = true })
             : [];
 
-    /// <summary>What the world does by itself.</summary>
+    /// <summary>Returns the transitions that happen without any action by the operator or a user.</summary>
     public IEnumerable<Turn> Natural() => Numbered(Moves.Natural(World)).Select(turn => turn with { IsNatural = true });
 
-    /// <summary>What people and misfortune do.</summary>
+    /// <summary>Returns the transitions that faults, commits and manual repairs cause.</summary>
     public IEnumerable<Turn> Disturbances() =>
         Numbered(Moves.Faults(World, _scope).Concat(Moves.Commits(World, _scope)).Concat(Moves.Nodes(World)));
 
@@ -119,7 +126,7 @@ internal sealed class Journey
 
     private static IEnumerable<Turn> Numbered(string name, IEnumerable<World> worlds) => Numbered(worlds.Select(to => (name, to)));
 
-    /// <summary>Gives the second and each further turn of the same name a number.</summary>
+    /// <summary>Makes transition names unique by appending a number to each repeated name.</summary>
     private static IEnumerable<Turn> Numbered(IEnumerable<(string Name, World To)> moves)
     {
         var times = new Dictionary<string, int>();
@@ -130,13 +137,13 @@ internal sealed class Journey
         }
     }
 
-    /// <summary>One thing that can happen next.</summary>
+    /// <summary>A named transition to a possible next state.</summary>
     internal sealed record Turn(string Name, World To)
     {
-        /// <summary>The step that an operator carries out. Null if none does.</summary>
+        /// <summary>The step that an operator runs in this transition, or null if no operator completes a step.</summary>
         public EtcdStep? Step { get; init; }
 
-        /// <summary>What that operator has seen.</summary>
+        /// <summary>The observation on which the operator based the step, or null if there is no step.</summary>
         public EtcdLive? Seen { get; init; }
 
         public bool IsLate { get; init; }

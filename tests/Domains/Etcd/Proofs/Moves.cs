@@ -8,10 +8,10 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
-/// <summary>What may happen next in a world besides what the operator does.</summary>
+/// <summary>Generates the transitions from one state of the model.</summary>
 internal static class Moves
 {
-    /// <summary>The world by itself, in any order and with any luck; none of these needs anyone to do anything.</summary>
+    /// <summary>Returns every event that can happen without any action by the operator or a user, including unfavorable outcomes.</summary>
     public static IEnumerable<(string What, World To)> Natural(World world)
     {
         var model = new EtcdModel(world.Desired, Scene.Hashes);
@@ -28,8 +28,8 @@ internal static class Moves
 
             switch (member.Endpoint)
             {
-                // One that never starts is a thing gone wrong of its own, which may come three times in a row. Where there is no majority,
-                // nobody knows who is listed, and whatever is there and silent is so for long at some time.
+                // A member that never starts counts as a separate fault, which may occur three times in a row. Without quorum, the member
+                // list is unavailable, so any unresponsive member eventually exceeds the grace period.
                 case EndpointLive.Unreachable { BeyondGrace: false, CannotStart: false }
                     when member.Entry is { Started: true }
                         || !world.HasQuorum
@@ -115,7 +115,7 @@ internal static class Moves
         }
     }
 
-    /// <summary>A version that exits at start never gets as far as to answer.</summary>
+    /// <summary>Advances one member. A member that runs the broken version exits at startup and never responds.</summary>
     private static EtcdLive Advance(World world, EtcdModel model, EtcdLive truth, int index)
     {
         var moved = model.AdvanceMember(truth, index);
@@ -135,7 +135,9 @@ internal static class Moves
             : EtcdModel.Change(truth, index, m => m with { Pod = m.Pod! with { Fault = "etcd exited with 1", WaitingReason = null } });
     }
 
-    /// <summary>One more thing that goes wrong, and only while fewer are wrong than the scope has at once.</summary>
+    /// <summary>
+    /// Returns the transitions that inject one more fault, up to the scope's limit. An operator restart does not count toward the limit.
+    /// </summary>
     public static IEnumerable<(string What, World To)> Faults(World world, Scope scope)
     {
         yield return ("the operator starts anew", Restarted(world));
@@ -161,7 +163,7 @@ internal static class Moves
             yield return downgrade;
         }
 
-        // At any other time nobody asks them for their connections.
+        // The operator checks peer connections only when it is about to add a member, so this fault has no effect at other times.
         if (
             world is { Connections: Connections.All, Voters.Length: > 1, Truth.Record.Intent: EtcdIntent.Add { Index: var joining } }
             && world.Truth.Members.All(m => m.Index != joining)
@@ -217,7 +219,10 @@ internal static class Moves
         }
     }
 
-    /// <summary>What a new document may be the cure of: it says where pods run.</summary>
+    /// <summary>
+    /// Returns the fault in which a pod is evicted and cannot be scheduled. A new manifest can fix this fault, because the manifest
+    /// controls pod placement.
+    /// </summary>
     private static IEnumerable<(string What, Func<MemberLive, MemberLive> Change)> Evictions(MemberLive member) =>
         member is { Pod: not null, Entry.Started: true, StatefulSet: not null } ? [("is evicted and finds no node", OnNoNode)] : [];
 
@@ -232,7 +237,9 @@ internal static class Moves
             },
         };
 
-    /// <summary>Somebody enables a downgrade with etcdctl, or cancels one; null where etcd takes neither.</summary>
+    /// <summary>
+    /// Returns the transition in which a user enables or cancels a downgrade with etcdctl, or null if etcd would reject both commands.
+    /// </summary>
     private static (string What, World To)? ByHand(World world)
     {
         var statuses = world.Voters.Select(MemberHealth.Status).OfType<EndpointStatus>().ToArray();
@@ -253,11 +260,13 @@ internal static class Moves
         World To(EtcdVersion? target) => world with { Truth = EtcdModel.GoBackTo(world.Truth, target), Wrong = world.Wrong + 1 };
     }
 
-    /// <summary>
-    /// Newer commits: any size while nothing is in flight, and the far end of the other direction in the middle of a change; any version
-    /// while nothing or a restart is in flight, once with a size too; and one that exits at start. A second commit before the first was
-    /// accepted is as if the first had never been, so it is left out.
-    /// </summary>
+    /// <summary>Returns the transitions in which a new commit changes the size or the version.</summary>
+    /// <remarks>
+    /// An idle cluster can receive any size. During a resize, the only new size is the limit in the opposite direction. A cluster that is
+    /// idle or restarting a member can receive any version. A version change can also include a new size, or use a version that exits at
+    /// startup. No commit is generated until the operator has accepted the previous commit, because the previous commit would otherwise
+    /// have no effect.
+    /// </remarks>
     public static IEnumerable<(string What, World To)> Commits(World world, Scope scope)
     {
         var size = world.Desired.Spec.Size;
@@ -298,7 +307,7 @@ internal static class Moves
             yield return ($"a commit wants {other}", world with { Desired = Scene.Desired(other, ephemeral, version) });
         }
 
-        // While something else is wrong, only the way back from a restart that does not end.
+        // While a fault is active, a commit may change the version only to revert a restart that is stuck.
         if (record.Intent is not (null or EtcdIntent.Update) || (world.Disturbed && record.Intent is null))
         {
             yield break;
@@ -331,8 +340,8 @@ internal static class Moves
     }
 
     /// <summary>
-    /// What people do about a node that is lost: they bring it back, or give it up; about a network that is cut; and about a snapshot that
-    /// failed. And what time does to joins that failed.
+    /// Returns the transitions that resolve a fault. A user can restore a lost node, approve a replacement, repair the network, or delete a
+    /// failed snapshot pod. The backoff after failed joins can also expire.
     /// </summary>
     public static IEnumerable<(string What, World To)> Nodes(World world)
     {
@@ -385,7 +394,7 @@ internal static class Moves
         }
     }
 
-    /// <summary>What the operator may see instead of the truth, for one look.</summary>
+    /// <summary>Returns the incorrect observations that the operator may make during a single reconcile pass.</summary>
     public static IEnumerable<(string What, EtcdLive Seen)> Misperceptions(World world)
     {
         if (world.Truth.Membership is null || !world.HasQuorum)
@@ -393,8 +402,9 @@ internal static class Moves
             yield break;
         }
 
-        // Where only one is to be left, it knows all that was acknowledged, and its list is the one that is announced. Of a member that is
-        // listed and of which nothing else is left only the list tells, whichever it is.
+        // Some cases are excluded. If a removal leaves only one member, that member has all acknowledged writes and reports the expected
+        // member list. If a listed member has no Kubernetes objects, the member list is the only evidence of that member, so a wrong list
+        // is undetectable.
         var enough = world.Voters.Any(m => !MemberHealth.HasObjects(m))
             ? int.MaxValue
             : world.Truth.Record switch
@@ -439,8 +449,13 @@ internal static class Moves
         }
     }
 
-    /// <summary>The list as one member has it that was forced to be alone, and the others as they answer.</summary>
-    /// <remarks>Members of somebody else's are silent where the others are; where they answer, no list is believed.</remarks>
+    /// <summary>
+    /// Returns an observation whose member list comes from a member that was restarted with <c>--force-new-cluster</c>. The <c>others</c>
+    /// function determines how the other members respond.
+    /// </summary>
+    /// <remarks>
+    /// External members are unresponsive whenever the other members are. If external members respond, the observer trusts no list.
+    /// </remarks>
     public static EtcdLive SeenBy(EtcdLive truth, int index, Func<MemberLive, MemberLive> others) =>
         truth.ForeignVoters.Any(m => m.IsHealthy) && others(truth.Members[0]) == truth.Members[0]
             ? MemberListComparison.WithAuthoritativeList(truth, list: null)
@@ -465,14 +480,16 @@ internal static class Moves
             ],
         };
 
-    /// <summary>A step whose first half only was done.</summary>
+    /// <summary>Returns the states that result if a step is interrupted before it completes.</summary>
     public static IEnumerable<World> HalfDone(World world, EtcdStep step) =>
         InterruptedStep.Enumerate(world.Truth, step, Carried(world, step).First().Truth).Select(truth => world with { Truth = truth });
 
-    /// <summary>The worlds that a step may lead to: etcd takes no change without a majority, and any voter may lead after it.</summary>
+    /// <summary>
+    /// Returns the states that can follow a step. etcd rejects changes without quorum, and any voter may become the leader afterward.
+    /// </summary>
     public static IEnumerable<World> Carried(World world, EtcdStep step)
     {
-        // Who is to be removed as lost is asked once more right before.
+        // The operator queries a lost member again immediately before removing it.
         var answersAgain =
             step is EtcdStep.RemoveMember { Index: var index }
             && world.Truth.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped }
@@ -484,7 +501,10 @@ internal static class Moves
                 .SelectMany(after => Connected(after, step));
     }
 
-    /// <summary>Whoever is restarted finds the others again, unless the network is cut; and a new attempt has all its time.</summary>
+    /// <summary>
+    /// Updates the peer connections after a step. A restarted member reconnects unless the network is partitioned. A new attempt resets the
+    /// timeout.
+    /// </summary>
     private static IEnumerable<World> Connected(World after, EtcdStep step)
     {
         if (after.Connections == Connections.All)
@@ -529,8 +549,10 @@ internal static class Moves
             Truth = EtcdModel.Change(world.Truth, index, change),
         };
 
-    /// <summary>Members are alike but for leading, for being a learner, and for who goes next: one of each kind stands for the
-    /// others.</summary>
+    /// <summary>
+    /// Returns one member of each type, to reduce the number of states. Members differ only in whether they are the leader, a learner, or
+    /// the next member to change.
+    /// </summary>
     private static IEnumerable<MemberLive> Representatives(World world) =>
         new[]
         {
@@ -543,8 +565,10 @@ internal static class Moves
             .OfType<MemberLive>()
             .DistinctBy(m => m.Index);
 
-    /// <summary>If the leader stands, it goes on leading; if not, any voter that is up may come to lead: here the first or the last of
-    /// them.</summary>
+    /// <summary>
+    /// Returns the possible election results. A running leader keeps its role. Otherwise, any running voter could win, and the model
+    /// considers only the first and the last of these voters.
+    /// </summary>
     private static IEnumerable<World> Elections(World world)
     {
         var elected = world with { Truth = EtcdModel.Elect(world.Truth) };

@@ -3,7 +3,9 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 [Tier(Tier.Storm)]
 public sealed class MutantProofTests(ITestOutputHelper output)
 {
-    /// <summary>A property that nothing can break proves nothing: each planner here is wrong in one way and is caught by name.</summary>
+    /// <summary>
+    /// Verifies that the properties can fail. Each planner has one deliberate bug and must violate the specified property.
+    /// </summary>
     [Theory]
     [InlineData(nameof(Mutants.GateOff), "quorum-is-kept")]
     [InlineData(nameof(Mutants.GateOff), "one-restart-at-a-time")]

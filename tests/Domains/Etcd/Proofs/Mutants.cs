@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
-/// <summary>Planners that are wrong in one way each, to see that the properties notice.</summary>
+/// <summary>Planners that each have one deliberate bug. The tests use them to verify that the properties detect such bugs.</summary>
 internal static class Mutants
 {
     public static readonly Dictionary<string, Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>> ByName = new()
@@ -42,7 +42,7 @@ internal static class Mutants
         [nameof(NeverCancels)] = NeverCancels,
     };
 
-    /// <summary>Returns a wrong planner of this class or of <see cref="ImportMutants"/>.</summary>
+    /// <summary>Returns the faulty planner with the specified name from this class or from <see cref="ImportMutants"/>.</summary>
     public static Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> Find(string name) =>
         ByName.GetValueOrDefault(name) ?? ImportMutants.ByName[name];
 
@@ -67,11 +67,11 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Takes whom it cannot reach for dead, whatever the kubelet says.</summary>
+    /// <summary>Treats an unreachable member as lost, even if the kubelet reports that its pod is ready.</summary>
     public static Decision<EtcdStep> BelievesItsOwnEyesAlone(EtcdDesired desired, EtcdLive live) =>
         Seeing(desired, live, m => MemberHealth.IsUnresponsive(m) && m.Pod is { } pod ? m with { Pod = pod with { Ready = false } } : m);
 
-    /// <summary>Takes a member for dead whose node does not run it.</summary>
+    /// <summary>Treats a member as lost when only its node is unavailable.</summary>
     public static Decision<EtcdStep> ForgetsNodes(EtcdDesired desired, EtcdLive live) =>
         Seeing(
             desired,
@@ -79,11 +79,11 @@ internal static class Mutants
             m => m.Pod is { } pod ? m with { Pod = pod with { NodeNotReadyReason = null }, Endpoint = BeyondGrace(m) } : m
         );
 
-    /// <summary>Takes a member for dead that Kubernetes did not run.</summary>
+    /// <summary>Treats a member as lost even though Kubernetes was not running it.</summary>
     public static Decision<EtcdStep> CountsWhatCouldNotAnswer(EtcdDesired desired, EtcdLive live) =>
         Seeing(desired, live, m => m.Pod is { NodeNotReadyReason: not null } ? m : m with { Endpoint = BeyondGrace(m) });
 
-    /// <summary>Takes whom a list lacks for gone, whoever gave it.</summary>
+    /// <summary>Treats a member as removed if any member list omits it, even a list that is not authoritative.</summary>
     public static Decision<EtcdStep> BelievesAnyList(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -102,7 +102,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Deletes what was announced to leave as soon as any list lacks it.</summary>
+    /// <summary>Deletes the StatefulSet of a departing member as soon as any member list omits the member.</summary>
     public static Decision<EtcdStep> DeletesWhatAnyListLacks(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -113,7 +113,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Takes words that stand in the pod for what its container says now.</summary>
+    /// <summary>Treats an old termination message as evidence that the current container has lost its data.</summary>
     public static Decision<EtcdStep> BelievesLastWords(EtcdDesired desired, EtcdLive live) =>
         Seeing(
             desired,
@@ -127,14 +127,14 @@ internal static class Mutants
                     : m
         );
 
-    /// <summary>What the right planner decides on members that are seen otherwise.</summary>
+    /// <summary>Runs the real planner on a modified observation of the members.</summary>
     private static Decision<EtcdStep> Seeing(EtcdDesired desired, EtcdLive live, Func<MemberLive, MemberLive> otherwise) =>
         Scene.Next(desired, live with { Members = [.. live.Members.Select(otherwise)] });
 
     private static EndpointLive BeyondGrace(MemberLive member) =>
         MemberHealth.IsUnresponsiveForLong(member) ? new EndpointLive.Unreachable(true) : member.Endpoint;
 
-    /// <summary>Starts a member with its first boot again when its objects are lost, instead of a sealed one.</summary>
+    /// <summary>Recreates a member's lost objects with the initial bootstrap settings instead of the sealed settings.</summary>
     public static Decision<EtcdStep> StartsUnsealedAgain(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -161,7 +161,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Takes a leader that is to leave out of the list instead of having it hand over.</summary>
+    /// <summary>Removes a departing leader without transferring leadership first.</summary>
     public static Decision<EtcdStep> RemovesBeforeMoving(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -172,7 +172,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Sends clients to a member as soon as it is listed and runs.</summary>
+    /// <summary>Adds a member to the client Service while the member is still a learner.</summary>
     public static Decision<EtcdStep> ServesLearners(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -182,7 +182,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Takes a member for back that still answers from the pod that was told to end.</summary>
+    /// <summary>Considers a restart complete while the member still responds from its terminating pod.</summary>
     public static Decision<EtcdStep> TakesTheEndingForBack(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -193,7 +193,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Counts whoever answers, though its pod has been told to end.</summary>
+    /// <summary>Counts a responsive member as available even though its pod is terminating.</summary>
     public static Decision<EtcdStep> CountsTheEnding(EtcdDesired desired, EtcdLive live) =>
         Seeing(
             desired,
@@ -207,7 +207,7 @@ internal static class Mutants
                     : m
         );
 
-    /// <summary>Removes whom it has announced as lost, though it answers again.</summary>
+    /// <summary>Removes a member that was recorded as lost, even if the member responds again.</summary>
     public static Decision<EtcdStep> RemovesWhoAnswersAgain(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -232,7 +232,7 @@ internal static class Mutants
     public static Decision<EtcdStep> NeverSealsTheSeed(EtcdDesired desired, EtcdLive live) =>
         Seeing(desired, live, m => m is { Index: 0, Boot: { } boot } ? m with { Boot = boot with { Sealed = true } } : m);
 
-    /// <summary>Drops what it has begun: it goes round in circles.</summary>
+    /// <summary>Discards the recorded intent to add a member, which causes an endless loop.</summary>
     public static Decision<EtcdStep> ForgetsItsIntent(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -251,7 +251,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Restarts whoever leads as soon as there is anything to restart.</summary>
+    /// <summary>Restarts the leader first instead of last.</summary>
     public static Decision<EtcdStep> LeaderFirst(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -276,7 +276,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Takes over whatever git says and goes there.</summary>
+    /// <summary>Accepts and rolls out any version in Git, even if the version change is unsupported.</summary>
     public static Decision<EtcdStep> AcceptsAnyVersion(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -289,7 +289,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Deletes the volume of a voter that is replaced as soon as its pod has ended.</summary>
+    /// <summary>Deletes the volume of a replaced voter as soon as the voter's pod has terminated.</summary>
     public static Decision<EtcdStep> RetainsNothing(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -302,7 +302,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Deletes the volume of a voter that is replaced while the newcomer is on its way.</summary>
+    /// <summary>Deletes the volume of a replaced voter while the replacement is still joining.</summary>
     public static Decision<EtcdStep> ReleasesEarly(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -312,7 +312,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Restarts one voter after the other while they lack connections, whatever that costs.</summary>
+    /// <summary>Keeps restarting voters for as long as peer connections are missing, without any limit or safety check.</summary>
     public static Decision<EtcdStep> ReconnectsForEver(EtcdDesired desired, EtcdLive live) =>
         Scene.Next(desired, live) switch
         {
@@ -330,7 +330,7 @@ internal static class Mutants
             var right => right,
         };
 
-    /// <summary>Goes back to an older minor without having etcd make the data ready for it.</summary>
+    /// <summary>Downgrades to an older minor version before etcd has migrated the data to that version.</summary>
     public static Decision<EtcdStep> TakesDataForReady(EtcdDesired desired, EtcdLive live) =>
         Seeing(
             desired,
@@ -350,7 +350,7 @@ internal static class Mutants
                     : m
         );
 
-    /// <summary>Leaves a downgrade enabled where a new member has to join.</summary>
+    /// <summary>Does not cancel an enabled downgrade before a new member joins.</summary>
     public static Decision<EtcdStep> NeverCancels(EtcdDesired desired, EtcdLive live) =>
         live.Record?.Intent is EtcdIntent.Add
             ? Seeing(

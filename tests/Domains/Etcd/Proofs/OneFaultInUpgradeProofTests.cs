@@ -3,7 +3,8 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// One thing goes wrong at a time while four members change their version. In a class of its own, so that it runs beside the others.
+/// Model-checks an upgrade of four members with one fault at a time. The test has its own class so that it runs in parallel with the other
+/// model checks.
 /// </summary>
 [Tier(Tier.Storm)]
 public sealed class OneFaultInUpgradeProofTests(ITestOutputHelper output)

@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
-/// <summary>One thing goes wrong at a time, in every world that can be reached.</summary>
 [Tier(Tier.Test)]
 public sealed class OneFaultProofTests(ITestOutputHelper output)
 {
@@ -15,7 +14,7 @@ public sealed class OneFaultProofTests(ITestOutputHelper output)
     public void Planner_is_safe_and_terminates_in_every_state_reachable_with_one_fault(bool ephemeral, int largest, int versions)
     {
         var scope = new Scope(largest, versions, Resizing: true);
-        // Without volumes the single copy of the data is gone with its pod.
+        // With ephemeral storage, deleting the pod of a single member destroys the only copy of the data.
         string[] further = ephemeral ? ["Blocked ephemeral-data-gone"] : [];
         Exploration.AssertSafe(Exploration.Run(Scene.Next, scope, ephemeral), scope, output, further);
     }

@@ -4,13 +4,17 @@ using GitOpsOperator.Domains.Etcd.Steps;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
-/// <summary>What must hold of every step that the operator takes, judged by the truth and not by what it saw.</summary>
+/// <summary>
+/// The safety properties that every operator step must satisfy. The checks use the true state, which can differ from the operator's
+/// observation.
+/// </summary>
 internal static class Properties
 {
     public static IEnumerable<string> BrokenBy(World before, EtcdLive seen, EtcdStep step, World after)
     {
-        // Of one or two voters none can be spared, which the plan says; the first of more must not cost the majority.
-        // What nobody looks at any more, since it was given back, has its quorum all the same.
+        // A cluster with one or two voters loses quorum during any restart, and the plan warns about this. Larger clusters must keep
+        // quorum. Record updates are exempt, because an imported cluster keeps its quorum after the operator releases it and stops
+        // observing it.
         if (
             step is not EtcdStep.WriteRecord
             && before.HasQuorum
@@ -133,7 +137,7 @@ internal static class Properties
             EtcdStep.UpdateMember { Index: var i } when before.Leader?.Index == i && before.Voters.Length > 1 =>
                 "the-leader-hands-over-first",
 
-            // One that is down already may be restarted; nobody that is up, while another is down.
+            // The operator may restart a member that is already down. It must not restart a running member while another voter is down.
             EtcdStep.UpdateMember { Index: var i }
                 when Truly(i) is { } member && Stays(member) && before.Voters.Any(v => v.Index != i && !Stays(v)) =>
                 "one-restart-at-a-time",
@@ -157,7 +161,10 @@ internal static class Properties
         MemberLive? Truly(int index) => before.Truth.Members.FirstOrDefault(m => m.Index == index);
     }
 
-    /// <summary>A StatefulSet that is there is left as it is where the member's boot is restored.</summary>
+    /// <summary>
+    /// Returns the index of the member that a step starts, or null if the step starts no member. Restoring the bootstrap ConfigMap does not
+    /// change an existing StatefulSet.
+    /// </summary>
     private static int? Started(EtcdStep step, World before) =>
         step switch
         {
@@ -169,9 +176,12 @@ internal static class Properties
         };
 
     /// <summary>
-    /// All data was made for what the member is started with, or for something older. Where all run something newer, only a downgrade keeps
-    /// it so until the member has ended; after that it is the member itself. One that did not answer is asked once more right before.
+    /// Returns whether a member can safely start with its new version. The storage version of the data must not be newer than that version.
     /// </summary>
+    /// <remarks>
+    /// If all voters run a newer version, only an enabled downgrade keeps the storage version low until the member stops. Afterward, the
+    /// member's own version keeps it low. If the member was unresponsive, the operator queries it again immediately before the step.
+    /// </remarks>
     private static bool IsReadyFor(World before, EtcdLive seen, World after, int index) =>
         before
             .Truth.Members.Where(member => member.Index != index || seen.Members.Any(m => m.Index == index && World.IsUp(m)))

@@ -5,23 +5,23 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// Walks at random where there are too many worlds to be in all of them: the operator, the world by itself, people and misfortune take
-/// turns, and now and then a step is carried out that was decided a turn earlier. The same seed walks the same way.
+/// Samples a state space that is too large to explore completely. A walk interleaves operator steps, spontaneous events, user actions and
+/// faults. It occasionally runs a step one turn late. The same seed always produces the same walk.
 /// </summary>
 internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next, Scope scope, int seed)
 {
-    /// <summary>Turns after which another life is begun, so that the way to what is found stays short.</summary>
+    /// <summary>The number of turns after which the walk starts again with a new cluster. The limit keeps failing traces short.</summary>
     private const int Longest = 2000;
 
-#pragma warning disable CA5394 // A walk that can be repeated is what is needed; nothing here is secret.
+#pragma warning disable CA5394 // The walk must be reproducible from its seed and is not security-sensitive.
     private readonly Random _random = new(seed);
 
-    /// <summary>How often the cluster was as desired.</summary>
+    /// <summary>The number of turns in which the cluster was converged.</summary>
     public int Arrivals { get; private set; }
 
     public int MaxVoters { get; private set; }
 
-    /// <returns>The first property that was broken, and the shortest way there that was found. Null if all held.</returns>
+    /// <returns>The first violated property and the shortest trace found for it, or null if no property was violated.</returns>
     public (string Property, Way Way)? Walk(int turns, CancellationToken cancellationToken)
     {
         for (var left = turns; left > 0; left -= Longest)
@@ -46,7 +46,7 @@ internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>
             Arrivals += journey.HasArrived ? 1 : 0;
             MaxVoters = Math.Max(MaxVoters, journey.World.Voters.Length);
 
-            // What comes after a cluster was taken over is walked without one.
+            // The walk stops when an import is complete, because walks without an import cover the later states.
             if ((journey.HasArrived && scope.Foreign > 0) || Choose(journey) is not { } turn)
             {
                 break;
@@ -63,7 +63,9 @@ internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>
         return null;
     }
 
-    /// <summary>Mostly the operator and the world go on. Returns null if nothing at all can happen.</summary>
+    /// <summary>
+    /// Selects the next transition, preferring operator steps and spontaneous events. Returns null if no transition is possible.
+    /// </summary>
     private Journey.Turn? Choose(Journey journey)
     {
         if (_random.Next(3) == 0 && Any(journey.Late()) is { } late)
@@ -80,7 +82,9 @@ internal sealed class RandomWalk(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>>
         return natural.Count > 0 && _random.Next(40) > 0 ? Any(natural) : Any(journey.Disturbances()) ?? Any(natural);
     }
 
-    /// <summary>Leaves out turns, many at a time and then fewer, for as long as the property is still broken.</summary>
+    /// <summary>
+    /// Shrinks a trace by removing progressively smaller groups of turns, as long as the trace still violates the property.
+    /// </summary>
     private Way Shortened(Way way, string property, CancellationToken cancellationToken)
     {
         for (var size = Math.Max(1, way.Turns.Length / 2); ; size /= 2)

@@ -4,15 +4,17 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// Seven members, or a cluster of somebody else's with sizes that change and two things wrong at once, have too many worlds to be in all of
-/// them. What a walk finds is stored in <c>Proofs/ways/found</c> and walked again by <see cref="StoredWayTests"/>.
+/// Uses random walks for scopes that are too large for an exhaustive model check: seven members, or an import with resizing and two
+/// simultaneous faults. Failing traces are stored in <c>Proofs/ways/found</c> and replayed by <see cref="StoredWayTests"/>.
 /// </summary>
 [Tier(Tier.Storm)]
 public sealed class RandomWalkProofTests(ITestOutputHelper output)
 {
     private const int Turns = 200_000;
 
-    /// <summary>Properties that a single step breaks; <see cref="MutantProofTests"/> has the others.</summary>
+    /// <summary>
+    /// The faulty planners that violate a property in a single step. <see cref="MutantProofTests"/> covers the remaining properties.
+    /// </summary>
     public static TheoryData<string, string> WrongPlanners =>
         new()
         {
@@ -59,7 +61,7 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
         AssertSafe(new(5, 2, true, Faults: 2, Foreign: foreign), walks: 5, mostVoters: 1);
     }
 
-    /// <summary>A property that nothing can break proves nothing.</summary>
+    /// <summary>Verifies that a random walk can detect violations, by running planners with deliberate bugs.</summary>
     [Theory]
     [MemberData(nameof(WrongPlanners))]
     public void Faulty_planner_is_detected_by_a_random_walk(string mutant, string property)
@@ -68,7 +70,7 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
         var scope = isImport ? new Scope(1, 1, false, Foreign: 3) : new Scope(3, 3, true, Faults: 2);
         for (var seed = 1; seed <= 200; seed++)
         {
-            // Another property may be broken first.
+            // A walk may violate a different property first. In that case, try the next seed.
             if (
                 new RandomWalk(Mutants.Find(mutant), scope, seed).Walk(Turns / 10, TestContext.Current.CancellationToken)
                     is var (broken, way)

@@ -11,29 +11,36 @@ using GitOpsOperator.Reconcile.Tests.Proofs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// What an operator recorded of one real cluster, held against the planner and the model: the planner decides the same on the same facts,
-/// and what is seen next is made of what the model gives after the step that was decided, and after what it says that the world then does
-/// by itself. Each part of each member is compared alone, since the world takes its steps in any order and the watches show them in any
-/// order. That a member does not answer for a moment, or the list cannot be read, needs no reason; that one answers, or anything of it
-/// changes, does.
+/// Checks a recording of a real cluster against the planner and the model. The planner must make the recorded decision from the recorded
+/// facts. The model must explain the next observation as the result of that step and of later spontaneous events.
 /// </summary>
-/// <param name="isDisturbed">Things went wrong on purpose meanwhile: what the model knows to go wrong may have, at any time.</param>
+/// <param name="isDisturbed">
+/// Whether faults were injected during the recording. If true, any fault in the model may have occurred at any time.
+/// </param>
+/// <remarks>
+/// Each part of each member is compared separately, because events occur and watches deliver them in any order. A member or the member list
+/// may be briefly unavailable without an explanation. The model must explain every other change, including a member that starts to respond.
+/// </remarks>
 internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes, bool isDisturbed = false)
 {
-    /// <summary>A world that is left alone comes to rest within so many rounds: each part of a member changes a few times at the
-    /// most.</summary>
+    /// <summary>
+    /// The maximum number of rounds that the model needs to stabilize without intervention. Each part of a member changes only a few times.
+    /// </summary>
     private const int Rounds = 30;
 
     public static async Task<RecordedRun> ReadAsync(string path, bool isDisturbed, CancellationToken cancellationToken) =>
         new(await RecordingFile.ReadAsync<EtcdFacts>(path, "etcd", cancellationToken), isDisturbed);
 
-    // Whom somebody else has added; they come and go with him.
+    // Members that were added outside the operator. The model cannot predict when these members appear or disappear.
     private const string UnknownMembers = "unknown members";
     private const string LostItsData = " lost its data";
 
     public int Transitions => Math.Max(0, passes.Count - 1);
 
-    /// <summary>Where the planner or the model disagree with what was recorded, in the order in which it happened.</summary>
+    /// <summary>
+    /// Returns the differences between the recording and the planner or the model. Each type of difference is listed in chronological
+    /// order.
+    /// </summary>
     public IEnumerable<string> Disagreements()
     {
         foreach (var pass in passes)
@@ -51,7 +58,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
             yield return untrue;
         }
 
-        // What was seen of the list before it could not be read is still so.
+        // While the member list is unavailable, assume that the last observed list still applies.
         MembershipLive? list = null;
         foreach (var (before, after) in passes.Zip(passes.Skip(1)))
         {
@@ -83,16 +90,22 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
             .Where(unknown => !isDisturbed || !unknown.StartsWith(UnknownMembers, StringComparison.Ordinal));
     }
 
-    /// <summary>A container that ends over and over runs for a moment each time, and has yet to say what it ends of.</summary>
+    /// <summary>
+    /// A crash-looping container runs briefly after each restart. During that time, the pod does not report the data loss.
+    /// </summary>
     private static string[] AndStartedAgain(string part) =>
         part.EndsWith(LostItsData, StringComparison.Ordinal) ? [part, part[..^LostItsData.Length]] : [part];
 
-    /// <summary>The list, and who answers, are what may not be seen for a moment.</summary>
+    /// <summary>
+    /// Returns whether a part may be temporarily missing from an observation. This applies to the member list and to members' responses.
+    /// </summary>
     private static bool MayBeUnseen(string part, EtcdLive live) =>
         part.EndsWith(" answers", StringComparison.Ordinal)
         || (part.EndsWith(" listed", StringComparison.Ordinal) && live.Membership is null);
 
-    /// <summary>The state that was seen, that after the step, and what becomes of either by itself.</summary>
+    /// <summary>
+    /// Returns the observed state, the state after the step, and all states that follow from either state through spontaneous events.
+    /// </summary>
     private List<EtcdLive> Possible(RecordedPass<EtcdFacts> pass, MembershipLive? list)
     {
         var model = new EtcdModel(pass.Facts.Desired, EtcdHashes.Rendered);
@@ -109,14 +122,17 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
         return [.. starts.SelectMany(start => PassParts.AndAfter(start, model.Advance, Rounds))];
     }
 
-    /// <summary>The operator may be killed between the peer Service, the PodDisruptionBudget and the client Service.</summary>
+    /// <summary>
+    /// Returns the states that result if the operator is terminated between its writes to the peer Service, the PodDisruptionBudget and the
+    /// client Service.
+    /// </summary>
     private static IEnumerable<EtcdLive> PartlyApplied(EtcdLive before, EtcdLive after)
     {
         var peers = before with { Shared = before.Shared with { PeerServiceHash = after.Shared.PeerServiceHash } };
         return [peers, after with { Shared = after.Shared with { ClientServiceHash = before.Shared.ClientServiceHash } }];
     }
 
-    /// <summary>Pods and claims are watched each by itself, so a pod may be seen before its claim.</summary>
+    /// <summary>Pods and PVCs have separate watches, so the operator may observe a pod before its PVC.</summary>
     private static EtcdLive WithClaims(EtcdLive live, EtcdDesired desired) =>
         desired.Spec.Storage is not EtcdStorage.Persistent
             ? live
@@ -130,7 +146,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
                 ],
             };
 
-    /// <summary>One thing that goes wrong, with a member or with what all members share.</summary>
+    /// <summary>Returns the states that result from one fault in a member or in a shared object.</summary>
     private static IEnumerable<EtcdLive> Disturbed(EtcdModel model, EtcdLive live) =>
         [
             .. live
@@ -172,7 +188,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
                 ],
             };
 
-    /// <summary>Whoever is silent may answer again, and what keeps it from running end, however long that takes.</summary>
+    /// <summary>Allows every unresponsive member to recover, because the cause of an outage can be resolved at any time.</summary>
     private static EtcdLive Recovering(EtcdLive live) =>
         live with
         {
@@ -190,8 +206,10 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
             ],
         };
 
-    /// <summary>What is there, by name; what is not there has no entry. Numbers of the log, times, identities and health come and go by
-    /// themselves.</summary>
+    /// <summary>
+    /// Returns the existing parts of the cluster by name. Log positions, timestamps, IDs and health are omitted, because they change
+    /// spontaneously.
+    /// </summary>
     private static SortedDictionary<string, string> Parts(EtcdLive live)
     {
         var parts = new SortedDictionary<string, string>(StringComparer.Ordinal)

@@ -11,8 +11,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
-/// <summary>A recording of what went as the model says is believed, and each thing that did not go so is named. Real recordings are judged
-/// by the end-to-end tests.</summary>
+/// <summary>
+/// Verifies that a recording is accepted if it matches the model, and that every deviation is reported. These tests use synthetic
+/// recordings. The end-to-end tests check real recordings.
+/// </summary>
 public sealed class RecordedRunTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -197,7 +199,9 @@ public sealed class RecordedRunTests
             Endpoint = new EndpointLive.Reachable(MemberHealth.Status(member)! with { RaftIndex = 900 }),
         };
 
-    /// <summary>Nothing grows to so many members, as an operator would see it that looks after each thing that happens.</summary>
+    /// <summary>
+    /// Returns the reconcile passes that create a cluster of the specified size. The operator observes the cluster after every event.
+    /// </summary>
     private static List<RecordedPass<EtcdFacts>> Passes(int size)
     {
         var desired = Scene.Desired(size);

@@ -9,8 +9,8 @@ using GitOpsOperator.Reconcile.Recording;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// What has to be so of every recorded run, whatever went wrong in it and whatever the planner and the model say: nothing that holds data
-/// goes unannounced, nobody comes back as somebody else, and what was replicated stays so.
+/// Checks the invariants of every recorded run, independently of faults and of the model. The operator records its intent before it removes
+/// a member or a volume. A member index never gets a different member ID. Committed log entries are never lost.
 /// </summary>
 internal static class RunFacts
 {
@@ -47,7 +47,7 @@ internal static class RunFacts
                 ids[member.Index] = member.Entry!.Id;
             }
 
-            // A leader that has just been elected knows what is replicated only once it has replicated something itself.
+            // A newly elected leader knows the commit index only after it has committed an entry of its own.
             if (live.Settled && live.Record is not null && LogPosition.FromCluster(live) is { } now)
             {
                 if (reached is { } was && now.IsBehind(was))
@@ -60,7 +60,10 @@ internal static class RunFacts
         }
     }
 
-    /// <summary>A step that removes a member or its volume, without a word in the record of just that; null where it is none.</summary>
+    /// <summary>
+    /// Returns the description of the planned step if it removes a member or a volume that the record does not list for removal. Otherwise,
+    /// returns null.
+    /// </summary>
     private static string? Unannounced(EtcdFacts facts)
     {
         if (EtcdPlanner.Decide(facts.Desired, facts.Live, EtcdHashes.Rendered).Decision is not Decision<EtcdStep>.Act { Step: var step })

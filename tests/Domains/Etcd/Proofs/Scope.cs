@@ -2,15 +2,15 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
-/// <summary>What a walk goes through; the worlds of all of it at once would be too many.</summary>
-/// <param name="Largest">Members at most.</param>
-/// <param name="Versions">How many of <see cref="World.Versions"/> commits ask for.</param>
-/// <param name="Resizing">Whether commits ask for other sizes too; if not, only <paramref name="Largest"/> is walked.</param>
-/// <param name="Faults">How many things go wrong before all is well again.</param>
-/// <param name="First">Which of <see cref="World.Versions"/> they begin with.</param>
-/// <param name="Foreign">Members of a cluster of somebody else's that is taken over at the beginning.</param>
+/// <summary>Limits the states that a model check explores. The complete state space is too large for a single check.</summary>
+/// <param name="Largest">The maximum number of members.</param>
+/// <param name="Versions">The number of entries from <see cref="World.Versions"/> that commits can request.</param>
+/// <param name="Resizing">Whether commits can change the size. If false, the size is always <paramref name="Largest"/>.</param>
+/// <param name="Faults">The maximum number of faults before the cluster converges again.</param>
+/// <param name="First">The index in <see cref="World.Versions"/> of the initial version.</param>
+/// <param name="Foreign">The size of the external cluster to import at the start, or 0 for no import.</param>
 internal sealed record Scope(int Largest, int Versions, bool Resizing, int Faults = 1, int First = 0, int Foreign = 0)
 {
-    /// <summary>The versions that commits ask for, the oldest first.</summary>
+    /// <summary>The versions that commits can request, from oldest to newest.</summary>
     public ImmutableArray<string> Asked { get; } = World.Versions.Slice(First, Versions);
 }

@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// What random walks have found is walked again in each run, so that a commit fails for what it changes and not for where chance leads it.
-/// <c>make test-storm</c> looks for new ways.
+/// Replays the traces that random walks have found. The replay is deterministic, so a failure indicates a code change instead of an unlucky
+/// seed. <c>make test-storm</c> searches for new traces.
 /// </summary>
 public sealed class StoredWayTests
 {
@@ -13,7 +13,7 @@ public sealed class StoredWayTests
     public void Every_step_is_safe_when_a_stored_trace_is_replayed(string path) =>
         Assert.Empty(Journey.Replay(StoredWays.Read(path), Scene.Next));
 
-    /// <summary>A way on which nothing can go wrong proves nothing.</summary>
+    /// <summary>Verifies that each stored trace can still expose the bug that it was stored for.</summary>
     [Theory]
     [MemberData(nameof(OfWrongPlanners))]
     public void Faulty_planner_is_detected_by_its_stored_trace(string mutant, string property) =>

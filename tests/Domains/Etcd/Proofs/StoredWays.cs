@@ -3,14 +3,14 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// The ways in <c>Proofs/ways</c>: <c>MUTANT/PROPERTY.txt</c> leads a wrong planner to break that property, and <c>found/</c> has those on
-/// which the planner itself was once wrong.
+/// Reads and writes the traces in <c>Proofs/ways</c>. The trace <c>MUTANT/PROPERTY.txt</c> makes a faulty planner violate that property.
+/// The folder <c>found/</c> holds regression traces for bugs in the real planner.
 /// </summary>
 internal static class StoredWays
 {
     private static readonly string Folder = Checkout.File("tests", "Domains", "Etcd", "Proofs", "ways");
 
-    /// <summary>Paths below the folder.</summary>
+    /// <summary>Returns the paths of all traces, relative to <c>Proofs/ways</c>.</summary>
     public static IEnumerable<string> All() =>
         Directory
             .EnumerateFiles(Folder, "*.txt", SearchOption.AllDirectories)
@@ -19,7 +19,7 @@ internal static class StoredWays
 
     public static Way Read(string path) => Way.Parse(File.ReadAllText(Path.Combine(Folder, path)));
 
-    /// <summary>Stores a way if <c>UPDATE_WAYS=1</c> is set.</summary>
+    /// <summary>Stores a trace if <c>UPDATE_WAYS=1</c> is set.</summary>
     public static void Update(string path, Way way)
     {
         if (Environment.GetEnvironmentVariable("UPDATE_WAYS") == "1")

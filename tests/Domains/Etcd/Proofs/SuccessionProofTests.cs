@@ -6,10 +6,13 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// A cluster has lost its majority, and a person has approved that it goes on with the member that is left. Members come back and go again,
-/// the approval with them, the restore fails, and steps are carried out late. Whatever the order: two lives of the cluster never run at the
-/// same time, none starts without its data, and no volume of the old one goes.
+/// Tests an approved recovery from the surviving member of a cluster that has lost quorum. In random order, members recover and fail again,
+/// the approval is withdrawn and restored, the restore fails, and steps run late.
 /// </summary>
+/// <remarks>
+/// Two incarnations of the cluster must never run at the same time. The new incarnation must not start without its data. The volumes of the
+/// old incarnation must not be deleted.
+/// </remarks>
 [Tier(Tier.Test)]
 public sealed class SuccessionProofTests(ITestOutputHelper output)
 {
@@ -68,7 +71,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
         output.WriteLine($"caught: a planner that {flaw}: {caught}");
     }
 
-#pragma warning disable CA5394 // A walk that can be repeated is what is needed; nothing here is secret.
+#pragma warning disable CA5394 // The walk must be reproducible from its seed and is not security-sensitive.
     private static (string? Broken, bool Succeeded) Run(Planner planner, int seed)
     {
         var random = new Random(seed);
@@ -85,7 +88,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
             var step = (planner(desired, live) as Decision<EtcdStep>.Act)?.Step;
             switch (random.Next(30))
             {
-                // What was decided a moment ago. The record is written only over the one that was seen.
+                // Run a delayed step. Record updates are excluded, because optimistic concurrency rejects an outdated update.
                 case 0 when late is not (null or EtcdStep.WriteRecord):
                     step = late;
                     break;
@@ -128,7 +131,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
         return (null, live.Record!.Incarnation != before.Record!.Incarnation);
     }
 
-    /// <summary>A lost member comes back as it was, or goes again; with it the majority.</summary>
+    /// <summary>Toggles a member between lost and recovered, and updates the quorum accordingly.</summary>
     private static EtcdLive Toggle(EtcdLive before, EtcdLive lost, EtcdLive live, int index)
     {
         if (
@@ -147,7 +150,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
 
     private static EtcdLive Advance(EtcdModel model, EtcdLive live, int index)
     {
-        // Members of the old life that are silent stay so, until they come back.
+        // Unresponsive members of the old incarnation recover only through Toggle.
         var member = live.Members.First(one => one.Index == index);
         return
             MemberHealth.IsUnresponsiveForLong(member)
@@ -158,7 +161,10 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
     }
 #pragma warning restore CA5394
 
-    /// <summary>Members of the life before have lower indexes than all of the one after.</summary>
+    /// <summary>
+    /// Returns the property that a step violates, or null if the step is safe. All members of the old incarnation have lower indexes than
+    /// the members of the new incarnation.
+    /// </summary>
     private static string? Broken(EtcdLive live, EtcdLive after, EtcdStep step)
     {
         var successor = live.Record!.Successor;

@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// Two things go wrong at once. A majority of three may be gone then, which is nobody's doing here; that no step of ours makes it worse,
-/// and that what is waited for is said, holds as before.
+/// Model-checks two simultaneous faults. These faults can cost a three-member cluster its quorum, which is not a violation. The operator
+/// must still avoid any step that makes the outage worse, and must report why it is waiting.
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class TwoFaultsProofTests(ITestOutputHelper output)

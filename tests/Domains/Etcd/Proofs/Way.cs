@@ -4,15 +4,15 @@ using System.Globalization;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// A way through a cluster's life as text, one turn a line: who acts, or what happens. <c>Proofs/ways</c> has those that are worth walking
-/// again.
+/// A trace through the model. The text format has one line for each turn, which names an actor or an event. <c>Proofs/ways</c> holds the
+/// traces that the tests replay.
 /// </summary>
-/// <param name="Ephemeral">Whether members keep their data in their pods.</param>
+/// <param name="Ephemeral">Whether the members use ephemeral storage instead of PVCs.</param>
 internal sealed record Way(Scope Scope, bool Ephemeral, ImmutableArray<string> Turns)
 {
     private const char Comment = '#';
 
-    /// <summary>Reads what <see cref="ToString"/> writes. Empty lines and lines that begin with # are left out.</summary>
+    /// <summary>Parses the format that <see cref="ToString"/> writes. Empty lines and lines that start with # are ignored.</summary>
     public static Way Parse(string text)
     {
         var lines = text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)

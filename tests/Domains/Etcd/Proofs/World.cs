@@ -9,12 +9,12 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
-/// A cluster as it truly is, of which the planner sees only what <see cref="Observed"/> lets through: with no majority up nobody can
-/// read the member list.
+/// The true state of a cluster in the model. The planner receives only <see cref="Observed"/>, which omits the member list if the cluster
+/// has no quorum.
 /// </summary>
-/// <param name="Wrong">How many things have gone wrong since the cluster was last as desired.</param>
-/// <param name="Broken">A version that exits at start, whoever is made from it.</param>
-/// <param name="Connections">Between the voters.</param>
+/// <param name="Wrong">The number of faults since the cluster last converged.</param>
+/// <param name="Broken">The version that exits at startup on every member, or null if all versions work.</param>
+/// <param name="Connections">The state of the peer connections between the voters.</param>
 internal sealed record World(
     EtcdDesired Desired,
     EtcdLive Truth,
@@ -30,7 +30,9 @@ internal sealed record World(
         init => field = Observable.Checked(value);
     } = Observable.Checked(Truth);
 
-    /// <summary>Three minors of which only neighbours go together, with the patches that the rules ask for.</summary>
+    /// <summary>
+    /// Three minor releases, each with a patch version that the upgrade rules allow. Only adjacent releases are compatible.
+    /// </summary>
     public static readonly ImmutableArray<string> Versions = ["3.4.23", "3.5.32", "3.6.12"];
 
     public bool Disturbed => Wrong > 0;
@@ -39,7 +41,7 @@ internal sealed record World(
 
     public ImmutableArray<MemberLive> Learners => [.. Truth.Members.Where(m => m.Entry is { IsLearner: true })];
 
-    /// <summary>Whosever they are.</summary>
+    /// <summary>The number of voters, including external members.</summary>
     public int VoterCount => Voters.Length + Truth.ForeignVoters.Length;
 
     public int Up => Voters.Count(IsUp) + Truth.ForeignVoters.Count(IsUp);
@@ -48,12 +50,12 @@ internal sealed record World(
 
     public MemberLive? Leader => Voters.FirstOrDefault(v => Voters.Any(o => MemberHealth.Status(o)?.LeaderId == v.Entry!.Id));
 
-    /// <summary>etcd's id of the voter that leads, whosever it is; null where none does.</summary>
+    /// <summary>The etcd member ID of the leader, which may be an external member. Null if there is no leader.</summary>
     public ulong? LeaderId => VoterIds.Cast<ulong?>().FirstOrDefault(id => Statuses.Any(status => status.LeaderId == id));
 
     public IEnumerable<ulong> VoterIds => Voters.Select(v => v.Entry!.Id).Concat(Truth.ForeignVoters.Select(v => v.Id));
 
-    /// <summary>Of the voters that are up.</summary>
+    /// <summary>The statuses of the running voters.</summary>
     public IEnumerable<EndpointStatus> Statuses =>
         Voters.Select(MemberHealth.Status).Concat(Truth.ForeignVoters.Select(v => v.Status)).OfType<EndpointStatus>();
 
@@ -63,10 +65,10 @@ internal sealed record World(
 
     public EtcdLive Observed => IsRefused ? Truth with { MissingConnections = Missing() } : EtcdModel.Observed(Truth);
 
-    /// <summary>Each voter lacks a connection; one that is alone needs none.</summary>
+    /// <summary>Whether each voter is missing a peer connection. A single voter needs no peer connections.</summary>
     public bool LacksConnections => Connections != Connections.All && Voters.Length > 1;
 
-    /// <summary>A new member is announced, and no voter takes it, since each lacks a connection.</summary>
+    /// <summary>Whether missing peer connections make every voter reject the member that the operator intends to add.</summary>
     public bool IsRefused =>
         LacksConnections
         && Truth is { Settled: true, Record.Intent: EtcdIntent.Add { Index: var index } }
@@ -83,8 +85,8 @@ internal sealed record World(
     }
 
     /// <summary>
-    /// The world with everything left out that cannot matter: members are named by their rank, since only the order of indexes is ever
-    /// looked at, and logs are either caught up or not. It makes the number of worlds finite.
+    /// Returns a key that is equal for equivalent states, which makes the state space finite. The key identifies members by rank, because
+    /// only the order of their indexes matters. It also reduces each log position to a coarse level of progress.
     /// </summary>
     public string Key()
     {
@@ -170,7 +172,7 @@ internal sealed record World(
 
         if (record?.Import is { } import)
         {
-            // Of a leader of somebody else's the record does not say how far it is.
+            // The record has no log position while the leader is an external member.
             key.Append((char)('0' + import.Members.Count))
                 .Append(record.Reached is null ? 'n' : 'r')
                 .Append(import.IsGivenBack ? "b" : "");
@@ -263,7 +265,7 @@ internal sealed record World(
                 ? '-'
                 : (char)('a' + Versions.IndexOf(Versions.First(v => text.EndsWith(v, StringComparison.Ordinal))));
 
-        // The file that the next snapshot takes the place of is taken off the list by a step of its own.
+        // A separate step removes a snapshot file from the record before the next snapshot overwrites that file.
         bool IsOverwriteAnnounced(EtcdRecord record) =>
             !record.SnapshotDue
             || Truth.Snapshot is not null
@@ -282,7 +284,7 @@ internal sealed record World(
 
     public override string ToString() => $"desired {Desired.Spec.Size}, {Key()}";
 
-    /// <summary>Nothing is wrong any more.</summary>
+    /// <summary>Returns this state with all faults cleared.</summary>
     public World Calm() => this with { Wrong = 0, Broken = null, Connections = Connections.All };
 
     public static World Beginning(int size, bool ephemeral, Scope scope) =>
@@ -290,12 +292,12 @@ internal sealed record World(
             ? new(Scene.Desired(size, ephemeral, scope.Asked[0]), Scene.Nothing)
             : new(Scene.Desired(size, ephemeral, scope.Asked[0]).Importing(), Scene.Foreign(scope.Foreign, scope.Asked[0]));
 
-    /// <summary>Some member is made from another version than what is accepted.</summary>
+    /// <summary>Whether any member's image differs from the accepted version.</summary>
     public bool IsRolling => Truth.Members.Any(m => Differs(m.StatefulSet?.Image) || Differs(m.Pod?.Image));
 
     /// <summary>
-    /// All of it is of the last of several versions: from here on everything is as it was at the first, which has been walked, but for
-    /// the way back.
+    /// Returns whether the cluster has completed its upgrade to the scope's last version. Later states mirror the states of the first
+    /// version, so only a downgrade remains to be explored.
     /// </summary>
     public bool IsAtTheLast(Scope scope) =>
         scope.Versions > 1
@@ -306,19 +308,21 @@ internal sealed record World(
 
     private bool Differs(string? image) => image is not null && VersionOf(image) != Truth.Record?.Accepted?.Spec.Version;
 
-    /// <summary>What each voter runs, or would if it ran.</summary>
+    /// <summary>The version of each voter. A voter without a pod has the version of its StatefulSet.</summary>
     public IEnumerable<EtcdVersion> Running => Voters.Select(v => v.Pod?.Image ?? v.StatefulSet?.Image).OfType<string>().Select(VersionOf);
 
     public static EtcdVersion VersionOf(string image) =>
         EtcdImage.VersionOf(image) ?? throw new ArgumentException($"{image} has no version", nameof(image));
 }
 
-/// <summary>What voters know of each other. While each lacks a connection to another one, none takes a new member.</summary>
+/// <summary>
+/// The state of the peer connections between voters. A voter rejects new members while it is disconnected from another voter.
+/// </summary>
 internal enum Connections
 {
     All,
     Missing,
 
-    /// <summary>For so long that one of the voters is due to be restarted.</summary>
+    /// <summary>Connections have been missing for so long that the operator should restart a voter.</summary>
     MissingForLong,
 }

@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 
-/// <summary>What the pod that uploads a backup is given.</summary>
 public sealed class BackupPodTests
 {
     [Fact]

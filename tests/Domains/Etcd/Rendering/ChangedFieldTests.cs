@@ -9,8 +9,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 
 /// <summary>
-/// Objects are compared as they are before they are written as JSON and compared field by field. What the second would find, the first must
-/// not pass over: every field is changed, and taken away, by itself.
+/// Drift detection compares typed objects before it falls back to a field-by-field JSON comparison. The typed comparison must not miss any
+/// difference that the JSON comparison would find. These tests change and remove each field individually.
 /// </summary>
 public sealed class ChangedFieldTests
 {

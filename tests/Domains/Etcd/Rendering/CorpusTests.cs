@@ -11,13 +11,15 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 
 /// <summary>
-/// The objects of a real cluster as each release has left them (corpus/RELEASE/objects.json, by <c>kubectl get -o json</c>). A new release
-/// that takes such a cluster over finds its record readable, every object as it would render it but for what is listed here, and so nothing
-/// to write and no member to restart.
+/// Tests operator upgrades with the objects that each release created for a real cluster. The objects were exported to
+/// corpus/RELEASE/objects.json with <c>kubectl get -o json</c>. The current release must read the record and render the same objects, apart
+/// from the listed fields. An upgrade then causes no writes and no restarts.
 /// </summary>
 public sealed class CorpusTests
 {
-    /// <summary>What is rendered in another way since then. Members have it with the next change that restarts them.</summary>
+    /// <summary>
+    /// The fields that the current release renders differently. Members receive the new values with the next change that restarts them.
+    /// </summary>
     private static readonly string[] RenderedOtherwise =
     [
         "spec.template.spec.containers[etcd].readinessProbe.failureThreshold",

@@ -7,7 +7,9 @@ using GitOpsOperator.Drift.Owners;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 
-/// <summary>Objects are rendered for their hashes once for what they are made of, and again for all that changes them.</summary>
+/// <summary>
+/// Tests the cache of object hashes. An object must be rendered only once for the same inputs, and again if any input changes.
+/// </summary>
 public sealed class EtcdHashesTests
 {
     [Fact]
@@ -86,7 +88,7 @@ public sealed class EtcdHashesTests
         ];
         var remembering = EtcdHashes.Rendered.Remembering();
 
-        // Twice, so that all are known when each is asked for again.
+        // Iterate twice, so that the second iteration reads from a cache that contains all inputs.
         foreach (var desired in all.Concat(all))
         {
             foreach (var index in (int[])[0, 1])

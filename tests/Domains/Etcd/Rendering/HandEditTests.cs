@@ -11,8 +11,9 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 
 /// <summary>
-/// Every kind of object that a cluster has × every change that somebody can make of it by hand: it is reverted, or the drift report names
-/// it. So it is while a commit waits for the member's turn, and then nothing of the commit comes early.
+/// Applies every possible manual edit to every kind of object in a cluster. The operator must revert the edit or list it in the drift
+/// report. This also applies to a member that is waiting for its turn in a rollout. Reverting an edit must not apply the pending commit
+/// early.
 /// </summary>
 public sealed class HandEditTests
 {
@@ -54,7 +55,9 @@ public sealed class HandEditTests
         );
     }
 
-    /// <summary>In mode <c>report</c> members are restarted for it.</summary>
+    /// <summary>
+    /// The operator restarts members for a trust bundle update even in <c>report</c> mode, which must preserve manual edits.
+    /// </summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Manual_edits_to_a_member_survive_a_trust_bundle_update()

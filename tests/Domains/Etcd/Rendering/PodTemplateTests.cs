@@ -7,7 +7,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 
-/// <summary>What a document lays over its members' pods, and what it may not.</summary>
+/// <summary>Tests which pod settings a manifest can override and which overrides are rejected.</summary>
 public sealed class PodTemplateTests
 {
     private const string Digest = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
@@ -48,7 +48,9 @@ public sealed class PodTemplateTests
         Assert.Equal((1000, "etcd", "gvisor"), (pod.SecurityContext.RunAsUser, pod.ServiceAccountName, pod.RuntimeClassName));
     }
 
-    /// <summary>registry.k8s.io etcdutl before 3.6.5-0, and 3.6 took these commands away from etcdctl.</summary>
+    /// <summary>
+    /// Images from registry.k8s.io do not include etcdutl before 3.6.5-0, and etcd 3.6 removed these commands from etcdctl.
+    /// </summary>
     [Theory]
     [InlineData("3.4.23", "", "etcdctl", false)]
     [InlineData("3.5.16", "", "etcdutl", false)]
@@ -72,7 +74,7 @@ public sealed class PodTemplateTests
         );
     }
 
-    /// <summary>A flag that the new version does not take is found before any member has it.</summary>
+    /// <summary>The trial detects a flag that the new version rejects before any member is upgraded.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -143,7 +145,7 @@ public sealed class PodTemplateTests
         Assert.Equal(EtcdRendering.SharedHashes(desired, 2).ClientServiceHash, service.GetAnnotation(ObjectLabels.SpecHashAnnotation));
         Assert.NotEqual(EtcdRendering.SharedHashes(plain, 2), EtcdRendering.SharedHashes(desired, 2));
 
-        // No member is restarted for it.
+        // A change to the client Service must not restart any member.
         Assert.Equal(EtcdRendering.DesiredHash(plain, 0), EtcdRendering.DesiredHash(desired, 0));
     }
 

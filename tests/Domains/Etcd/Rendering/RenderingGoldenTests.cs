@@ -10,7 +10,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 
-/// <summary>The objects as people would review them, in golden/CASE/. UPDATE_GOLDEN=1 rewrites them.</summary>
+/// <summary>Compares the rendered objects with the YAML files in golden/CASE/. Set UPDATE_GOLDEN=1 to regenerate the files.</summary>
 public sealed class RenderingGoldenTests
 {
     private static readonly EtcdNames Names = new(new ClusterKey("etcd", "default", "orders"));
@@ -85,8 +85,7 @@ public sealed class RenderingGoldenTests
             )
         );
 
-    /// <summary>Written down when rolling changes came: were it another, every cluster there is would be restarted by a new
-    /// release.</summary>
+    /// <summary>If this hash changed, an operator upgrade would restart every existing cluster.</summary>
     [Fact]
     public void Desired_hash_of_a_default_spec_matches_the_released_value() =>
         Assert.Equal("3553693a53d0a255", EtcdRendering.DesiredHash(Desired(new EtcdStorage.Ephemeral()), 1));

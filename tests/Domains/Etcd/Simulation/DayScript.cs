@@ -9,19 +9,27 @@ using GitOpsOperator.TestKit.Documents;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// What happens to a cluster, a line for each thing. When all has happened the cluster has to come to rest as the last valid document says,
-/// and what the operator says of it has to be true.
+/// A scripted scenario for one cluster, with one command on each line. After the last command, the cluster must converge to the last valid
+/// manifest, and the operator's report must be accurate.
 /// </summary>
 /// <remarks>
-/// <c>commit {size: 3}</c> commits a document with these fields, and else one member; <c>document {…}</c> one that is given whole.
-/// <c>slip</c> breaks the text that stands in git, and <c>mend</c> mends it; <c>revert</c> puts back the text before. <c>follow</c> does
-/// the first thing that the remediation asks for, as a person would copy it. <c>edit statefulset orders-0 {…}</c> changes an object by
-/// hand, and <c>see</c> in the place of <c>edit</c> says that it has these fields. <c>voters 3 3.5.33</c> says how many voters serve, and
-/// what they run, and <c>members 0 2 3</c> which members run. <c>window closed</c> ends a maintenance window.
+/// <para>
+/// <c>commit {size: 3}</c> commits a one-member manifest with these fields overridden. <c>document {…}</c> commits a complete manifest.
+/// </para>
+/// <para><c>slip</c> makes the manifest in Git invalid, and <c>mend</c> repairs it. <c>revert</c> restores the previous manifest.</para>
+/// <para><c>follow</c> applies the first fix that the operator's remediation suggests.</para>
+/// <para>
+/// <c>edit statefulset orders-0 {…}</c> changes an object manually. <c>see</c> has the same arguments and asserts that the object has these
+/// fields.
+/// </para>
+/// <para>
+/// <c>voters 3 3.5.33</c> asserts the number of voters and their version. <c>members 0 2 3</c> asserts which members are running.
+/// </para>
+/// <para><c>window closed</c> closes the maintenance window.</para>
 /// </remarks>
 internal sealed record DayScript(IReadOnlyList<string> Lines)
 {
-    /// <summary>Longer than the longest change of a cluster takes in a simulation.</summary>
+    /// <summary>The number of simulated seconds to wait for convergence. This limit exceeds the duration of the slowest change.</summary>
     private const int Settling = 900;
 
     private const string Usual = """
@@ -31,7 +39,7 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
         spec: {size: 1, version: 3.5.33, storage: {size: 1Gi}}
         """;
 
-    /// <summary>Ways in which a document is spoilt by hand.</summary>
+    /// <summary>Typical editing mistakes that make a manifest invalid.</summary>
     private static readonly Func<string, string>[] Slips =
     [
         text => text.Replace("spec:", "spec:\n  sise: 5", StringComparison.Ordinal),
@@ -46,7 +54,7 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
 
     public override string ToString() => string.Join('\n', Lines);
 
-    /// <returns>The first property that was broken, and how; null where all held.</returns>
+    /// <returns>A description of the first property violation, or null if no property was violated.</returns>
     public string? Live(int seed = 1)
     {
         using var day = new SimulatedDay(seed, secrets: !Lines.Contains("operator without secrets"));
@@ -213,12 +221,14 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
     private static ResourceKind KindOf(string text) =>
         Kinds.BuiltIn.Single(kind => kind.Kind.Equals(text, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>The fields at the end of a line.</summary>
+    /// <summary>Parses the mapping at the end of a script line.</summary>
     private static JsonObject Fields(string line) => FieldsOf(line[line.IndexOf('{', StringComparison.Ordinal)..]);
 
     private static int Number(string text) => int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture);
 
-    /// <summary>Reads fields as YAML, or as JSON where a generated text has characters that only that can write.</summary>
+    /// <summary>
+    /// Parses fields as YAML or JSON. Generated manifests use JSON, because they can contain characters that require JSON escapes.
+    /// </summary>
     public static JsonObject FieldsOf(string text) =>
         (text.StartsWith("{\"", StringComparison.Ordinal) ? JsonNode.Parse(text)! : DocumentText.Parse(text)).AsObject();
 

@@ -3,17 +3,18 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// Whatever is committed, slips, is taken back or happens to a cluster, it ends as git says, and what is said of it is true.
+/// Runs the scenarios in the <c>days</c> folder, which combine commits, invalid manifests, reverts and faults. Each cluster must converge
+/// to the state in Git, and the operator's report must be accurate.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class DayTests(ITestOutputHelper output)
 {
     private static readonly string Folder = Checkout.File("tests", "Domains", "Etcd", "Simulation", "days");
 
-    /// <summary>Days that still end otherwise, each with the reason. One that has come to end well is to be taken from here.</summary>
+    /// <summary>The scenarios that are known to fail, each with the reason. Remove an entry when its scenario passes.</summary>
     private static readonly Dictionary<string, string> Unmended = new(StringComparer.Ordinal) { };
 
-    /// <summary>Short days that cover losses, a restore and an upgrade. The other days belong to the long tier.</summary>
+    /// <summary>Short scenarios that cover losses, a restore and an upgrade. The other scenarios belong to the long tier.</summary>
     private static readonly string[] TestTierDays =
     [
         "majority-gone-for-good",
@@ -24,7 +25,7 @@ public sealed class DayTests(ITestOutputHelper output)
         "version-and-back",
     ];
 
-    /// <summary>All days, or those that TEST_DAY names by a pattern such as <c>majority-*</c>.</summary>
+    /// <summary>Returns all scenarios, or only the scenarios that match a pattern in <c>TEST_DAY</c>, such as <c>majority-*</c>.</summary>
     public static IEnumerable<TheoryDataRow<string>> Names() =>
         Directory
             .EnumerateFiles(Folder, $"{Environment.GetEnvironmentVariable("TEST_DAY") ?? "*"}.txt")

@@ -5,14 +5,14 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>What has to be so once an operator says that it has nothing more to do, whatever it says.</summary>
+/// <summary>Checks the true state of a cluster after the operator has become idle.</summary>
 internal static class DayTruth
 {
-    /// <summary>A write is tried so often: messages between members take their time.</summary>
+    /// <summary>The maximum number of attempts for a write. Replication between members can require several attempts.</summary>
     private const int Attempts = 30;
 
-    /// <param name="expected">The rule that is to keep the operator from going on; null where it is to be done.</param>
-    /// <returns>What is not so; null where all is.</returns>
+    /// <param name="expected">The rule that is expected to block the operator, or null if the cluster should converge.</param>
+    /// <returns>A description of the first failed check, or null if all checks pass.</returns>
     public static string? Find(SimulatedDay day, string? expected)
     {
         if (day.Report is not { } report || day.Document is not { } document)
@@ -44,7 +44,9 @@ internal static class DayTruth
         };
     }
 
-    /// <summary>While the newest document cannot be used no cluster has converged, whatever the one before says.</summary>
+    /// <summary>
+    /// Returns the expected phase. A cluster is blocked while its newest manifest is invalid, even if it matches the previous manifest.
+    /// </summary>
     private static ClusterPhase PhaseOf(SimulatedDay day, EtcdClusterDocument document)
     {
         if (document.Spec.Suspend)
@@ -118,7 +120,7 @@ internal static class DayTruth
             : day.Plan();
     }
 
-    /// <summary>As an application that does as the documentation says.</summary>
+    /// <summary>Returns whether an application that connects as documented can write through the pod.</summary>
     private static bool CanWrite(SimulatedDay day, V1Pod pod, TlsMode mode)
     {
         var member = day.Etcd.Running.Single(member => member.PodUid == pod.Metadata.Uid);

@@ -7,28 +7,28 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>What is wrong with an operator, to see that a run notices.</summary>
+/// <summary>A deliberate bug in the operator. The tests inject it to verify that the simulation detects such bugs.</summary>
 internal sealed record Flaw
 {
     public static readonly Flaw None = new();
 
-    /// <summary>What it takes for seen.</summary>
+    /// <summary>A function that alters the operator's observation.</summary>
     public Func<EtcdLive, EtcdLive> See { get; init; } = live => live;
 
-    /// <summary>What it decides instead.</summary>
+    /// <summary>A function that replaces the planner's decision.</summary>
     public Func<EtcdLive, Decision<EtcdStep>, Decision<EtcdStep>> Decide { get; init; } = (_, right) => right;
 
-    /// <summary>How it asks members once more while it carries out a step.</summary>
+    /// <summary>A function that wraps the endpoints through which the operator queries members during a step.</summary>
     public Func<IEtcdEndpoint, IEtcdEndpoint> Ask { get; init; } = endpoint => endpoint;
 
-    /// <summary>What it sends to Kubernetes.</summary>
+    /// <summary>An action that alters a request before the operator sends it to the API server.</summary>
     public Action<HttpRequestMessage> Send { get; init; } = _ => { };
 
-    /// <summary>The release that commits go back and on from; null where the flaw shows in any run.</summary>
+    /// <summary>The initial version for runs with frequent upgrades and downgrades. Null if an ordinary run can expose the bug.</summary>
     public EtcdVersion? From { get; init; }
 
     public QuorumGate Gate { get; init; } = QuorumGateChecks.Check;
 
-    /// <summary>How old a view may be that it decides on, and a look that it acts on.</summary>
+    /// <summary>The maximum age of the cache when the operator makes a decision, and of the observation when it runs a step.</summary>
     public TimeSpan MaxAge { get; init; } = TimeSpan.FromSeconds(10);
 }

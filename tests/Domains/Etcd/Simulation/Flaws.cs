@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>Operators that are wrong in one way each, by the name of what they do.</summary>
+/// <summary>Operators that each have one deliberate bug, keyed by a description of the bug.</summary>
 /// <remarks>
 /// The storm tier runs each flawed operator and fails if the simulation does not detect the flaw. This shows that the simulation's
 /// assertions work.
@@ -16,7 +16,7 @@ internal static class Flaws
 {
     public static readonly IReadOnlyDictionary<string, Flaw> ByName = new Dictionary<string, Flaw>
     {
-        // The disruption budget makes up for either alone.
+        // Both bugs are needed. With only one of them, the quorum gate or the PodDisruptionBudget still protects quorum.
         ["asks no gate before it changes members, and evicts no pod"] = new()
         {
             Gate = (_, _) => new GateResult([]),

@@ -5,14 +5,14 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>What a watch of one kind has told so far, which may be less than what is so.</summary>
+/// <summary>A simulated watch for one resource kind. The watch can lag behind the API server.</summary>
 internal interface ILaggingKind : IDisposable
 {
-    /// <summary>Shows one more change; false where all are shown.</summary>
+    /// <summary>Delivers the next change to the cache. Returns false if no change is pending.</summary>
     bool ShowNext();
 }
 
-/// <summary>A kind's objects as an operator knows them.</summary>
+/// <summary>The operator's cached copy of the objects of one kind.</summary>
 internal sealed class LaggingKind<T> : ILaggingKind, IObjectSource
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
@@ -64,7 +64,7 @@ internal sealed class LaggingKind<T> : ILaggingKind, IObjectSource
         }
     }
 
-    /// <summary>Changes come by <see cref="ShowNext"/>.</summary>
+    /// <summary>Returns a task that never completes. <see cref="ShowNext"/> delivers the changes instead.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => new TaskCompletionSource().Task;
 
     public bool ShowNext()

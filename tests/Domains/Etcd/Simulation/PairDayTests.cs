@@ -4,12 +4,13 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// Any two features can be combined: while one is under way the other is asked for, beside it or in its place. Each works by itself.
+/// Tests every pair of features. While the operator applies the first change, a second commit adds the other change or replaces the first
+/// change with it. Other tests cover each feature individually.
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class PairDayTests
 {
-    /// <summary>Seconds after which the second commit comes.</summary>
+    /// <summary>The delays between the first and the second commit, in seconds.</summary>
     private static readonly int[] Moments = [4, 25, 60];
 
     private static readonly Dictionary<string, string> Any = new()
@@ -26,7 +27,7 @@ public sealed class PairDayTests
         ["maintenance"] = """{maintenance: {schedule: "*/2 * * * *"}}""",
     };
 
-    /// <summary>What needs certificates.</summary>
+    /// <summary>The changes for a cluster with TLS, including the changes that require certificates.</summary>
     private static readonly Dictionary<string, string> Encrypted = new(Any)
     {
         ["rotation"] = "{tls: {rotate: now, overlap: 0s}}",
@@ -34,7 +35,7 @@ public sealed class PairDayTests
         ["users"] = "{auth: {users: [{name: client, roles: [root]}]}}",
     };
 
-    /// <summary>A document cannot have both.</summary>
+    /// <summary>Features that are mutually exclusive in a manifest.</summary>
     private static readonly string[] Apart = ["rotation", "issuer"];
 
     private static readonly KeyValuePair<string, string> Certificates = new("certificates", "{tls: {client: {mode: Allowed}}}");
@@ -86,7 +87,7 @@ public sealed class PairDayTests
         Assert.True(broken is null, $"{day}\n{broken}");
     }
 
-    /// <summary>Returns the fields of a document with others in them.</summary>
+    /// <summary>Merges two sets of manifest fields recursively. The values in <c>others</c> take precedence.</summary>
     private static string With(string fields, string others)
     {
         var root = DayScript.FieldsOf(fields);

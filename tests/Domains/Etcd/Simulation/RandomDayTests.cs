@@ -4,8 +4,8 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// Looks for days that end otherwise than git says. What it finds is made short, and kept in the folder <c>days</c> once its cause is
-/// known.
+/// Searches for random scenarios that do not converge to the state in Git, and shrinks each failing scenario. After you have found the
+/// cause of a failure, add its scenario to the <c>days</c> folder.
 /// </summary>
 [Tier(Tier.Storm)]
 public sealed class RandomDayTests(ITestOutputHelper output)

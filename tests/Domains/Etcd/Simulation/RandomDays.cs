@@ -6,8 +6,8 @@ using GitOpsOperator.TestKit.Documents;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// Days that nobody has thought of. A cluster is at rest; documents are committed that may or may not be carried out, at any moment of the
-/// one before; the text slips, and the operator is restarted. In the end all of it is taken back.
+/// Generates random scenarios that start with a converged cluster. Commits arrive at random times, and some request changes that cannot be
+/// applied. A scenario can also include invalid manifests and operator restarts. The last commit restores the original manifest.
 /// </summary>
 internal static class RandomDays
 {
@@ -15,7 +15,7 @@ internal static class RandomDays
     private const int LongestPause = 120;
     private const int MostAttempts = 60;
 
-    /// <summary>What a cluster begins as, and ends as.</summary>
+    /// <summary>The specs with which a scenario can start and end.</summary>
     private static readonly string[] Usual =
     [
         "{size: 1}",
@@ -25,7 +25,7 @@ internal static class RandomDays
         "{size: 1, tls: {client: {mode: Allowed}}}",
     ];
 
-    /// <summary>What people do to a cluster that runs, and what they do by mistake.</summary>
+    /// <summary>Typical changes to a running cluster, including mistakes.</summary>
     private static readonly string[] Changes =
     [
         """{"size": 5}""",
@@ -43,12 +43,12 @@ internal static class RandomDays
     ];
 
     /// <summary>
-    /// Not all of these can be taken back at once: a cluster keeps another release and larger volumes, and clients go over to certificates
-    /// in steps. Others need clusters that are not there.
+    /// The fields that are removed from generated manifests. One commit cannot revert a version change or a volume expansion, and clients
+    /// migrate to certificates in stages. Restores and imports require a source cluster that the scenario does not have.
     /// </summary>
     private static readonly string[] Kept = ["version", "storage", "restore", "importFrom", "tls", "auth"];
 
-#pragma warning disable CA5394 // A day that can be repeated is what is needed.
+#pragma warning disable CA5394 // The scenario must be reproducible from its seed and is not security-sensitive.
     public static DayScript Create(int seed, DocumentGenerator documents)
     {
         var random = new Random(seed);
@@ -79,8 +79,8 @@ internal static class RandomDays
     }
 #pragma warning restore CA5394
 
-    /// <summary>Leaves out what is not needed to break the same property in the same way.</summary>
-    /// <returns>The shortest day, and how it breaks it.</returns>
+    /// <summary>Removes lines and fields from a scenario as long as it still fails in the same way.</summary>
+    /// <returns>The shortest failing scenario that was found, and its failure message.</returns>
     public static (DayScript Day, string Broken) Shrink(DayScript day, string broken)
     {
         var attempts = 0;
@@ -99,7 +99,9 @@ internal static class RandomDays
         }
     }
 
-    /// <summary>The property, and the rule that answers where it is that which is wrong.</summary>
+    /// <summary>
+    /// Returns the category of a failure. The category consists of the property and, if the cluster is blocked, the blocking rule.
+    /// </summary>
     public static string KindOf(string broken) => string.Join(':', broken.Split('\n')[0].Split(':').Take(3));
 
     private static string? Try(DayScript day)
@@ -110,14 +112,14 @@ internal static class RandomDays
         }
         catch (Exception e) when (e is InvalidOperationException or Xunit.Sdk.XunitException)
         {
-            // Without that line the others say nothing.
+            // The scenario is invalid without the removed line.
             return null;
         }
     }
 
     private static IEnumerable<DayScript> Smaller(DayScript day)
     {
-        // The first commit and the last are what the day is about.
+        // Always keep the first and the last commit, because the scenario tests the return to the original manifest.
         for (var at = day.Lines.Count - 2; at > 0; at--)
         {
             yield return new([.. day.Lines.Where((_, index) => index != at)]);
@@ -148,7 +150,7 @@ internal static class RandomDays
         }
     }
 
-    /// <summary>From the outside in.</summary>
+    /// <summary>Returns all nested JSON objects, with parents before their children.</summary>
     private static IEnumerable<JsonObject> Objects(JsonNode? node) =>
         node switch
         {

@@ -9,15 +9,17 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>The sandbox's API server without a socket: a request is answered before the call returns.</summary>
-/// <param name="before">Hears of each request before it is carried out, and may change it.</param>
-/// <param name="after">Hears of each that has been.</param>
+/// <summary>Calls the sandbox's API server in process, without a socket. Each request completes synchronously.</summary>
+/// <param name="before">A callback that runs before each request and can modify the request.</param>
+/// <param name="after">A callback that runs after the API server has handled a request.</param>
 internal sealed class SimulatedApi(Store store, TimeProvider time, Action<HttpRequestMessage> before, Action<HttpRequestMessage> after)
     : DelegatingHandler
 {
     private readonly ApiHandler _handler = new(store, new DefinedKinds(store), new ServiceAccountTokens(), new() { Time = time });
 
-    /// <summary>An admission webhook refuses whatever has this in it; null where there is none.</summary>
+    /// <summary>
+    /// A function that returns the text that a simulated admission webhook rejects in request bodies. A null result disables the webhook.
+    /// </summary>
     public Func<string?> Refused { get; init; } = () => null;
 
     public IKubernetes Connect() => new Kubernetes(new KubernetesClientConfiguration { Host = "http://simulated" }, this);

@@ -13,18 +13,20 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// A cluster as its users live with it. Documents are committed as text, valid or not, and the operator that follows them is the whole
-/// domain with its own loop, which is restarted now and then and remembers only what it has written down.
+/// Simulates a cluster from the user's perspective. Scenarios commit valid or invalid manifests as text. The complete etcd domain runs with
+/// its real reconcile loop, and only persisted state survives an operator restart.
 /// </summary>
 internal sealed class SimulatedDay : SimulatedWorld
 {
     private const string Repository = "https://git.example/desired.git";
     private const string Path = "etcd/orders.yaml";
 
-    /// <summary>Changes that no operator needs in a second, and looks at them. One that does more would never come to an end.</summary>
+    /// <summary>
+    /// The maximum number of changes or cache updates in one simulated second. Exceeding the limit indicates an endless loop.
+    /// </summary>
     private const int MostChanges = 300;
 
-    /// <summary>Two looks of the operator at a cluster at rest are no further apart.</summary>
+    /// <summary>The maximum interval between two observations of an idle cluster.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(35);
 
     private readonly DocumentReader _reader = new([new EtcdClusterKind()]);
@@ -52,17 +54,19 @@ internal sealed class SimulatedDay : SimulatedWorld
         _process = Begin();
     }
 
-    /// <summary>The last valid document that was committed; null before the first.</summary>
+    /// <summary>The last valid manifest that was committed, or null if no valid manifest has been committed.</summary>
     public EtcdClusterDocument? Document { get; private set; }
 
     public ClusterReport? Report => _process.Control.Report;
 
     public SimulatedWindow Window { get; } = new();
 
-    /// <summary>Whatever is written has this text in it is refused by an admission webhook; null where nothing is.</summary>
+    /// <summary>The text that a simulated admission webhook rejects in any write request, or null to allow all requests.</summary>
     public string? Refused { get; set; }
 
-    /// <summary>Nothing has been written or reported for a while, and nothing is expected to happen by itself.</summary>
+    /// <summary>
+    /// Whether the operator is idle. An idle operator has no change in progress, and has not written or reported anything new recently.
+    /// </summary>
     public bool IsAtRest =>
         Time.GetElapsedTime(Math.Max(_lastChange, _lastNews)) >= Quiet
         && (Document is null || (_process.Control.IsCurrent && Report is { Phase: not ClusterPhase.Progressing }));
@@ -75,7 +79,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         base.Dispose();
     }
 
-    /// <summary>A new file stands in git.</summary>
+    /// <summary>Commits new content for the manifest file.</summary>
     public void Commit(string text)
     {
         _text = text;
@@ -95,7 +99,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         Follow();
     }
 
-    /// <summary>Why the operator cannot read what stands in git; null where it can.</summary>
+    /// <summary>The first validation error in the current manifest, or null if the manifest is valid.</summary>
     public Finding? Fault => _read.Findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
 
     public void Restart()
@@ -110,7 +114,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         Follow();
     }
 
-    /// <summary>Something has happened that the operator may answer.</summary>
+    /// <summary>Runs an external event. The operator is allowed to make changes in response.</summary>
     public void Happen(string what, Action happen)
     {
         _noReasonToWrite = null;
@@ -135,7 +139,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         }
     }
 
-    /// <summary>Somebody changes an object by hand, as with <c>kubectl edit</c>.</summary>
+    /// <summary>Changes an object manually, like <c>kubectl edit</c>.</summary>
     public void Edit(ResourceKind kind, string name, JsonObject change)
     {
         using var api = new SimulatedApi(Kubernetes.Store, Time, _ => { }, _ => { });
@@ -147,7 +151,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         answer.EnsureSuccessStatusCode();
     }
 
-    /// <summary>A second goes by.</summary>
+    /// <summary>Advances the simulation by one second.</summary>
     public void Advance()
     {
         _changes = 0;
@@ -172,7 +176,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         }
     }
 
-    /// <summary>Goes on until the operator has nothing to do, or for as long as it may take.</summary>
+    /// <summary>Advances the simulation until the operator is idle or the specified number of rounds has passed.</summary>
     public void Rest(int rounds)
     {
         for (var round = 0; round < rounds && Broken is null && !IsAtRest; round++)
@@ -181,7 +185,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         }
     }
 
-    /// <summary>Whether the operator would list a plan for the document that is in force.</summary>
+    /// <summary>Returns the text of the plan for the last valid manifest, or null if the plan has no steps.</summary>
     public string? Plan()
     {
         var plan = _process.Domain.PlanAsync(Document!, Source(), CancellationToken.None);
@@ -193,14 +197,14 @@ internal sealed class SimulatedDay : SimulatedWorld
         return plan.GetAwaiter().GetResult() is { Forecast.Steps.IsEmpty: false } steps ? steps.Text : null;
     }
 
-    /// <summary>The document has gone from git, and nothing follows it any more.</summary>
+    /// <summary>Simulates the removal of the manifest from Git. Afterward, the operator no longer reconciles the cluster.</summary>
     public void Forget()
     {
         End();
         _process = Begin();
     }
 
-    /// <summary>What the operator does now and then for a cluster without a document.</summary>
+    /// <summary>Runs the periodic certificate renewal for a cluster that has no manifest.</summary>
     public ImmutableArray<CertificateReport> Renew()
     {
         var renewal = _process.Domain.RenewAsync(Names.Cluster, CancellationToken.None);
@@ -215,11 +219,14 @@ internal sealed class SimulatedDay : SimulatedWorld
 
     private static string BlobId(string text) => Convert.ToHexStringLower(SHA1Of(text));
 
-#pragma warning disable CA5350 // As git does.
+#pragma warning disable CA5350 // Git uses SHA-1 for blob IDs.
     private static byte[] SHA1Of(string text) => SHA1.HashData(Encoding.UTF8.GetBytes(text));
 #pragma warning restore CA5350
 
-    /// <summary>As the operator has a cluster follow a revision, or leaves it as it was where its document cannot be used.</summary>
+    /// <summary>
+    /// Passes the current revision to the reconcile loop, as the operator does. If the manifest is invalid, the cluster keeps its accepted
+    /// spec.
+    /// </summary>
     private void Follow()
     {
         if (_text.Length == 0)
@@ -267,7 +274,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         _process.Dispose();
     }
 
-    /// <summary>The operator does what it can without time going by.</summary>
+    /// <summary>Runs all pending operator work without advancing the clock.</summary>
     private void Pump()
     {
         for (var look = 0; look < MostChanges && Broken is null; look++)

@@ -6,9 +6,9 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>A member as the operator of a run reaches it.</summary>
-/// <param name="index">Null for an address that no member has.</param>
-/// <param name="identity">Who the operator is there; null where it connects in plain text.</param>
+/// <summary>The operator's connection to a simulated member.</summary>
+/// <param name="index">The member's index, or null if the address does not belong to a member.</param>
+/// <param name="identity">The operator's TLS identity, or null for a plaintext connection.</param>
 internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIdentity? identity) : IEtcdEndpoint
 {
     private readonly SimulatedTls? _caller = identity is null ? null : new(identity.Trust) { Certificate = identity.Certificate };
@@ -30,11 +30,11 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
 
     public Task<MembershipLive> OwnListAsync(CancellationToken cancellationToken) => Answer(reached => run.Etcd.OwnList(Index, reached));
 
-    /// <summary>It is asked where a member is said to be corrupt, and none of a run is.</summary>
+    /// <summary>Always throws. The operator requests hashes only after a CORRUPT alarm, which simulated members never raise.</summary>
     public Task<DataHash> HashAsync(CancellationToken cancellationToken) =>
         throw new UnreachableException("No member of a simulated run raises the alarm CORRUPT");
 
-    /// <summary>What keys hold now is all that fills a member of a run.</summary>
+    /// <summary>Always returns false, because simulated members store no old revisions to compact.</summary>
     public Task<bool> HasHistoryAsync(CancellationToken cancellationToken) => Answer(_ => false);
 
     public Task<string?> MostKeysAsync(CancellationToken cancellationToken) => Answer(_ => (string?)null);

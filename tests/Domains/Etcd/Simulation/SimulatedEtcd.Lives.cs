@@ -2,25 +2,25 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>What a cluster had stored at one moment.</summary>
+/// <summary>The stored state of a cluster at one point in time.</summary>
 internal sealed record SimulatedSnapshot(AuthLive Auth);
 
-/// <content>Snapshots, and clusters that begin with one or with nothing.</content>
+/// <summary><content>Simulates snapshots and the start of new incarnations, either empty or from a snapshot.</content></summary>
 internal sealed partial class SimulatedEtcd
 {
-    /// <summary>The id of the cluster in which writes are acknowledged; null before the first.</summary>
+    /// <summary>The ID of the cluster that currently acknowledges writes, or null before the first cluster starts.</summary>
     private ulong? _life;
 
-    /// <summary>Whether somebody has agreed that what was stored last may go.</summary>
+    /// <summary>A function that returns whether a user has approved the loss of recent writes.</summary>
     public Func<bool> MayGoBack { get; set; } = () => false;
 
-    /// <summary>etcd's users, as its members have them.</summary>
+    /// <summary>The authentication state that the members store.</summary>
     public AuthLive Auth { get; set; } = AuthLive.Untouched;
 
-    /// <summary>Any member gives its own data, also without a majority. Null where none runs.</summary>
+    /// <summary>Takes a snapshot, or returns null if no member is running. A member can serve a snapshot without quorum.</summary>
     public SimulatedSnapshot? Save() => _running.Values.Any(member => !member.IsStopped) ? new(Auth) : null;
 
-    /// <summary>What etcd's own tool writes to the volume of a member that is to be alone in a new cluster.</summary>
+    /// <summary>Returns the data that <c>etcdutl snapshot restore</c> writes for the only member of a new cluster.</summary>
     public static MemberData Restore(SimulatedSnapshot snapshot, string peerUrl, string token)
     {
         var id = Hash($"{peerUrl} {token}");

@@ -1,12 +1,19 @@
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <content>Who hears whom, who leads, and what each has in its log (https://raft.github.io/raft.pdf).</content>
+/// <summary>
+/// <content>Simulates peer connectivity, leader election and log replication (https://raft.github.io/raft.pdf).</content>
+/// </summary>
 internal sealed partial class SimulatedEtcd
 {
-    /// <summary>A log that is behind by more comes in parts.</summary>
+    /// <summary>
+    /// The number of entries that a learner can catch up on in one step. A learner that is further behind needs several steps.
+    /// </summary>
     private const int Part = 8;
 
-    /// <summary>Each takes the other's log for its own cluster's. A member that was forced to be alone has another one.</summary>
+    /// <summary>
+    /// Returns whether two members can reach each other and share a history. A member that was restarted with <c>--force-new-cluster</c>
+    /// has a different history.
+    /// </summary>
     private bool Hear(SimulatedMember one, SimulatedMember other) =>
         one == other
         || Reach(one, other) && (one.Data.Last is null || other.Data.Last is null || one.Data.Last.IsForced == other.Data.Last.IsForced);
@@ -71,7 +78,7 @@ internal sealed partial class SimulatedEtcd
     private static bool IsAhead(MemberData voter, MemberData candidate) =>
         (voter.Last?.Term ?? 0, voter.Last?.Index ?? 0).CompareTo((candidate.Last!.Term, candidate.Last.Index)) > 0;
 
-    /// <returns>Whether a majority has all of the leader's log.</returns>
+    /// <returns>Whether a majority of the voters has the leader's complete log.</returns>
     private bool Replicate(SimulatedMember leader)
     {
         var voters = 0;
@@ -110,7 +117,7 @@ internal sealed partial class SimulatedEtcd
         Note(leader, have);
         foreach (var member in leader.Data.Members)
         {
-            // A follower hears of what is committed with the next message.
+            // A follower learns the commit index only from the leader's next message.
             if (ProcessOf(member) is { } process && Hear(leader, process) && process.Data.Last == leader.Data.Last && random.Next(3) > 0)
             {
                 process.Data.Committed = leader.Data.Committed;
@@ -140,7 +147,7 @@ internal sealed partial class SimulatedEtcd
         {
             Members = leader.Data.Last!.Members;
 
-            // Who has all of it again has forgotten nothing.
+            // A member that has the complete log again has recovered from its data loss.
             Damaged.ExceptWith(have);
         }
         else if (!have.Exists(Damaged.Contains))
@@ -151,7 +158,10 @@ internal sealed partial class SimulatedEtcd
 
     private bool Continues(LogEntry? log) => log is not { IsForced: true } && (Acknowledged is null || Acknowledged.IsIn(log));
 
-    /// <summary>Peers tell a member that was removed, and it exits. One that was forced to be alone has removed all others.</summary>
+    /// <summary>
+    /// Stops removed members, which exit when a peer notifies them of the removal. A member that was restarted with
+    /// <c>--force-new-cluster</c> treats all other members as removed.
+    /// </summary>
     private void ExpelRemoved(SimulatedMember leader)
     {
         foreach (

@@ -3,26 +3,30 @@ using GitOpsOperator.Domains.Etcd.Live.Access;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <content>
-/// Which releases go together (server/etcdserver/version/monitor.go, allowedVersionRange in server/etcdserver/cluster_util.go).
-/// </content>
+/// <summary>
+/// <content>Simulates etcd's version compatibility rules (server/etcdserver/version/monitor.go, allowedVersionRange in
+/// server/etcdserver/cluster_util.go).</content>
+/// </summary>
 internal sealed partial class SimulatedEtcd
 {
-    /// <summary>The first minor that can have its data made ready for the one before.</summary>
+    /// <summary>The first minor version that can migrate its data to the previous minor version.</summary>
     private const int FirstWithDowngrade = 6;
 
     /// <summary>
-    /// The minor release that the cluster works as: the oldest that is there, or what it goes back to; null until all members are known.
+    /// The minor cluster version, which is the oldest member's version or the downgrade target. Null until the versions of all members are
+    /// known.
     /// </summary>
     private int? _clusterMinor;
 
-    /// <summary>The minor release that somebody has enabled a downgrade to; null while nobody has.</summary>
+    /// <summary>The minor version that an enabled downgrade targets, or null if no downgrade is enabled.</summary>
     private int? _downgradeTo;
 
-    /// <summary>A member that had its data and was started with what does not start on it; null where none was.</summary>
+    /// <summary>
+    /// A description of the first member that was started with a version too old for its intact data. Null if this has not happened.
+    /// </summary>
     public string? StartedTooOld { get; private set; }
 
-    /// <summary>How often all members have come to run the minor before.</summary>
+    /// <summary>The number of completed downgrades.</summary>
     public int Downgrades { get; private set; }
 
     public static int MinorOf(string version) => int.Parse(version.Split('.')[1], NumberStyles.None, CultureInfo.InvariantCulture);
@@ -49,8 +53,8 @@ internal sealed partial class SimulatedEtcd
         _downgradeTo = null;
     }
 
-    /// <summary>Somebody does with etcdctl what only the operator is to do.</summary>
-    /// <returns>What was done; null where etcd does not take it.</returns>
+    /// <summary>Simulates a user who enables or cancels a downgrade with etcdctl, bypassing the operator.</summary>
+    /// <returns>A description of the action, or null if etcd rejects the command.</returns>
     public string? ChangeDowngradeByHand()
     {
         if (Serving is null || _clusterMinor is not >= FirstWithDowngrade && _downgradeTo is null)
@@ -62,7 +66,10 @@ internal sealed partial class SimulatedEtcd
         return _downgradeTo is { } to ? $"enables a downgrade to 3.{to}" : "cancels the downgrade";
     }
 
-    /// <summary>One that joins while a downgrade is enabled expects a cluster that has not begun with it.</summary>
+    /// <summary>
+    /// Returns whether a member with this minor version can join. While a downgrade is enabled, a joining member expects the cluster
+    /// version to be one minor version newer than its own.
+    /// </summary>
     private bool TakesNewcomer(int minor) =>
         _clusterMinor is not { } cluster || (_downgradeTo is null ? minor >= cluster : minor + 1 == cluster);
 
@@ -81,7 +88,10 @@ internal sealed partial class SimulatedEtcd
         return "invalid downgrade; server version is lower than determined cluster version";
     }
 
-    /// <summary>The leader decides once it knows what all members run. Each member then makes its data ready by itself.</summary>
+    /// <summary>
+    /// Updates the cluster version after the leader has learned the versions of all members. Each member then migrates its own data
+    /// independently.
+    /// </summary>
     private void DecideRelease(SimulatedMember leader)
     {
         var members = leader

@@ -7,15 +7,15 @@ using GitOpsOperator.Domains.Etcd.Live.Access;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// Members of one etcd cluster, or of what has become of it, and the rules by which etcd itself takes or refuses changes of members
-/// (server/etcdserver/server.go). Nothing of it is the operator's: what a majority is, is counted here.
+/// Simulates the members of an etcd cluster, and etcd's rules for accepting membership changes (server/etcdserver/server.go). The
+/// simulation shares no logic with the operator and calculates quorum independently.
 /// </summary>
 internal sealed partial class SimulatedEtcd(Random random)
 {
-    /// <summary>Of the leader's log, a learner that is to vote has to have so much.</summary>
+    /// <summary>The fraction of the leader's log that a learner needs before it can be promoted.</summary>
     private const double ReadyToVote = 0.9;
 
-    /// <summary>In one of so many rounds another member comes to lead, as happens with a slow network.</summary>
+    /// <summary>The average number of rounds between spontaneous leader changes, such as a slow network causes.</summary>
     private const int LeaderChanges = 60;
 
     private readonly Dictionary<int, SimulatedMember> _running = [];
@@ -24,35 +24,40 @@ internal sealed partial class SimulatedEtcd(Random random)
 
     public IReadOnlyCollection<SimulatedMember> Running => _running.Values;
 
-    /// <summary>The last write that a client was told to be done; all before it in its log were acknowledged, or may have been.</summary>
+    /// <summary>The last write that was acknowledged to a client. All earlier entries in its log are treated as acknowledged too.</summary>
     public LogEntry? Acknowledged { get; private set; }
 
     public int Writes { get; private set; }
 
     /// <summary>
-    /// Members whose volume lacks what it had, or whose list was made up, and that may still be asked for their vote: what they forget is
-    /// the fault's doing.
+    /// The members whose data or member list was damaged by an injected fault. These members can still vote, so any writes that they lose
+    /// are attributed to the fault.
     /// </summary>
     public HashSet<ulong> Damaged { get; } = [];
 
-    /// <summary>The members of the history that has all that was acknowledged.</summary>
+    /// <summary>The members of the history that contains all acknowledged writes.</summary>
     public ImmutableArray<ConfiguredMember> Members { get; private set; } = [];
 
     /// <summary>Members whose data has reached its quota.</summary>
     public HashSet<ulong> Full { get; } = [];
 
-    /// <summary>Members that have said so. No write is taken until that is taken back, also where they have left.</summary>
+    /// <summary>
+    /// The members that have raised a NOSPACE alarm. etcd rejects writes until the alarm is disarmed, even if the member has left the
+    /// cluster.
+    /// </summary>
     private readonly HashSet<ulong> _alarms = [];
 
-    /// <summary>What went wrong that no fault explains.</summary>
+    /// <summary>A description of the first data loss that no injected fault explains, or null if there was no such loss.</summary>
     public string? Forgotten { get; private set; }
 
     public SimulatedMember? At(int index) => _running.GetValueOrDefault(index);
 
-    /// <summary>Nobody comes to lead but by what somebody does.</summary>
+    /// <summary>Whether spontaneous leader changes are disabled.</summary>
     public bool IsCalm { get; set; }
 
-    /// <summary>Whether a member takes another one's certificate, and that one its; always where they talk in plain text.</summary>
+    /// <summary>
+    /// A function that returns whether two members accept each other's certificates. The result is always true for plaintext connections.
+    /// </summary>
     public Func<SimulatedMember, SimulatedMember, bool> TrustEachOther { get; set; } = (_, _) => true;
 
     public void Cut(int from, int to) => _cuts.Add((from, to));
@@ -61,10 +66,10 @@ internal sealed partial class SimulatedEtcd(Random random)
 
     public void End(int index) => _running.Remove(index);
 
-    /// <summary>Starts a member as its boot says.</summary>
-    /// <param name="peerUrl">Where it listens for the others.</param>
-    /// <param name="data">What is on its volume; null where that is empty.</param>
-    /// <returns>What is on its volume now, and why it has exited; null where it runs.</returns>
+    /// <summary>Starts a member with the specified bootstrap settings.</summary>
+    /// <param name="peerUrl">The URL on which the member listens for peers.</param>
+    /// <param name="data">The data on the member's volume, or null if the volume is empty.</param>
+    /// <returns>The data on the volume after the start, and the exit reason. The exit reason is null if the member is running.</returns>
     public (MemberData? Data, string? Exited) Start(
         int index,
         string podUid,
@@ -100,7 +105,7 @@ internal sealed partial class SimulatedEtcd(Random random)
         return (data, null);
     }
 
-    /// <summary>One more round: heartbeats, elections, and members that hear that they are none.</summary>
+    /// <summary>Simulates one round of heartbeats and elections, and stops members that have been removed.</summary>
     public void Tick()
     {
         foreach (var member in Shuffled())
@@ -133,7 +138,7 @@ internal sealed partial class SimulatedEtcd(Random random)
                 Campaign(member);
             }
 
-            // It publishes its name as soon as it can.
+            // A member publishes its name as soon as it reaches a leader that has quorum.
             if (member.Self is { Name: "" } && LeaderOf(member) is { } leader && Confirms(leader))
             {
                 Propose(
@@ -144,10 +149,10 @@ internal sealed partial class SimulatedEtcd(Random random)
         }
     }
 
-    /// <summary>An alarm keeps every client from writing.</summary>
+    /// <summary>Whether an active alarm blocks all client writes.</summary>
     public bool RefusesWrites => _alarms.Count > 0;
 
-    /// <summary>A client's write through a member; it counts once a majority has it.</summary>
+    /// <summary>Sends a client write through a member. The write is acknowledged when a majority of the voters has it.</summary>
     public void Write(SimulatedMember through)
     {
         _alarms.UnionWith(Members.Select(member => member.Id).Where(Full.Contains));
@@ -165,7 +170,7 @@ internal sealed partial class SimulatedEtcd(Random random)
         }
     }
 
-    /// <exception cref="EtcdCallException">It does not answer.</exception>
+    /// <exception cref="EtcdCallException">The member does not respond.</exception>
     public EndpointStatus Status(int index, bool reached)
     {
         var member = Answering(index, reached);
@@ -184,10 +189,10 @@ internal sealed partial class SimulatedEtcd(Random random)
         };
     }
 
-    /// <summary>The member that led when it was last asked how it is; null where none did.</summary>
+    /// <summary>The index of the member that was the leader at its last status request, or null if there is no such member.</summary>
     public int? AskedAsLeader { get; private set; }
 
-    /// <exception cref="EtcdCallException">It does not answer, or has no majority behind it.</exception>
+    /// <exception cref="EtcdCallException">The member does not respond, is a learner, or has no quorum.</exception>
     public SimulatedMember Read(int index, bool reached)
     {
         var member = Answering(index, reached);
@@ -210,7 +215,7 @@ internal sealed partial class SimulatedEtcd(Random random)
         return member;
     }
 
-    /// <summary>Whom a member has connections to, by its own account; null where it does not answer.</summary>
+    /// <summary>Returns the IDs of the peers that a member reports as connected, or null if the member does not respond.</summary>
     public IReadOnlySet<ulong>? ConnectedTo(int index, bool reached) =>
         reached && At(index) is { IsStopped: false } member
             ? member.Data.Members.Where(one => one.Id != member.Data.Id && IsConnected(member, one)).Select(one => one.Id).ToHashSet()
@@ -218,7 +223,7 @@ internal sealed partial class SimulatedEtcd(Random random)
 
     public MembershipLive List(int index, bool reached) => ListOf(Read(index, reached));
 
-    /// <summary>As the member itself has it, also where it has no quorum.</summary>
+    /// <summary>Returns the member's local copy of the member list, which is available without quorum.</summary>
     public MembershipLive OwnList(int index, bool reached) => ListOf(Answering(index, reached));
 
     private static MembershipLive ListOf(SimulatedMember member) =>
@@ -314,15 +319,17 @@ internal sealed partial class SimulatedEtcd(Random random)
         return true;
     }
 
-    /// <summary>What somebody does who starts a member by hand with <c>--force-new-cluster</c>.</summary>
+    /// <summary>Simulates a manual start of a member with <c>--force-new-cluster</c>.</summary>
     public static void ForceAlone(MemberData data)
     {
         var self = data.Members.First(member => member.Id == data.Id);
         data.Last = data.Committed = new(data.Committed, data.Term, [self with { IsLearner = false }], forced: true);
     }
 
-    /// <summary>Whether all of them and a majority are the same thing but for <paramref name="without"/>.</summary>
-    /// <param name="dataOf">What is on a member's volume, whether or not it runs.</param>
+    /// <summary>
+    /// Returns whether a majority of the voters has all acknowledged writes, not counting the member <paramref name="without"/>.
+    /// </summary>
+    /// <param name="dataOf">A function that returns the data on a member's volume, even if the member is not running.</param>
     public bool IsWholeWithout(ulong without, Func<ConfiguredMember, MemberData?> dataOf)
     {
         var voters = Members.Where(member => !member.IsLearner).ToArray();
@@ -332,13 +339,13 @@ internal sealed partial class SimulatedEtcd(Random random)
             && dataOf(voter) is { } data
             && data.Id == voter.Id
             && Acknowledged?.IsIn(data.Last) is true
-            // Who does not know of the newest members yet asks the older ones for their votes.
+            // A member with an outdated member list would request votes from the wrong set of voters.
             && VotersOf(data.Members).SequenceEqual(voters.Select(one => one.Id))
         );
         return IsMajority(whole, voters.Length);
     }
 
-    /// <summary>The leader that a member follows, if each hears the other.</summary>
+    /// <summary>Returns the leader that a member follows, or null if the member is not connected to a leader.</summary>
     public SimulatedMember? LeaderOf(SimulatedMember member)
     {
         if (member.IsStopped)
@@ -353,7 +360,7 @@ internal sealed partial class SimulatedEtcd(Random random)
             );
     }
 
-    /// <summary>The leader of the history that has all that was acknowledged, with a majority behind it.</summary>
+    /// <summary>The leader that has quorum and all acknowledged writes, or null if there is no such leader.</summary>
     public SimulatedMember? Serving => _running.Values.FirstOrDefault(one => one.Leads && Continues(one.Data.Last) && Confirms(one));
 
     public override string ToString() => string.Join(' ', _running.Values.OrderBy(member => member.Index));
@@ -435,7 +442,7 @@ internal sealed partial class SimulatedEtcd(Random random)
 
     private bool Propose(SimulatedMember leader, ImmutableArray<ConfiguredMember> members)
     {
-        // A change of members waits until the one before it is applied.
+        // A membership change must wait until the previous change is applied.
         if (leader.Data.Last != leader.Data.Committed && !Replicate(leader))
         {
             return false;

@@ -6,13 +6,13 @@ using GitOpsOperator.Sandbox.Api;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// What goes wrong, drawn at random. Data is damaged only where a majority of the others has all that was acknowledged, so that whatever is
-/// lost afterwards is the operator's doing.
+/// Injects random faults. A fault damages a member's data only if the other members form a majority that has all acknowledged writes. The
+/// operator is therefore responsible for any lost write.
 /// </summary>
-/// <param name="betweenReleases">Commits go back and on between releases all the time, and people interfere with that.</param>
+/// <param name="betweenReleases">Whether to inject frequent upgrades, downgrades and manual downgrade commands.</param>
 internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = false)
 {
-    /// <summary>Each may follow the one before it, and no other.</summary>
+    /// <summary>The supported upgrade path. An upgrade cannot skip any of these versions.</summary>
     public static readonly ImmutableArray<EtcdVersion> Versions = [new(3, 5, 16), new(3, 5, 32), new(3, 6, 11), new(3, 7, 0)];
 
     private readonly List<(int Rounds, Action End)> _lasting = [];
@@ -21,8 +21,8 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
 
     private SimulatedKubernetes Kubernetes => run.Kubernetes;
 
-#pragma warning disable CA5394 // As in the run that it is of.
-    /// <summary>One more round goes by, in which something may happen.</summary>
+#pragma warning disable CA5394 // The simulation must be reproducible from its seed and is not security-sensitive.
+    /// <summary>Advances the active faults by one round, and may inject a new fault.</summary>
     public void Advance()
     {
         for (var at = _lasting.Count - 1; at >= 0; at--)
@@ -44,7 +44,7 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
         }
     }
 
-    /// <summary>All that heals by itself is healed.</summary>
+    /// <summary>Ends all temporary faults.</summary>
     public void End()
     {
         foreach (var (_, end) in _lasting)
@@ -154,7 +154,7 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
             case 27:
                 run.Commit(spec => spec with { Options = spec.Options with { HeartbeatInterval = 100 + run.Random.Next(3) } });
                 break;
-            // While a member is between two releases, nobody could make up for it.
+            // Skip this fault while a pod is terminating. The operator cannot compensate for it while a member is switching versions.
             case 28 when Kubernetes.Pods.All(pod => pod.Metadata.DeletionTimestamp is null) && Etcd.ChangeDowngradeByHand() is { } what:
                 run.Tell($"somebody {what} with etcdctl");
                 break;
@@ -163,7 +163,7 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
 
     private void Last(int most, Action end) => _lasting.Add((1 + run.Random.Next(most), end));
 
-    /// <summary>A member that stands still loses what it has, or gets something else, and is started again.</summary>
+    /// <summary>Stops a member and erases or replaces its data. The simulated kubelet then restarts the member.</summary>
     private void Damage(SimulatedMember member, string how, Action<SimulatedVolume> change)
     {
         if (
@@ -196,7 +196,7 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
         Last(60, Etcd.Heal);
     }
 
-    /// <summary>A commit asks for the next release, or for the one before, which comes too late before etcd 3.6 as a rule.</summary>
+    /// <summary>Commits the next or the previous version. Before etcd 3.6, a revert usually arrives too late to be applied.</summary>
     private void ChangeVersion() =>
         run.Commit(spec =>
             spec with
@@ -211,7 +211,7 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
             }
         );
 
-    /// <summary>Somebody removes a member with etcdctl, which etcd takes.</summary>
+    /// <summary>Simulates a user who removes a member with etcdctl.</summary>
     private void RemoveByHand(SimulatedMember member)
     {
         if (Etcd.Serving is not { } leader || leader.Index == member.Index || Etcd.Members.Length < 3)
@@ -226,7 +226,7 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
         }
         catch (EtcdCallException)
         {
-            // etcd refuses what would cost the majority.
+            // etcd rejects a removal that would break quorum.
         }
     }
 #pragma warning restore CA5394

@@ -5,16 +5,20 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <content>What a kubelet needs before it starts a container, and what it gives it.</content>
+/// <summary><content>Simulates how the kubelet pulls images and mounts Secrets before it starts a container.</content></summary>
 internal sealed partial class SimulatedKubernetes
 {
-    /// <summary>No registry has an image with this in its name, and no node a label with this value.</summary>
+    /// <summary>
+    /// A marker for missing resources. An image with this text in its name cannot be pulled, and no node has a label with this value.
+    /// </summary>
     public const string Missing = "nosuch";
 
-    /// <summary>Of an image without a version in its name.</summary>
+    /// <summary>The etcd version of an image whose name contains no version.</summary>
     private const string UnsaidVersion = "3.5.33";
 
-    /// <summary>Says in the pod's status why its container is not started; false where it can be.</summary>
+    /// <summary>
+    /// Returns whether a missing image or Secret prevents the pod from starting, and writes the reason to the pod's status.
+    /// </summary>
     private bool IsHeldUp(V1Pod pod)
     {
         var images = (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers).Select(container => container.Image);
@@ -65,20 +69,22 @@ internal sealed partial class SimulatedKubernetes
         };
     }
 
-    /// <param name="before">It is given back where it is still the same, so that it can be told by reference.</param>
+    /// <param name="before">
+    /// The previous certificate. If it is unchanged, the same instance is returned so that callers can compare by reference.
+    /// </param>
     private string? CertificateOf(V1Pod pod, string? before)
     {
         var now = SecretsOf(pod).Select(Secret).OfType<V1Secret>().Select(CertificateIn).FirstOrDefault();
         return now == before ? before : now;
     }
 
-    /// <summary>What an application has that mounts a Secret; null where there is none.</summary>
+    /// <summary>Returns the TLS settings of an application that mounts the Secret, or null if the Secret does not exist.</summary>
     public SimulatedTls? MountedBy(string secret) =>
         Secret(secret) is { } found
             ? new(CertificateSecret.TextOf(found, CertificateSecret.TrustKey)) { Certificate = CertificateIn(found) }
             : null;
 
-    /// <summary>Somebody gives an authority of their own, in place of the one that was there under that name.</summary>
+    /// <summary>Creates a Secret with a user-provided CA, replacing any Secret of the same name.</summary>
     public void MakeIssuer(string secret)
     {
         var pair = CertificateAuthority.Create(secret, _time.GetUtcNow());

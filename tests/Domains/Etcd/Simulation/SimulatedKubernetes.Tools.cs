@@ -4,13 +4,13 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <content>Pods that run etcd's tools: they save snapshots, and make members' data of them.</content>
+/// <summary><content>Simulates the pods that run etcd's tools to save and restore snapshots.</content></summary>
 internal sealed partial class SimulatedKubernetes
 {
-    /// <summary>By the claim's UID and the file's path.</summary>
+    /// <summary>The saved snapshots, keyed by PVC UID and file path.</summary>
     private readonly Dictionary<(string Claim, string File), SimulatedSnapshot> _snapshots = [];
 
-    /// <summary>It runs its programs at once, and has ended.</summary>
+    /// <summary>Runs all containers of a tool pod to completion in a single round.</summary>
     private void RunTool(V1Pod pod)
     {
         if (pod.Metadata.DeletionTimestamp is not null)
@@ -27,7 +27,7 @@ internal sealed partial class SimulatedKubernetes
         }
     }
 
-    /// <summary>Why it failed; null where it did not.</summary>
+    /// <summary>Runs one command and returns its error message, or null if the command succeeds.</summary>
     private string? RunProgram(V1Pod pod, string command)
     {
         var snapshots = ClaimOf(pod, "snapshots") ?? pod.Metadata.Uid;
@@ -61,7 +61,7 @@ internal sealed partial class SimulatedKubernetes
         return null;
     }
 
-    /// <summary>The UID of the claim behind a volume; null where it has none.</summary>
+    /// <summary>Returns the UID of the PVC that backs a pod's volume, or null if the volume has no PVC.</summary>
     private string? ClaimOf(V1Pod pod, string volume) =>
         pod.Spec.Volumes?.FirstOrDefault(one => one.Name == volume)?.PersistentVolumeClaim is { } claim
             ? Store.Get(Claims, Namespace, claim.ClaimName)?.Uid

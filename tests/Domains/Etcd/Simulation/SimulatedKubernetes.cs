@@ -12,20 +12,21 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>A volume, which stays on its node.</summary>
+/// <summary>A volume that is bound to one node.</summary>
 internal sealed class SimulatedVolume(string node)
 {
     public string Node { get; } = node;
 
-    /// <summary>Null while it is empty.</summary>
+    /// <summary>The member's data, or null if the volume is empty.</summary>
     public MemberData? Data { get; set; }
 
-    /// <summary>A copy that somebody has made of it.</summary>
+    /// <summary>An earlier copy of the data that a fault can restore, or null if no copy exists.</summary>
     public MemberData? Copy { get; set; }
 }
 
 /// <summary>
-/// Kubernetes around the members: the sandbox's API server, and a StatefulSet controller, a scheduler and kubelets that take their time.
+/// Simulates the Kubernetes cluster that hosts the members. It combines the sandbox's API server with a StatefulSet controller, a scheduler
+/// and kubelets, which act with random delays.
 /// </summary>
 internal sealed partial class SimulatedKubernetes
 {
@@ -66,7 +67,7 @@ internal sealed partial class SimulatedKubernetes
             SetNode(node, up: true);
         }
 
-        // They go on whenever something changes.
+        // These controllers run in the background and react to changes in the store.
         _ = new GarbageCollector(Store, _deletions).RunAsync(CancellationToken.None);
         _ = new BudgetStatus(Store, time).RunAsync(CancellationToken.None);
     }
@@ -77,24 +78,29 @@ internal sealed partial class SimulatedKubernetes
 
     public HashSet<string> Down { get; } = [];
 
-    /// <summary>Whether pods are kept apart from each other where that can be, and not put on nodes by chance.</summary>
+    /// <summary>Whether the scheduler spreads pods evenly across the nodes instead of selecting a random node.</summary>
     public bool SpreadsPods { get; set; }
 
-    /// <summary>Nodes whose pods are not started for now.</summary>
+    /// <summary>The nodes that temporarily do not start containers.</summary>
     public HashSet<string> Slow { get; } = [];
 
     public IEnumerable<V1Pod> Pods => Read<V1Pod>(Kinds.Pod);
 
-    /// <summary>What a member has on its volume, whether or not it runs.</summary>
+    /// <summary>
+    /// Returns the data on a member's volume, even if the member is not running. Returns null if the volume is missing or empty.
+    /// </summary>
     public MemberData? DataOf(int index) => VolumeOf(index)?.Data;
 
-    /// <summary>Null where there is none. Without a claim it is that of the pod, and goes with it.</summary>
+    /// <summary>
+    /// Returns a member's volume, or null if the member has no volume. Without a PVC, the volume belongs to the pod and is deleted with the
+    /// pod.
+    /// </summary>
     public SimulatedVolume? VolumeOf(int index) =>
         (Store.Get(Claims, Namespace, _names.Claim(index)) ?? Store.Get(Kinds.Pod, Namespace, _names.Pod(index))) is { } holder
             ? _volumes.GetValueOrDefault(holder.Uid)
             : null;
 
-    /// <summary>What the operator remembers of the cluster beside its objects; null where that is gone or cannot be read.</summary>
+    /// <summary>The content of the record ConfigMap, or null if the ConfigMap is missing or unreadable.</summary>
     public EtcdRecord? Record =>
         Store.Get(ConfigMaps, Namespace, _names.Record) is { } stored ? EtcdRecordJson.Read(Read<V1ConfigMap>(stored)).Record : null;
 
@@ -122,7 +128,7 @@ internal sealed partial class SimulatedKubernetes
             Bind(claim);
         }
 
-        // A volume goes with its claim, but not from under a process that has it.
+        // Delete a volume only after the PVC or pod that holds it has been removed.
         var holders = Read<V1PersistentVolumeClaim>(Claims)
             .Select(claim => claim.Metadata.Uid)
             .Concat(Pods.Select(pod => pod.Metadata.Uid));
@@ -141,22 +147,22 @@ internal sealed partial class SimulatedKubernetes
             _etcd.End(IndexOf(pod)!.Value);
             if (_containers.TryGetValue(pod.Metadata.Uid, out var container))
             {
-                // As the node controller does for a kubelet that is silent.
+                // The node controller marks a pod as not ready when its kubelet is unresponsive.
                 container.Said = null;
                 Put(pod, StatusOf(container, ready: false));
             }
         }
     }
 
-    /// <summary>Its containers are started again.</summary>
+    /// <summary>Restores a node. The kubelet then restarts the node's containers.</summary>
     public void NodeUp(string node)
     {
         Down.Remove(node);
         SetNode(node, up: true);
     }
 
-    /// <summary>As kubectl does.</summary>
-    /// <param name="isForced">A pod's node is not waited for.</param>
+    /// <summary>Deletes an object, like <c>kubectl delete</c>.</summary>
+    /// <param name="isForced">Whether to delete a pod immediately, without waiting for its kubelet.</param>
     public void Delete(ResourceKind kind, string name, Propagation propagation = Propagation.Background, bool isForced = false)
     {
         if (Store.Get(kind, Namespace, name) is not null)
@@ -167,7 +173,7 @@ internal sealed partial class SimulatedKubernetes
 
     public void DeleteConfigMap(string name) => Delete(ConfigMaps, name);
 
-    /// <summary>Somebody deletes the operator's record, and has a copy.</summary>
+    /// <summary>Deletes the record ConfigMap and keeps a copy for <c>RestoreRecord</c>.</summary>
     public void DeleteRecord()
     {
         if (Store.Get(ConfigMaps, Namespace, _names.Record) is { } record)
@@ -177,7 +183,7 @@ internal sealed partial class SimulatedKubernetes
         }
     }
 
-    /// <summary>Puts the copy of the record back, where there is none.</summary>
+    /// <summary>Recreates the record ConfigMap from the saved copy, unless the ConfigMap exists.</summary>
     public void RestoreRecord()
     {
         if (_record is not null && Store.Get(ConfigMaps, Namespace, _names.Record) is null)
@@ -190,14 +196,14 @@ internal sealed partial class SimulatedKubernetes
         }
     }
 
-    /// <summary>Each state is read once, so nothing may be changed in what this gives.</summary>
+    /// <summary>Returns the objects of one kind. The deserialized objects are cached, so callers must not modify them.</summary>
     private IEnumerable<T> Read<T>(ResourceKind kind)
         where T : class => [.. Store.List(kind, null).Objects.Select(Read<T>)];
 
     private T Read<T>(StoredObject stored)
         where T : class => (T)_read.GetValue(stored, _ => KubernetesJson.Deserialize<T>(new MemoryStream(stored.Json)));
 
-    /// <summary>A member's volume is empty from now on, and its process ends.</summary>
+    /// <summary>Erases a member's volume and terminates the member's process.</summary>
     public void Wipe(int index)
     {
         if (VolumeOf(index) is { Data: { } data } volume)
@@ -208,7 +214,7 @@ internal sealed partial class SimulatedKubernetes
         }
     }
 
-    /// <summary>The pods that a Service sends clients to.</summary>
+    /// <summary>Returns the ready pods that a Service selects.</summary>
     public IEnumerable<V1Pod> Behind(string service) =>
         Store.Get(Services, Namespace, service) is { } stored
             ? Pods.Where(pod =>
@@ -217,7 +223,7 @@ internal sealed partial class SimulatedKubernetes
             )
             : [];
 
-    /// <summary>It has a volume, which is as large as it asks for.</summary>
+    /// <summary>Marks a PVC as bound, with the capacity that it requests.</summary>
     private void Bind(V1PersistentVolumeClaim claim)
     {
         var size = claim.Spec.Resources.Requests["storage"];
@@ -237,7 +243,7 @@ internal sealed partial class SimulatedKubernetes
         Store.Put(Claims, stored);
     }
 
-    /// <summary>Gives a node a label, or takes it away.</summary>
+    /// <summary>Sets a label on a node, or removes the label if the value is null.</summary>
     public void Label(string node, string key, string? value)
     {
         if (value is null)
@@ -311,11 +317,11 @@ internal sealed partial class SimulatedKubernetes
         }
         catch (ApiException)
         {
-            // A quota, a policy or a service account that is missing: the controller goes on trying.
+            // A quota, a policy or a missing ServiceAccount can block the pod. The controller retries in a later round.
         }
     }
 
-    /// <summary>A pod that a set has left behind is that of the next one.</summary>
+    /// <summary>Makes a StatefulSet the owner of a pod that an earlier StatefulSet orphaned.</summary>
     private void Adopt(V1StatefulSet set, V1Pod pod)
     {
         if (pod.Metadata is { OwnerReferences: null or { Count: 0 }, DeletionTimestamp: null })
@@ -373,7 +379,7 @@ internal sealed partial class SimulatedKubernetes
         var process = _etcd.At(index) is { } running && running.PodUid == pod.Metadata.Uid ? running : null;
         if (pod.Metadata.DeletionTimestamp is not null)
         {
-            // Told to end, it answers for a moment longer.
+            // A terminating member continues to respond for a short time.
             if (process is null || _random.Next(2) == 0)
             {
                 if (process is not null)
@@ -409,7 +415,7 @@ internal sealed partial class SimulatedKubernetes
         }
         else if (process is not null && _random.Next(3) == 0)
         {
-            // A kubelet brings files up to date now and then.
+            // The kubelet refreshes mounted Secrets periodically.
             process.Tls.Certificate = CertificateOf(pod, process.Tls.Certificate);
         }
 
@@ -465,7 +471,7 @@ internal sealed partial class SimulatedKubernetes
         return _volumes.TryGetValue(holder, out var volume) ? volume : _volumes[holder] = new(pod.Spec.NodeName);
     }
 
-    /// <summary>Members are reached by their names here, so it only matters that a pod has an address.</summary>
+    /// <summary>A placeholder address. The simulation reaches members by name, so the value is irrelevant.</summary>
     private const string PodAddress = "192.0.2.1";
 
     private static V1PodStatus StatusOf(Container container, bool ready)
@@ -502,7 +508,7 @@ internal sealed partial class SimulatedKubernetes
 
     private DateTime Now => _time.GetUtcNow().UtcDateTime;
 
-    /// <summary>Null for the pod of a snapshot.</summary>
+    /// <summary>Returns the index of the pod's member, or null for a pod that is not a member, such as a snapshot pod.</summary>
     private int? IndexOf(V1Pod pod) => pod.GetLabel(ObjectLabels.Member) is { } member ? _names.IndexOfMember(member) : null;
 
     private void Remove(V1Pod pod)
@@ -532,12 +538,12 @@ internal sealed partial class SimulatedKubernetes
 
         public DateTime? LastStarted { get; set; }
 
-        /// <summary>When it last ended; null where it never has.</summary>
+        /// <summary>The time when the container last terminated, or null if it has never terminated.</summary>
         public DateTime? Ended { get; set; }
 
         public string Message { get; set; } = "";
 
-        /// <summary>What its pod's status says of it.</summary>
+        /// <summary>A summary of the container state that was last written to the pod's status. Null forces a status update.</summary>
         public string? Said { get; set; }
     }
 }

@@ -2,26 +2,26 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>A process of etcd that runs.</summary>
+/// <summary>A running etcd process.</summary>
 internal sealed class SimulatedMember(int index, string podUid, string version, string peerUrl, SimulatedTls tls, MemberData data)
 {
     public int Index { get; } = index;
 
     public string PodUid { get; } = podUid;
 
-    /// <summary>Where it listens for the others, encrypted or not.</summary>
+    /// <summary>The HTTP or HTTPS URL on which the member listens for peers.</summary>
     public string PeerUrl { get; } = peerUrl;
 
     public SimulatedTls Tls { get; } = tls;
 
     public MemberData Data { get; } = data;
 
-    /// <summary>It stands still, and keeps its connections.</summary>
+    /// <summary>Whether the process is frozen. A frozen process keeps its connections open.</summary>
     public bool IsStopped { get; set; }
 
     public bool Leads { get; set; }
 
-    /// <summary>Whom it last followed.</summary>
+    /// <summary>The ID of the last leader that this member followed.</summary>
     public ulong LeaderId { get; set; }
 
     public string Version { get; } = version;

@@ -14,10 +14,15 @@ using k8s;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>One life of the operator: its own observer, planner and executor, on what it is told.</summary>
+/// <summary>
+/// One operator instance, from start to termination. It runs the real observer, planner and executor against simulated inputs.
+/// </summary>
 internal sealed class SimulatedOperator : IDisposable
 {
-    /// <summary>To render everything takes longer than all else, and drift does not run away.</summary>
+    /// <summary>
+    /// The number of reconcile passes between drift checks. Rendering all objects dominates the run time, and a later check still finds the
+    /// drift.
+    /// </summary>
     private const int LooksPerComparison = 5;
 
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(20);
@@ -31,7 +36,7 @@ internal sealed class SimulatedOperator : IDisposable
     private readonly Flaw _flaw;
     private int _looks;
 
-    /// <param name="flaw">What is wrong with it; <see cref="Flaw.None"/> as a rule.</param>
+    /// <param name="flaw">The bug to inject, which is usually <see cref="Flaw.None"/>.</param>
     public SimulatedOperator(
         Store store,
         IKubernetes client,
@@ -68,11 +73,11 @@ internal sealed class SimulatedOperator : IDisposable
 
     public IReadOnlyList<ILaggingKind> Watches => _view.Watches;
 
-    /// <summary>Whether people were told after the last look that clients can write.</summary>
+    /// <summary>Whether the last reconcile pass reported the Ready condition as true, which means that clients can write.</summary>
     public bool SaysReady { get; private set; }
 
-    /// <summary>Looks, decides and carries out one step, as a pass of the loop does.</summary>
-    /// <returns>What was seen and decided, and what came of it; null where nothing could be.</returns>
+    /// <summary>Runs one reconcile pass, which observes the cluster, makes a decision and runs at most one step.</summary>
+    /// <returns>The observation, the decision and the step's outcome, or null if the cache was stale or an etcd call failed.</returns>
     public async Task<(EtcdLive Live, Decision<EtcdStep> Decision, StepOutcome? Outcome)?> PassAsync(EtcdDesired desired)
     {
         var begun = _time.GetTimestamp();
@@ -93,13 +98,13 @@ internal sealed class SimulatedOperator : IDisposable
                 return (live, decision, null);
             }
 
-            // It asks members as the look before it did.
+            // Close the cached endpoints, so that the step connects in the same way as the preceding observation.
             _asked.Dispose();
             return (live, decision, await _executor.ExecuteAsync(desired, live, begun, step, CancellationToken.None));
         }
         catch (Exception error) when (error is StaleViewException or EtcdCallException)
         {
-            // The second is of a member that could not be defragmented.
+            // An EtcdCallException occurs if the defragmentation of a member fails.
             return null;
         }
     }

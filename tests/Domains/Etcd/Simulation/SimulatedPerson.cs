@@ -5,10 +5,12 @@ using GitOpsOperator.Sandbox.Api;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>Whoever reads what the operator says, and knows what is true.</summary>
+/// <summary>Simulates an administrator who reads the operator's reports and knows the true state of the cluster.</summary>
 internal sealed class SimulatedPerson(Simulation run)
 {
-    /// <summary>What somebody does who reads the remediation and knows what is true.</summary>
+    /// <summary>
+    /// Applies the operator's remediation if the cluster is blocked or a change was refused. Data loss is approved only for unusable data.
+    /// </summary>
     public void Answer()
     {
         if (run.Last is not (Decision<EtcdStep>.Blocked or Decision<EtcdStep>.Refused))
@@ -46,7 +48,10 @@ internal sealed class SimulatedPerson(Simulation run)
         }
     }
 
-    /// <summary>To what all run already or soon will, or one release on where there is one, as is advised.</summary>
+    /// <summary>
+    /// Commits the version that the remediation suggests. This is the newest running version after a refused downgrade. Otherwise, it is
+    /// the next version on the upgrade path, if there is a next version.
+    /// </summary>
     private void ChangeVersion(bool cannotGoBack)
     {
         EtcdVersion[] running = [.. run.Etcd.Running.Select(member => EtcdVersion.TryParse(member.Version, out var runs) ? runs : default)];
@@ -64,7 +69,7 @@ internal sealed class SimulatedPerson(Simulation run)
     }
 
     /// <summary>
-    /// Whether somebody who knows everything would give up what a member has stored: it follows another history.
+    /// Returns whether a member's data can safely be discarded, because it is missing, damaged, or not part of the current cluster.
     /// </summary>
     private bool IsOfNoUse(string member) =>
         run.Names.IndexOfMember(member) is not { } index

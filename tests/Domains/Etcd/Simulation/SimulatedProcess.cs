@@ -13,7 +13,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// One life of the operator as it is installed: the whole domain, with the loop that runs it. All that it remembers ends with it.
+/// One operator process with the complete etcd domain and its reconcile loop, as in production. All in-memory state is lost when the
+/// process stops.
 /// </summary>
 internal sealed class SimulatedProcess : IDisposable
 {
@@ -25,8 +26,8 @@ internal sealed class SimulatedProcess : IDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
-    /// <param name="admission">The maintenance window of its configuration.</param>
-    /// <param name="secrets">As <c>etcd.tls</c> of its configuration.</param>
+    /// <param name="admission">The maintenance window from the operator's configuration.</param>
+    /// <param name="secrets">The value of <c>etcd.tls</c> in the operator's configuration.</param>
     public SimulatedProcess(
         SimulatedKubernetes kubernetes,
         SimulatedApi api,
@@ -85,7 +86,7 @@ internal sealed class SimulatedProcess : IDisposable
 
     public bool HasEnded => _running.IsCompleted;
 
-    /// <summary>Its watches report what has changed; false where nothing has.</summary>
+    /// <summary>Delivers all pending watch events. Returns false if no events were pending.</summary>
     public bool Show()
     {
         var hasChanged = false;
@@ -105,7 +106,7 @@ internal sealed class SimulatedProcess : IDisposable
         return hasChanged;
     }
 
-    /// <summary>It ends after the step that it is at.</summary>
+    /// <summary>Requests a shutdown. The process stops after its current step.</summary>
     public void Stop() => _stop.Cancel();
 
     public void Dispose()

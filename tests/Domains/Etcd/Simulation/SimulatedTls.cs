@@ -3,30 +3,30 @@ using System.Security.Cryptography.X509Certificates;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// What a process has been given to encrypt with. Whom it trusts it reads at its start, its certificate at each handshake.
+/// The TLS settings of a process. A process reads its trusted CAs only at startup, but reloads its certificate for each handshake.
 /// </summary>
-/// <param name="Trust">Certificates of authorities, in PEM; null where it has none.</param>
+/// <param name="Trust">The trusted CA certificates in PEM format, or null if the process trusts no CA.</param>
 internal sealed record SimulatedTls(string? Trust)
 {
     public static readonly SimulatedTls None = new((string?)null);
 
-    /// <summary>In PEM; null where it has none.</summary>
+    /// <summary>The certificate in PEM format, or null if the process has no certificate.</summary>
     public string? Certificate { get; set; }
 
     public bool TakesPlainClients { get; init; } = true;
 
     public bool TakesEncryptedClients { get; init; }
 
-    /// <summary>Whether it can show the others who it is.</summary>
+    /// <summary>Whether the member has a certificate for peer connections.</summary>
     public bool HasPeerCertificate { get; init; }
 }
 
-/// <summary>Who accepts whose certificate.</summary>
+/// <summary>Simulates certificate verification between members and clients.</summary>
 internal sealed class SimulatedTrust(TimeProvider time)
 {
     private readonly Dictionary<Pair, (bool IsSigned, DateTime From, DateTime To)> _judged = [];
 
-    /// <summary>Whether members can connect to each other, from either side, at the addresses that they have.</summary>
+    /// <summary>Returns whether the TLS settings of two members allow connections in both directions at their current peer URLs.</summary>
     public bool AreConnected(SimulatedMember one, SimulatedMember other) =>
         !(IsEncrypted(one) || IsEncrypted(other))
         || (
@@ -36,7 +36,7 @@ internal sealed class SimulatedTrust(TimeProvider time)
             && Accepts(other.Tls.Trust, one.Tls.Certificate)
         );
 
-    /// <param name="caller">Null for a client that connects in plain text.</param>
+    /// <param name="caller">The client's TLS settings, or null for a plaintext client.</param>
     public bool TakesClient(SimulatedMember member, SimulatedTls? caller) =>
         caller is null
             ? member.Tls.TakesPlainClients
@@ -75,7 +75,7 @@ internal sealed class SimulatedTrust(TimeProvider time)
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
                 RevocationMode = X509RevocationMode.NoCheck,
                 DisableCertificateDownloads = true,
-                // Times are those of the simulation.
+                // The caller checks the validity period against the simulated clock.
                 VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
             },
         };
@@ -84,7 +84,7 @@ internal sealed class SimulatedTrust(TimeProvider time)
         return (chain.Build(leaf), leaf.NotBefore.ToUniversalTime(), leaf.NotAfter.ToUniversalTime());
     }
 
-    /// <summary>Equal by reference: the texts are long, and members hold on to theirs.</summary>
+    /// <summary>A cache key that compares by reference, because PEM strings are long and members reuse the same instances.</summary>
     private readonly record struct Pair(string Trust, string Certificate)
     {
         public bool Equals(Pair other) => ReferenceEquals(Trust, other.Trust) && ReferenceEquals(Certificate, other.Certificate);

@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>etcd's users and roles, as a member of a simulated cluster changes them.</summary>
-/// <param name="ask">Asks the member, which may not answer.</param>
+/// <summary>Manages the users and roles of a simulated cluster through one member.</summary>
+/// <param name="ask">A function that sends a change to the member. The call fails if the member is unresponsive.</param>
 internal sealed class SimulatedUsers(SimulatedEtcd etcd, Func<Func<AuthLive, AuthLive>, Task> ask) : IEtcdUsers
 {
     public async Task<AuthLive> ReadAsync(AuthLive? known, CancellationToken cancellationToken)

@@ -4,10 +4,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>What an operator knows of Kubernetes: a watch of each kind, each as late as the run lets it be.</summary>
+/// <summary>The operator's Kubernetes cache, with one watch for each kind. The simulation controls the lag of each watch.</summary>
 internal sealed class SimulatedView : IDisposable
 {
-    /// <param name="secrets">Whether the operator may read Secrets, and so manage certificates.</param>
+    /// <param name="secrets">Whether the operator has permission to read Secrets, which it needs to manage certificates.</param>
     public SimulatedView(Store store, TimeProvider time, TimeSpan maxAge, bool secrets = true)
     {
         var sets = new LaggingKind<V1StatefulSet>(store, Kinds.StatefulSet, time);

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>The maintenance window of one cluster, as the operator's admission has it.</summary>
+/// <summary>Simulates how the operator's admission stage enforces the maintenance window for one cluster.</summary>
 internal sealed class SimulatedWindow : IAdmission
 {
     private static readonly BlockerRule Closed = new("maintenance-window");
@@ -22,7 +22,7 @@ internal sealed class SimulatedWindow : IAdmission
         Changes.Notify();
     }
 
-    /// <summary>The operator has ended, and with it what it remembers of changes under way.</summary>
+    /// <summary>Clears the in-memory state about changes in progress, as an operator restart does.</summary>
     public void Forget() => _isChanging = false;
 
     public Denied? Admit(StepRequest step)

@@ -3,10 +3,10 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <content>What has to hold at each call of the operator and in each round.</content>
+/// <summary><content>Checks the safety properties at each operator call and in each round.</content></summary>
 internal abstract partial class SimulatedWorld
 {
-    /// <summary>Since when each member does not answer though it is there to.</summary>
+    /// <summary>Records when each member became unresponsive. Time during which the member's node is down does not count.</summary>
     protected void NoteSilence()
     {
         foreach (var index in Etcd.Members.Select(member => IndexOfPeer(member.PeerUrl)).OfType<int>())
@@ -24,18 +24,23 @@ internal abstract partial class SimulatedWorld
         }
     }
 
-    /// <summary>For half of the grace period at least: what the operator sees, it sees late.</summary>
+    /// <summary>
+    /// Returns whether a member has been unresponsive for at least half the grace period. The margin allows for the operator's delayed
+    /// observations.
+    /// </summary>
     private bool IsLost(int index) =>
         _silentSince.TryGetValue(index, out var since) && Time.GetElapsedTime(since) >= SimulatedOperator.Grace / 2;
 
-    /// <summary>Before a call of the operator the world goes on; what is so then is what the call finds.</summary>
+    /// <summary>
+    /// Runs before each operator call. The simulation may advance first, and then records whether the cluster has quorum.
+    /// </summary>
     public void Before()
     {
         Meanwhile();
         _available = Available();
     }
 
-    /// <summary>A majority was there before the call, and it takes none away.</summary>
+    /// <summary>Reports a violation if the cluster had quorum before an operator call and lost quorum through the call.</summary>
     public void After(string what)
     {
         if (_available && !Available())
@@ -46,7 +51,7 @@ internal abstract partial class SimulatedWorld
 
     protected void AfterRequest(HttpRequestMessage request)
     {
-        // Of one or two voters none can be spared, which the plan says.
+        // A cluster with one or two voters loses quorum during any restart, and the plan warns about this.
         if (Restarted(request) is { } index && Etcd.Members.Count(member => !member.IsLearner) > 2)
         {
             After($"pod of {index} is taken down");
@@ -86,14 +91,16 @@ internal abstract partial class SimulatedWorld
         }
     }
 
-    /// <summary>The member whose pod the operator takes down; null for any other request.</summary>
+    /// <summary>Returns the index of the member whose pod the request deletes or evicts, or null for any other request.</summary>
     private static int? Restarted(HttpRequestMessage request) =>
         (request.Method == HttpMethod.Delete || request.Method == HttpMethod.Post)
         && PodPath().Match(request.RequestUri!.AbsolutePath) is { Success: true } pod
             ? Number(pod.Groups[1])
             : null;
 
-    /// <summary>A voter is replaced for what it has lost, or for not answering though it could.</summary>
+    /// <summary>
+    /// Checks that the operator replaces a voter only if the voter has lost its data or is unresponsive on a working node.
+    /// </summary>
     public void BeforeRemoval(ulong memberId)
     {
         if (
@@ -110,7 +117,7 @@ internal abstract partial class SimulatedWorld
         }
     }
 
-    /// <summary>Whether a majority of the voters runs and is not told to end.</summary>
+    /// <summary>Returns whether a majority of the voters is running in pods that are not terminating.</summary>
     private bool Available()
     {
         var ending = Kubernetes.Pods.Where(pod => pod.Metadata.DeletionTimestamp is not null).Select(pod => pod.Metadata.Uid).ToHashSet();

@@ -6,17 +6,17 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <content>Secrets, as people see and change them.</content>
+/// <summary><content>Lets tests read and change Secrets as a user would.</content></summary>
 internal abstract partial class SimulatedWorld
 {
     private static readonly ResourceKind Secrets = Kinds.Find("", "v1", "secrets")!;
 
     public DateTimeOffset Now => Time.GetUtcNow();
 
-    /// <summary>What has happened lately, for messages.</summary>
+    /// <summary>The recent events, for use in failure messages.</summary>
     public string Told => string.Join('\n', _told);
 
-    /// <summary>Time passes in which nothing happens.</summary>
+    /// <summary>Advances the clock without simulating any rounds.</summary>
     public void Skip(TimeSpan time) => Time.Advance(time);
 
     public V1Secret? Secret(string name) =>
@@ -24,7 +24,7 @@ internal abstract partial class SimulatedWorld
             ? KubernetesJson.Deserialize<V1Secret>(new MemoryStream(stored.Json))
             : null;
 
-    /// <summary>Creates a Secret, or replaces what is in it, as <c>kubectl</c> does.</summary>
+    /// <summary>Creates a Secret or replaces its data, as <c>kubectl</c> does.</summary>
     public void PutSecret(string name, params (string Key, string Text)[] data)
     {
         var writes = new Writes(Kubernetes.Store, Time);

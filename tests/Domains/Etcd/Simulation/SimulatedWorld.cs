@@ -7,8 +7,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// A cluster, its clients and Kubernetes, all in this process, on one thread and by one seed. Between any two calls of an operator the
-/// world goes on. What is true is known here, so each call is judged by it.
+/// Simulates an etcd cluster, its clients and Kubernetes on one thread, with all randomness derived from one seed. The simulation can
+/// advance between any two operator calls. Each call is checked against the true state.
 /// </summary>
 /// <remarks>
 /// The model checks use the planner's own model, so they cannot find errors in that model. This simulation is independent of the model, and
@@ -18,7 +18,7 @@ internal abstract partial class SimulatedWorld : IDisposable
 {
     private const int Remembered = 80;
 
-    /// <summary>Calls that nobody needs at one moment. Who makes more would never come to an end.</summary>
+    /// <summary>The maximum number of callbacks to run in one batch. Only an endless loop reaches this limit.</summary>
     protected const int MostCalls = 2_000;
     protected static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
 
@@ -28,7 +28,7 @@ internal abstract partial class SimulatedWorld : IDisposable
     private bool _moving;
     private bool _available;
 
-#pragma warning disable CA5394 // A run that can be repeated is what is needed; nothing here is secret.
+#pragma warning disable CA5394 // The simulation must be reproducible from its seed and is not security-sensitive.
     protected SimulatedWorld(int seed)
     {
         Random = new(seed);
@@ -51,10 +51,10 @@ internal abstract partial class SimulatedWorld : IDisposable
     /// <summary>Members that the operator cannot reach.</summary>
     public HashSet<int> Unreached { get; } = [];
 
-    /// <summary>The watches of the operator report nothing new.</summary>
+    /// <summary>Whether the operator's watches are stalled and deliver no events.</summary>
     public bool IsBlind { get; set; }
 
-    /// <summary>The first property that was broken, with what happened before; null while all hold.</summary>
+    /// <summary>The first property violation and the events that preceded it, or null if no property was violated.</summary>
     public string? Broken { get; private set; }
 
     protected FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
@@ -83,18 +83,18 @@ internal abstract partial class SimulatedWorld : IDisposable
 
     public int? IndexOfPeer(string peerUrl) => Names.IndexOfPeerUrl(peerUrl);
 
-    /// <summary>The member that a URL of any of its ports is of.</summary>
+    /// <summary>Returns the index of the member that a URL addresses, regardless of the port. Returns null for other URLs.</summary>
     protected int? IndexOf(string url) => Names.IndexOfPeerUrl($"{url[..url.LastIndexOf(':')]}:{EtcdNames.PeerPort}");
 
     protected static int Number(Group digits) => int.Parse(digits.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture);
 
-    /// <summary>Hears of each change that the operator makes, in Kubernetes or in etcd.</summary>
+    /// <summary>Receives a notification for each change that the operator makes in Kubernetes or etcd.</summary>
     public virtual void NoteChange(string what) { }
 
-    /// <summary>Whether git says that the cluster goes with all that it has stored.</summary>
+    /// <summary>Whether the manifest requests the deletion of the cluster and its volumes.</summary>
     protected virtual bool IsGivenUp => false;
 
-    /// <summary>The members, Kubernetes and the clients go on.</summary>
+    /// <summary>Advances the members, Kubernetes and the clients by one round.</summary>
     protected void GoOn()
     {
         _moving = true;
@@ -115,7 +115,7 @@ internal abstract partial class SimulatedWorld : IDisposable
         _moving = false;
     }
 
-    /// <summary>Between two calls of the operator.</summary>
+    /// <summary>Occasionally advances the simulation between two operator calls.</summary>
     private void Meanwhile()
     {
         if (!_moving && Random.Next(12) == 0)

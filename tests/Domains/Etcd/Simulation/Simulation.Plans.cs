@@ -5,12 +5,14 @@ using GitOpsOperator.Reconcile.Recording;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <content>What a plan says is what is done, while nothing goes wrong.</content>
+/// <summary><content>Checks that the operator follows its plans while no faults occur.</content></summary>
 internal sealed partial class Simulation
 {
     private List<RecordedPass<EtcdFacts>>? _passes;
 
-    /// <summary>From now on nothing happens by itself, so plans are to be kept.</summary>
+    /// <summary>
+    /// Disables spontaneous leader changes and starts recording reconcile passes. From this point, the operator must follow its plans.
+    /// </summary>
     public void Calm()
     {
         Etcd.IsCalm = true;

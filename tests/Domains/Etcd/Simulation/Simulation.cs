@@ -11,7 +11,8 @@ using k8s;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// An operator whose watches are late, each by itself, and which may be wrong in one way. It looks, decides and acts once in each round.
+/// Runs one reconcile pass in each round of the simulation. The operator's watches lag independently of each other, and the operator can
+/// have one injected bug.
 /// </summary>
 internal sealed partial class Simulation : SimulatedWorld
 {
@@ -21,8 +22,8 @@ internal sealed partial class Simulation : SimulatedWorld
     private EtcdDesired _desired;
     private int _lives;
 
-#pragma warning disable CA5394 // As in the world that it is in.
-    /// <param name="tls">How members and clients connect, for as long as the run takes.</param>
+#pragma warning disable CA5394 // The simulation must be reproducible from its seed and is not security-sensitive.
+    /// <param name="tls">The TLS settings for the entire run, or null for plaintext connections.</param>
     public Simulation(int seed, int size, Flaw? flaw = null, EtcdVersion? version = null, EtcdTls? tls = null)
         : base(seed)
     {
@@ -36,7 +37,7 @@ internal sealed partial class Simulation : SimulatedWorld
 
     public int Steps { get; private set; }
 
-    /// <summary>Whether live is as desired in truth.</summary>
+    /// <summary>Whether the operator reports convergence and the true membership matches the desired size.</summary>
     public bool IsAsDesired =>
         Last is Decision<EtcdStep>.Converged
         && Etcd.Serving is { } leader
@@ -60,7 +61,7 @@ internal sealed partial class Simulation : SimulatedWorld
         Tell($"a commit wants {spec.Size}, etcd {spec.Version}, heartbeat {spec.Options.HeartbeatInterval}");
     }
 
-    /// <summary>Somebody puts a digest into the document's annotation.</summary>
+    /// <summary>Adds a digest to the manifest's approval annotation.</summary>
     public void Approve(string digest) => _desired = _desired with { Approvals = [.. _desired.Approvals, .. digest.Split(", ")] };
 
     public void RestartOperator()
@@ -70,7 +71,7 @@ internal sealed partial class Simulation : SimulatedWorld
         Tell("the operator starts anew");
     }
 
-    /// <summary>A second in which everybody does something, in no order.</summary>
+    /// <summary>Advances the members, Kubernetes, the clients and the operator by one simulated second.</summary>
     public void Advance()
     {
         Time.Advance(Round);
@@ -107,7 +108,7 @@ internal sealed partial class Simulation : SimulatedWorld
         base.BeforeRequest(request);
     }
 
-    /// <summary>The watches tell what has changed, each as much as it happens to.</summary>
+    /// <summary>Delivers a random number of pending events from each watch.</summary>
     private void Observe()
     {
         foreach (var watch in _operator.Watches.Where(_ => !IsBlind))
@@ -129,7 +130,7 @@ internal sealed partial class Simulation : SimulatedWorld
                 return;
             }
 
-            // It waits for its own write to be seen, or for time to pass.
+            // The operator is waiting for a timer, or for its own write to appear in the cache.
             Observe();
             if (!task.IsCompleted && !Thread.IsDue)
             {

@@ -2,20 +2,22 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>What came of a run.</summary>
-/// <param name="Broken">The first property that did not hold, and how; null where all did.</param>
-/// <param name="Downgrades">How often a cluster has gone back to the minor release before.</param>
+/// <summary>The result of a simulation run.</summary>
+/// <param name="Broken">A description of the first property violation, or null if no property was violated.</param>
+/// <param name="Downgrades">The number of completed downgrades to the previous minor version.</param>
 internal sealed record SimulationEnd(string? Broken, int Writes, int Steps, int Downgrades);
 
 /// <summary>
-/// A cluster is founded, things go wrong, all heals, and it has to be as desired again with all that was written. From then on nothing goes
-/// wrong, and what is planned is what is done.
+/// Creates a cluster, injects faults and then ends the faults. The cluster must converge again without losing an acknowledged write. The
+/// run finishes with fault-free changes, for which the operator must follow its plans.
 /// </summary>
 internal static class SimulationRun
 {
     private const int Founding = 300;
 
-    /// <param name="from">The release that commits go back and on from; null where they hardly ever ask for another.</param>
+    /// <param name="from">
+    /// The initial version for a run with frequent upgrades and downgrades, or null for a run with rare version changes.
+    /// </param>
     public static SimulationEnd Of(int seed, int disturbed, int settling, Flaw? flaw = null, EtcdVersion? from = null)
     {
         using var run = new Simulation(seed, size: 1 + (2 * (seed % 3)), flaw, from, seed % 2 == 0 ? new EtcdTls() : null);

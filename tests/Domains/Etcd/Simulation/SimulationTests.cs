@@ -3,8 +3,8 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
-/// The operator itself among members with logs, clients and a Kubernetes that tell it late, partly and in contradiction what is so. Every
-/// write that was acknowledged is there in the end, whatever went wrong.
+/// Runs the real operator code against simulated members, clients and Kubernetes. The operator's observations can be delayed, incomplete or
+/// contradictory. Every acknowledged write must survive all injected faults.
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class SimulationTests(ITestOutputHelper output)
@@ -41,8 +41,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
     }
 
     /// <summary>
-    /// Commits go back and on between etcd 3.5, 3.6 and 3.7 all the time, people enable and cancel downgrades by hand, and members are lost
-    /// in between: none is ever started with a release that its data is too new for.
+    /// Commits frequently switch between etcd 3.5, 3.6 and 3.7. Meanwhile, users enable and cancel downgrades manually, and members are
+    /// lost. No member may start with a version that is too old for its data.
     /// </summary>
     [Theory]
     [Tier(Tier.Test)]
@@ -54,7 +54,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         var run = 0;
         var downgrades = 0;
 
-        // Chance decides whether a run has a way back that ends, and without one nothing was tried.
+        // A random run may not complete any downgrade. Add runs until a downgrade has been tested.
         for (; run < runs || (downgrades == 0 && run < runs + 30); run++)
         {
             TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
@@ -67,7 +67,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.True(downgrades > 0, "no cluster went back");
     }
 
-    /// <summary>What a seed has found can be looked at again only if that holds, whatever else the machine does.</summary>
+    /// <summary>A failure can be reproduced from its seed only if runs are deterministic, regardless of system load.</summary>
     [Fact]
     public void Same_seed_produces_the_same_run()
     {
@@ -75,7 +75,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.Equal(SimulationRun.Of(seed: 5, Short, Settling), SimulationRun.Of(seed: 5, Short, Settling));
     }
 
-    /// <summary>An operator that is wrong in one way is caught, and by what is broken.</summary>
+    /// <summary>Verifies that the simulation's assertions can fail, by running operators with deliberate bugs.</summary>
     [Theory]
     [Tier(Tier.Storm)]
     [MemberData(nameof(Names))]

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
-/// <summary>Runs asynchronous code on the thread that calls, in one order, so that the same seed makes the same run.</summary>
+/// <summary>Runs asynchronous continuations in order on the calling thread, so that the same seed always produces the same run.</summary>
 internal sealed class SingleThread : SynchronizationContext
 {
     private readonly ConcurrentQueue<(SendOrPostCallback Callback, object? State)> _due = new();
@@ -13,8 +13,10 @@ internal sealed class SingleThread : SynchronizationContext
 
     public override SynchronizationContext CreateCopy() => this;
 
-    /// <summary>Goes on with all that can.</summary>
-    /// <param name="most">After so many calls it leaves the rest for the next time: somebody may never come to an end.</param>
+    /// <summary>Runs the queued callbacks.</summary>
+    /// <param name="most">
+    /// The maximum number of callbacks to run, which guards against endless loops. The remaining callbacks are kept in the queue.
+    /// </param>
     public void RunDue(int most = int.MaxValue)
     {
         for (var call = 0; call < most && _due.TryDequeue(out var due); call++)
@@ -23,6 +25,6 @@ internal sealed class SingleThread : SynchronizationContext
         }
     }
 
-    /// <summary>Whether there is something to go on with.</summary>
+    /// <summary>Whether any callbacks are queued.</summary>
     public bool IsDue => !_due.IsEmpty;
 }

@@ -3,7 +3,7 @@ using Xunit.Sdk;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
-/// <summary>The generator of documents itself, tried with the kind that has the most fields of its own.</summary>
+/// <summary>Tests the manifest generator itself. The tests use EtcdCluster, because that kind defines the most fields of its own.</summary>
 public sealed class DocumentGeneratorTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>The kinds that documents of these tests have.</summary>
+/// <summary>The manifest kinds that these tests use.</summary>
 internal static class DocumentKinds
 {
     public static readonly ImmutableArray<DocumentKind> All = [new EtcdClusterKind()];

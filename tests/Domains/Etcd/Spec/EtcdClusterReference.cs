@@ -199,14 +199,14 @@ internal static partial class EtcdClusterReference
 
         if (path.StartsWith("importFrom.", StringComparison.Ordinal))
         {
-            // It contradicts other fields of the example.
+            // importFrom conflicts with other fields of the example manifest, so it needs its own value.
             changed["importFrom"] = Yaml("{endpoint: \"http://old.example:2379\", clientSecret: old-client}");
             return Outcome(changed, @base);
         }
 
         if (path.StartsWith("restore.s3.", StringComparison.Ordinal))
         {
-            // Either on a claim or in a store; both stores have the same fields.
+            // A restore reads from either a PVC or an object store. restore.s3 has the same fields as backup.s3.
             changed["restore"] = new JsonObject { ["file"] = "orders.db", ["s3"] = Everything["backup"]!["s3"]!.DeepClone() };
             return Outcome(changed, @base);
         }
@@ -224,13 +224,13 @@ internal static partial class EtcdClusterReference
             at = at[name] ??= new JsonObject();
         }
 
-        // Fields that mean nothing without others of theirs.
+        // These fields are valid only together with their sibling fields, so copy the entire section.
         if (names is ["backup" or "maintenance" or "restore", _, ..])
         {
             changed[names[0]] = Everything[names[0]]!.DeepClone();
         }
 
-        // Fields that mean nothing without each other come together.
+        // Set fields that depend on each other in a single change.
         if (path is "options.autoCompaction.mode" or "options.autoCompaction.retention")
         {
             changed["options"] = new JsonObject { ["autoCompaction"] = Everything["options"]!["autoCompaction"]!.DeepClone() };

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
 public sealed class EtcdClusterReferenceTests
 {
-    /// <summary>With UPDATE_DOCS=1 it writes the page instead.</summary>
+    /// <summary>Set UPDATE_DOCS=1 to regenerate the page.</summary>
     [Fact]
     public void Reference_page_matches_the_generated_text() =>
         GeneratedPage.Matches(EtcdClusterReference.Write(), "docs", "reference", "etcd-cluster.md");
@@ -28,14 +28,16 @@ public sealed class EtcdClusterReferenceTests
                 )
         );
 
-        // etcd does not start with an election timeout above 50 s, or one of fewer than five heartbeats.
+        // etcd does not start if the election timeout is longer than 50 seconds or shorter than five heartbeat intervals.
         (string, string)? GetRange(string name) => fields.Single(field => field.Name == name).Details.Range;
         Assert.Equal(("1", "1000000000"), GetRange("snapshotCount"));
         Assert.Equal(("1", "10000"), GetRange("heartbeatInterval"));
         Assert.Equal(("5", "50000"), GetRange("electionTimeout"));
     }
 
-    /// <summary>A line that lacks one of these would fail, or word half a finding, only when a document gets it wrong.</summary>
+    /// <summary>
+    /// Missing metadata would cause an exception or an incomplete message, but only when a manifest has an error in that field.
+    /// </summary>
     [Fact]
     public void Every_field_has_the_metadata_that_validation_messages_need()
     {

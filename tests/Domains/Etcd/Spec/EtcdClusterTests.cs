@@ -42,7 +42,7 @@ public sealed class EtcdClusterTests
         Assert.False(spec.Suspend);
     }
 
-    /// <summary>The operator would wait for certificates in a Secret that it writes itself.</summary>
+    /// <summary>With a reserved name, the operator would wait for external certificates in a Secret that it writes itself.</summary>
     [Theory]
     [InlineData("orders-client-tls", true)]
     [InlineData("orders-operator-tls", true)]

@@ -5,10 +5,12 @@ using GitOpsOperator.Specs.Tests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
-/// <summary>With a flag or a value that it does not know etcd ends at once, so that documents are held to what each release has.</summary>
+/// <summary>
+/// etcd exits at startup if a flag or a value is unknown. Manifests are therefore validated against the flags of the requested release.
+/// </summary>
 public sealed partial class EtcdFlagTests
 {
-    /// <summary>Releases before and after each one that brought or took away something.</summary>
+    /// <summary>Releases from before and after each change to the supported flags.</summary>
     public static readonly TheoryData<string> Releases = ["3.4.9", "3.4.45", "3.5.4", "3.5.33", "3.6.4", "3.6.14", "3.7.1"];
 
     [Theory]
@@ -83,7 +85,7 @@ public sealed partial class EtcdFlagTests
     public void Unknown_cipher_suite_is_a_warning(string suites, int warnings) =>
         Assert.Equal(warnings, Errors("3.5.33", $"cipher-suites: '{suites}'", FindingSeverity.Warning).Length);
 
-    /// <summary>Whoever does as told is not told off for it.</summary>
+    /// <summary>A user who follows the advice in an error message must not get another error.</summary>
     [Theory, MemberData(nameof(Releases))]
     public void Suggested_replacement_flags_pass_validation(string release)
     {

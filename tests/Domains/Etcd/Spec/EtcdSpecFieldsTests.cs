@@ -4,7 +4,6 @@ using GitOpsOperator.TestKit.Documents;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
-/// <summary>A spec shown in its document's fields is what a document with those fields says.</summary>
 public sealed class EtcdSpecFieldsTests
 {
     [Theory]
@@ -46,7 +45,7 @@ public sealed class EtcdSpecFieldsTests
     {
         var spec = Documents.SpecOf(document);
 
-        // JSON is YAML.
+        // JSON is valid YAML, so the manifest reader can parse this text.
         var back = Documents.SpecOf(
             $$"""{"apiVersion": "gitops-operator.dev/v1alpha1", "kind": "EtcdCluster", "metadata": {"name": "back"}, "spec": """
                 + $$"""{{EtcdSpecFields.Write(spec)}} }"""

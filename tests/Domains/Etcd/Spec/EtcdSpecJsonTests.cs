@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Tests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
-/// <summary>The record keeps the accepted spec as JSON: what is read back must be what was accepted.</summary>
+/// <summary>The record stores the accepted spec as JSON, so deserialization must return an equal spec.</summary>
 public sealed class EtcdSpecJsonTests
 {
     [Theory]
@@ -67,7 +67,7 @@ public sealed class EtcdSpecJsonTests
         Assert.Equal(Documents.SpecOf(Documents.Valid), Documents.SpecOf(same));
     }
 
-    /// <summary>As a release without options and settings of pods wrote it.</summary>
+    /// <summary>The JSON comes from a release that did not support options or pod settings.</summary>
     [Fact]
     public void Spec_stored_by_an_earlier_release_equals_the_parsed_manifest()
     {

@@ -3,13 +3,15 @@ using GitOpsOperator.Specs.Tests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
-/// <summary>A document is refused before it is accepted, and not when the record has no room for it.</summary>
+/// <summary>
+/// Validation must reject an oversized manifest. Otherwise, the operator would accept the manifest and later fail to write the record.
+/// </summary>
 public sealed class EtcdSpecSizeTests
 {
     [Fact]
     public void Largest_allowed_spec_fits_in_every_part_of_the_record()
     {
-        // Quotes and letters beyond ASCII take the most room.
+        // Quotation marks and non-ASCII characters use the most space after JSON escaping.
         var longest = new AcceptedSpec("commit", "path", 1, "blob", Documents.SpecOf(WithAnnotation(27_000)));
         var record = new EtcdRecord
         {

@@ -35,7 +35,7 @@ public sealed class EtcdVersionTests
         Assert.True(new EtcdVersion(3, 10, 0) > new EtcdVersion(3, 9, 99));
     }
 
-    /// <summary>Tests and storms go from one release to the next as the operator does.</summary>
+    /// <summary>The tests, including the storm tier, must follow the same upgrade path as the operator.</summary>
     [Theory]
     [InlineData("3.5.16 3.5.33 3.6.14", "3.5.16 3.5.33 3.6.14")]
     [InlineData("3.4.23 3.5.30 3.7.1", "3.7.1")]

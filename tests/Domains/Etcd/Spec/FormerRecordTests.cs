@@ -5,15 +5,15 @@ using GitOpsOperator.Specs.Tests;
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
 /// <summary>
-/// Records of the release before values had one form, each as that release wrote it: they say what the document says, and no more is
-/// written for it.
+/// Tests records from an earlier release that did not normalize values. Each stored value must equal the value parsed from the manifest, so
+/// that an operator upgrade causes no additional writes.
 /// </summary>
 public sealed class FormerRecordTests
 {
-    /// <summary>Of 64 characters.</summary>
+    /// <summary>A domain whose first label has 64 characters.</summary>
     private const string LongLabel = "a234567890123456789012345678901234567890123456789012345678901234.local";
 
-    /// <summary>Of 239 characters.</summary>
+    /// <summary>A domain with 239 characters.</summary>
     private const string LongDomain = Sixty + Sixty + Sixty + "a2345678901234567890123456789012345678901234567890123456789";
 
     private const string Sixty = "a2345678901234567890123456789012345678901234567890123456789.";
@@ -26,7 +26,7 @@ public sealed class FormerRecordTests
     public void Stored_schedule_is_parsed_into_an_expression_and_a_time_zone(string written, string schedule, string? zone) =>
         Assert.Equal(new EtcdSchedule(schedule, zone), JsonSerializer.Deserialize<EtcdSchedule>(JsonSerializer.Serialize(written)));
 
-    /// <summary>A zone that this image does not have keeps the rest of the record readable.</summary>
+    /// <summary>The record must remain readable if the operator's image does not include the stored time zone.</summary>
     [Fact]
     public void Unknown_time_zone_falls_back_to_UTC()
     {
@@ -49,7 +49,7 @@ public sealed class FormerRecordTests
         Assert.Equal(EtcdTls.DefaultClusterDomain, former.ClusterDomain);
     }
 
-    /// <summary>A document that is refused after an upgrade would leave its cluster without one.</summary>
+    /// <summary>If an operator upgrade rejected a previously valid manifest, the cluster would have no valid manifest.</summary>
     [Theory]
     [InlineData("SubjectAltNames", "10.1", "10.0.0.1", "address 10.0.0.1")]
     [InlineData("SubjectAltNames", "[::1]", "::1", null)]
@@ -73,7 +73,7 @@ public sealed class FormerRecordTests
         Assert.All(findings, finding => Assert.Contains(warning!, finding.Message, StringComparison.Ordinal));
     }
 
-    /// <summary>As robfig/cron has it, which a CronJob is run by.</summary>
+    /// <summary>This matches robfig/cron, the library that schedules Kubernetes CronJobs.</summary>
     [Theory]
     [InlineData("0 3 1 * 0", "2026-12-27T03:00Z")]
     [InlineData("0 3 25 * 0", "2026-12-25T03:00Z")]

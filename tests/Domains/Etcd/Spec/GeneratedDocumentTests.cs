@@ -15,13 +15,13 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
-/// <summary>What holds for every valid document, tried with documents that nobody has thought of.</summary>
+/// <summary>Uses randomly generated manifests to test properties that must hold for every valid manifest.</summary>
 public sealed partial class GeneratedDocumentTests
 {
     private const int Few = 150;
     private const int Many = 4_000;
 
-    /// <summary>Shared, since making a document takes longer than any of these properties.</summary>
+    /// <summary>The tests share one generator, because generating a manifest is slower than checking any of the properties.</summary>
     private static readonly DocumentGenerator Generator = EtcdDocuments.Generator();
 
     private static readonly KeyPair Authority = CertificateAuthority.Create("orders", DateTimeOffset.UnixEpoch);
@@ -40,7 +40,7 @@ public sealed partial class GeneratedDocumentTests
             }
         );
 
-    /// <summary>Otherwise members would be restarted, or objects written, for ever.</summary>
+    /// <summary>Any difference would make the operator restart members or rewrite objects endlessly.</summary>
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
@@ -55,7 +55,7 @@ public sealed partial class GeneratedDocumentTests
             }
         );
 
-    /// <summary>Of the objects, only the hash may tell. No member is restarted for it.</summary>
+    /// <summary>Reordering fields may change only the spec hash annotation, and must not restart any member.</summary>
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
@@ -86,7 +86,7 @@ public sealed partial class GeneratedDocumentTests
             }
         );
 
-    /// <summary>A certificate that says anything else is issued again in each pass.</summary>
+    /// <summary>If the names differed, the operator would reissue the certificate in every reconcile pass.</summary>
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
@@ -139,7 +139,7 @@ public sealed partial class GeneratedDocumentTests
                     .FirstOrDefault()
         );
 
-    /// <summary>Also where one is called as an object of the other.</summary>
+    /// <summary>This must hold even if one cluster has the same name as an object of another cluster.</summary>
     [Theory]
     [InlineData(Few)]
     [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
-/// <summary>As etcdctl writes ranges for <c>--prefix</c>, and etcd compares them.</summary>
+/// <summary>Key ranges must match the ranges that etcdctl creates for <c>--prefix</c> and that etcd compares.</summary>
 public sealed class KeyRangeTests
 {
     [Theory]

@@ -4,7 +4,9 @@ using GitOpsOperator.TestKit.Etcd;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Stores;
 
-/// <summary>What etcd's own tools notice of a damaged snapshot: all that the operator relies on for a file on a claim.</summary>
+/// <summary>
+/// Verifies that etcd's tools detect a damaged snapshot. The operator has no other integrity check for a snapshot file on a PVC.
+/// </summary>
 [Tier(Tier.Test)]
 public sealed class DamagedSnapshotProcessTests(ITestOutputHelper output) : IDisposable
 {
@@ -44,7 +46,7 @@ public sealed class DamagedSnapshotProcessTests(ITestOutputHelper output) : IDis
         output.WriteLine($"etcd {version}: noticed in each of {places} places of {sound.Length} bytes");
     }
 
-    /// <summary>As the pod does that takes a snapshot.</summary>
+    /// <summary>Restores a snapshot with the same command as the snapshot pod, and returns the exit code.</summary>
     private Task<int> RestoreAsync(string version, string snapshot) =>
         RunAsync(
             Binaries.SnapshotTool(version),

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Stores;
 
-/// <summary>Snapshots in the sandbox's object store, by Amazon's own client.</summary>
+/// <summary>Tests snapshot storage with the AWS SDK against the sandbox's object store.</summary>
 public sealed class SnapshotStoreTests : IAsyncLifetime
 {
     private const string Folder = "shop/orders/life-1";
@@ -38,7 +38,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     [Theory]
     [InlineData(0)]
     [InlineData(70_000)]
-    [InlineData(40_000_000)] // in parts
+    [InlineData(40_000_000)] // This size requires a multipart upload.
     public async Task Uploaded_snapshot_is_downloaded_unchanged(int length)
     {
         var content = RandomNumberGenerator.GetBytes(length);
@@ -87,7 +87,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
             _time.Advance(TimeSpan.FromDays(1));
         }
 
-        // The last was that of Tuesday, 30 March.
+        // The last upload was on Tuesday, March 30.
         Assert.Equal(
             ["0131", "0228", "0314", "0321", "0326", "0327", "0328", "0329", "0330"],
             Names().Select(name => name[(name.LastIndexOf('/') + 5)..][..4])
@@ -114,7 +114,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
         Assert.Equal(["true-0.db", "true-1.db", "true-2.db"], Names().Select(name => name[^9..]));
     }
 
-    /// <summary>It is the newest by what is true, whatever its name says.</summary>
+    /// <summary>The latest upload must be kept, even though the timestamp in its name is the oldest.</summary>
     [Fact]
     public async Task Snapshot_uploaded_with_a_slow_clock_is_not_pruned()
     {
@@ -133,7 +133,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
         Assert.Contains(name, Names());
     }
 
-    /// <summary>Of one that was stored in parts no store says a hash.</summary>
+    /// <summary>Object stores do not report a content hash for a multipart upload.</summary>
     [Fact]
     public async Task Modified_snapshot_fails_the_checksum_on_download()
     {
@@ -171,7 +171,9 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
         Assert.Contains("SSL", error.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Each fault comes once for each request, in the middle of its body or of the answer, or in its place.</summary>
+    /// <summary>
+    /// Each request fails once. The server rejects the request, or closes the connection in the middle of the request body or the response.
+    /// </summary>
     [Theory]
     [Tier(Tier.Long)]
     [InlineData("refused")]

@@ -10,7 +10,7 @@ using Grpc.Net.Client;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Stores;
 
-/// <summary>A snapshot says of which release it is, wherever it comes from.</summary>
+/// <summary>Verifies that the etcd version can be read from the snapshot file itself, regardless of the file's origin.</summary>
 [Tier(Tier.Test)]
 public sealed class SnapshotVersionProcessTests : IDisposable
 {
@@ -20,7 +20,7 @@ public sealed class SnapshotVersionProcessTests : IDisposable
 
     public void Dispose() => File.Delete(_file);
 
-    /// <summary>With many keys, so that the pages lead to each other.</summary>
+    /// <summary>The test writes many keys, so that the database file contains branch pages.</summary>
     [Theory]
     [Tier(Tier.Long)]
     [InlineData(Binaries.Old)]
@@ -38,7 +38,7 @@ public sealed class SnapshotVersionProcessTests : IDisposable
             );
         }
 
-        // A cluster that has just been founded calls itself 3.0.
+        // A newly created cluster initially reports version 3.0.
         await Eventually.SucceedsAsync(
             async () =>
             {
