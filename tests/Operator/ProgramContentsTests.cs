@@ -2,8 +2,9 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Operator.Tests;
 
-/// <summary>The sandbox and the demo know the operator as a program to be started. The other way round they would be in everybody's
-/// image.</summary>
+/// <summary>
+/// The sandbox and the demo start the operator as a separate program. If the operator referenced them, they would be included in its image.
+/// </summary>
 public sealed class ProgramContentsTests
 {
     [Fact]

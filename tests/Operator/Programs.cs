@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace GitOpsOperator.Operator.Tests;
 
-/// <summary>Runs a program to its end, within the time of its test.</summary>
+/// <summary>Runs a program until it exits or the test is canceled.</summary>
 internal static class Programs
 {
     public static async Task<(int Code, string Text)> RunAsync(

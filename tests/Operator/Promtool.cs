@@ -2,7 +2,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests;
 
-/// <summary>Prometheus' own judge of metrics and rules, the newest that <c>scripts/binaries.sh prometheus</c> has fetched.</summary>
+/// <summary>Checks metrics and rules with the newest promtool that <c>scripts/binaries.sh prometheus</c> has downloaded.</summary>
 internal static class Promtool
 {
     private static readonly string Folder = Path.Combine(Binaries.Folder, "prometheus");
@@ -15,7 +15,7 @@ internal static class Promtool
                 .MaxBy(path => Version.Parse(Path.GetFileName(path)))
             : null;
 
-    /// <summary>The folder with <c>VERSION/promtool</c>; skips the test where there is none.</summary>
+    /// <summary>The folder that contains <c>VERSION/promtool</c>. Reading this property skips the test if promtool is missing.</summary>
     public static string Versions
     {
         get
@@ -25,7 +25,7 @@ internal static class Promtool
         }
     }
 
-    /// <summary>Skips the test where there is none.</summary>
+    /// <summary>Asserts that promtool succeeds. Skips the test if promtool is missing.</summary>
     public static async Task AcceptsAsync(IReadOnlyList<string> arguments, string input, CancellationToken cancellationToken)
     {
         var program = Path.Combine(Versions, Newest!, "promtool");

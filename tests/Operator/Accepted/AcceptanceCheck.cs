@@ -9,20 +9,20 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
-/// <summary>Shows a real Kubernetes every object that documents lead to.</summary>
+/// <summary>Submits every object that is rendered from a manifest to a real API server as a dry run.</summary>
 internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
 {
-    /// <summary>Those of other operators, too, which a repository's configuration may ask for.</summary>
+    /// <summary>Includes the kinds of other operators, which a repository can enable with <c>alsoRead</c>.</summary>
     private static readonly DocumentKind[] Kinds = [.. Modules.AllKinds, .. Modules.Create().SelectMany(module => module.KindsOfOthers)];
 
-    /// <summary>What is refused although the document is right.</summary>
+    /// <summary>Fragments of the errors that the API server may return for a valid manifest.</summary>
     private static readonly string[] Expected =
     [
-        // The policy for pods leaves other kinds of volumes to a cluster's administrators.
+        // The admission policy for pods reserves other volume types for cluster administrators.
         "no volume but of the kinds",
-        // Whether a pod with a long name gets too long a hash is a matter of luck, of which the document has its warning.
+        // A long name exceeds the limit only if the revision hash is also long. Validation already warns about such names.
         "-4294967295\": must be no more than 63 characters",
-        // It depends on the cluster's feature gates.
+        // Support for this value depends on the cluster's feature gates.
         "securityContext.seLinuxChangePolicy: Unsupported value: \"MountOption\"",
         // Tolerations accept Gt and Lt only if the feature gate TaintTolerationComparisonOperators is on.
         "operator: Unsupported value: \"Gt\": supported values: \"Equal\", \"Exists\"",
@@ -31,14 +31,14 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
 
     private int _objects;
 
-    /// <summary>How many were shown.</summary>
+    /// <summary>The number of objects that were submitted to the API server.</summary>
     public int Objects => _objects;
 
-    /// <param name="text">A file as it stands in git. What <c>validate</c> refuses in it is passed over.</param>
-    /// <returns>What Kubernetes says of each object that it refuses.</returns>
+    /// <param name="text">The contents of a file in Git. Manifests that fail validation are skipped.</param>
+    /// <returns>The API server's error message for each rejected object.</returns>
     public async Task<IReadOnlyList<string>> RefusalsAsync(string text, CancellationToken cancellationToken)
     {
-        // Of a repository whose pods may have nothing of their node.
+        // This policy grants pods no host privileges.
         var state = new DocumentReader(Kinds, policy: new() { Privileges = [] }).Read([
             new("clusters/shown.yaml", "blob", Encoding.UTF8.GetBytes(text)),
         ]);
@@ -71,7 +71,8 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
         CancellationToken cancellationToken
     )
     {
-        // Whoever administers the namespace allows what the document itself names, and nothing that the operator makes of it.
+        // The namespace allows only the Secrets and service accounts that the manifest names. It does not list names that the operator
+        // generates.
         var pods = written.Select(PodOf).OfType<JsonNode>().ToList();
         var @namespace = await kubernetes.AddNamespaceAsync(
             Named(pods.SelectMany(SecretNames)),
@@ -110,7 +111,7 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
             _ => null,
         };
 
-    /// <summary>Of volumes and of variables.</summary>
+    /// <summary>Returns the names of the Secrets that the pod's volumes and environment variables reference.</summary>
     private static IEnumerable<string> SecretNames(JsonNode pod) =>
         Fields(pod)
             .Where(field => field.Key is "secret" or "secretRef" or "secretKeyRef" && field.Value is JsonObject)

@@ -8,8 +8,8 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
 /// <summary>
-/// What <c>validate</c> takes, Kubernetes takes: each object that a document leads to is shown to a real kube-apiserver, with the rights
-/// of the operator and the policies of <c>deploy/admission</c>.
+/// Checks that Kubernetes accepts the objects rendered from every manifest that passes <c>validate</c>. The tests submit the objects to a
+/// real kube-apiserver, with the operator's permissions and the policies in <c>deploy/admission</c>.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<RealKubernetes>
@@ -17,7 +17,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
     private const int AtOnce = 8;
     private const int ShownAtMost = 40;
 
-    /// <summary>Where documents are kept, and files that are none.</summary>
+    /// <summary>The folders that contain manifests. They also contain other YAML files.</summary>
     private static readonly string[][] Folders =
     [
         ["examples"],
@@ -26,7 +26,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
         ["tests", "Domains", "Prometheus"],
     ];
 
-    /// <summary>How many documents are generated of each kind.</summary>
+    /// <summary>The generator and the number of manifests to generate for each kind.</summary>
     private static readonly Dictionary<string, (Func<DocumentGenerator> Generator, int Count)> Generated = new()
     {
         ["EtcdCluster"] = (EtcdDocuments.Generator, 30),
@@ -83,7 +83,8 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
         var first = TestSeed.Choose();
         var documents = Enumerable.Range(first, count).Select(seed => generator.Create(seed).Yaml).ToList();
 
-        // Together, since each takes its time; the property then asks only for smaller ones.
+        // Each check is slow, so the results are computed in parallel and cached. The property test sends new requests only when it shrinks
+        // a failing manifest.
         var known = new ConcurrentDictionary<string, string?>();
         await Parallel.ForEachAsync(
             documents.Distinct(),

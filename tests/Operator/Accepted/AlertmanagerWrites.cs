@@ -13,11 +13,11 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
-/// <summary>Every object that the operator writes for an Alertmanager, at rest and in any of its steps.</summary>
+/// <summary>Renders every object that the operator writes for an Alertmanager, both in the steady state and during a change.</summary>
 internal static partial class AlertmanagerWrites
 {
-    /// <param name="text">The document as it stands in git.</param>
-    /// <returns>As <see cref="PrometheusWrites.OfAsync"/>.</returns>
+    /// <param name="text">The manifest as it is stored in Git.</param>
+    /// <returns>The rendered objects. See <see cref="PrometheusWrites.OfAsync"/>.</returns>
     public static async Task<IReadOnlyList<IKubernetesObject<V1ObjectMeta>>> OfAsync(
         AlertmanagerDocument document,
         string text,
@@ -50,11 +50,11 @@ internal static partial class AlertmanagerWrites
         ];
     }
 
-    /// <summary>As long as the key of a Secret may be.</summary>
+    /// <summary>Matches a word that is short enough to be a Secret key.</summary>
     [GeneratedRegex("[-A-Za-z0-9._]{1,248}")]
     private static partial Regex Word();
 
-    /// <summary>Secrets and ConfigMaps with every key that the document could name.</summary>
+    /// <summary>Provides fake Secrets and ConfigMaps that contain every key that the manifest could reference.</summary>
     private sealed class NamedEntries(string text) : IReferencedObjects
     {
         private readonly Dictionary<string, string> _entries = Word()

@@ -5,15 +5,18 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
-/// <summary>Pods and claims that Kubernetes' own controllers make of a set. The API server looks at them only then.</summary>
+/// <summary>
+/// Renders the pods and PVCs that Kubernetes creates for a StatefulSet or DaemonSet. The API server does not validate these objects until a
+/// controller creates them.
+/// </summary>
 internal static class ControllerWrites
 {
-    /// <summary>As long as Kubernetes makes it: a 32-bit number in decimal.</summary>
+    /// <summary>The longest revision hash that Kubernetes generates, which is a 32-bit number in decimal.</summary>
     private const string RevisionHash = "4294967295";
 
     public static IEnumerable<IKubernetesObject<V1ObjectMeta>> Of(IKubernetesObject<V1ObjectMeta> item)
     {
-        // What is only shown has no identity yet, and what a controller makes names its owner's.
+        // An object from a dry run has no UID, but the owner references of its pods require one.
         item.Metadata.Uid ??= "shown";
         var revision = $"{item.Metadata.Name}-{RevisionHash}";
         switch (item)

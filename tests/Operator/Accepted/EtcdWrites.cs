@@ -8,13 +8,13 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
-/// <summary>Every object that the operator writes for an etcd cluster, at rest and in any of its steps.</summary>
+/// <summary>Renders every object that the operator writes for an etcd cluster, both in the steady state and during a change.</summary>
 internal static class EtcdWrites
 {
     private const string OwnImage = "registry.example/gitops-operator:1.0.0";
     private const string Incarnation = "0123456789abcdef";
 
-    /// <summary>Indexes are never used again, so that those of an old cluster are long.</summary>
+    /// <summary>Member indexes are never reused, so an old cluster can have large indexes.</summary>
     private static readonly int[] Indexes = [0, 1000];
 
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
@@ -43,7 +43,7 @@ internal static class EtcdWrites
         }
     }
 
-    /// <summary>The cluster as it is once its members have what the document asks for.</summary>
+    /// <summary>Returns the desired state of the cluster after its members have adopted the manifest's TLS settings.</summary>
     private static EtcdDesired Desired(EtcdClusterDocument document)
     {
         var source = new AcceptedSpec("0123abc", document.Location.Path, document.Location.Line, "blob", document.Spec);
@@ -105,7 +105,7 @@ internal static class EtcdWrites
         }
     }
 
-    /// <summary>A backup, and the snapshot before another version, which is tried on it.</summary>
+    /// <summary>Renders the objects for a backup, and for the snapshot that is used to test a new etcd version before an upgrade.</summary>
     private static IEnumerable<IKubernetesObject<V1ObjectMeta>> Snapshots(EtcdDesired desired)
     {
         if (EtcdRendering.SnapshotClaim(desired) is { } claim)
@@ -130,7 +130,9 @@ internal static class EtcdWrites
         }
     }
 
-    /// <summary>Of what the document names, and of a snapshot that the cluster has taken itself.</summary>
+    /// <summary>
+    /// Renders the objects for a restore from the manifest's restore source, and from one of the cluster's own snapshots.
+    /// </summary>
     private static IEnumerable<IKubernetesObject<V1ObjectMeta>> Restore(EtcdDesired desired)
     {
         if (desired.Spec.Storage is not EtcdStorage.Persistent)

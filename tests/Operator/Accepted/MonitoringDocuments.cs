@@ -4,7 +4,7 @@ using GitOpsOperator.TestKit.Documents;
 
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
-/// <summary>Generated documents of the kinds that are prometheus-operator's.</summary>
+/// <summary>Generates manifests of the prometheus-operator kinds.</summary>
 internal static class MonitoringDocuments
 {
     private const string Prometheus = """

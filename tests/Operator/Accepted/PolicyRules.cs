@@ -4,13 +4,17 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
-/// <summary>Tries each rule of <c>deploy/admission</c> with the operator's account: once what it refuses, once what it allows.</summary>
+/// <summary>
+/// Tests each rule in <c>deploy/admission</c> with the operator's service account, using one denied and one allowed request.
+/// </summary>
 internal sealed class PolicyRules(RealKubernetes kubernetes, CancellationToken cancellationToken)
 {
     private const string Namespace = "default";
     private const string Owner = "gitops-operator.dev/owner";
 
-    /// <summary>A part of a pod's spec with a gap, a value that is refused, one that is allowed, and a word of the refusal.</summary>
+    /// <summary>
+    /// Each case has a pod spec fragment with the placeholder GAP, a denied value, an allowed value, and text that the error must contain.
+    /// </summary>
     private static readonly (string Spec, string Refused, string Allowed, string Word)[] Pods =
     [
         ("""{"hostNetwork": GAP}""", "true", "false", "hostNetwork"),
@@ -37,7 +41,7 @@ internal sealed class PolicyRules(RealKubernetes kubernetes, CancellationToken c
         ),
     ];
 
-    /// <summary>What the API server has answered to the calls that it refused.</summary>
+    /// <summary>The error messages that the API server returned for denied requests.</summary>
     public List<string> Refusals { get; } = [];
 
     public async Task TryPodsAsync()
@@ -64,7 +68,7 @@ internal sealed class PolicyRules(RealKubernetes kubernetes, CancellationToken c
         Refused(await ApplyAsync(ConfigMap("new", isOwn: false)), Owner);
         Assert.Null(await ApplyAsync(ConfigMap("new", isOwn: true)));
 
-        // The label makes nothing the operator's that did not have it before the call.
+        // The operator cannot take ownership of an existing object by adding the owner label.
         foreach (var patch in (string?[])[$$"""{"metadata": {"labels": {"{{Owner}}": "b"} } }""", null])
         {
             var suffix = patch is null ? "deleted" : "patched";

@@ -11,10 +11,12 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
-/// <summary>Every object that the operator writes for a Prometheus or its agents, at rest and in any of its steps.</summary>
+/// <summary>
+/// Renders every object that the operator writes for a Prometheus or PrometheusAgent, both in the steady state and during a change.
+/// </summary>
 internal static class PrometheusWrites
 {
-    /// <returns>Without the files where the assembly refuses them: then the operator writes none.</returns>
+    /// <returns>The rendered objects, or an empty list if the configuration cannot be assembled.</returns>
     public static async Task<IReadOnlyList<IKubernetesObject<V1ObjectMeta>>> OfAsync(
         PrometheusDocument document,
         CancellationToken cancellationToken
@@ -43,7 +45,7 @@ internal static class PrometheusWrites
         };
         var desired = asked.For(live);
 
-        // Shards are alike but for their number, and the last has the longest.
+        // Shards differ only in their number, and the last shard has the longest name.
         int[] shards = [.. new[] { 0, desired.Shards - 1 }.Distinct()];
         return
         [

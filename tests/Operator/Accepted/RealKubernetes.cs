@@ -13,7 +13,7 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
 /// <summary>
-/// A real kube-apiserver to which <c>deploy/</c> with its admission policies was applied. Objects are shown to it and not stored.
+/// Runs a real kube-apiserver with <c>deploy/</c> and its admission policies applied. The operator's requests are sent as dry runs.
 /// </summary>
 public sealed class RealKubernetes : IAsyncDisposable
 {
@@ -27,7 +27,7 @@ public sealed class RealKubernetes : IAsyncDisposable
     private Kubernetes? _client;
     private int _namespaces;
 
-    /// <summary>Starts it at the first call. Skips the test where there is none.</summary>
+    /// <summary>Starts the API server on the first call. Skips the test if kube-apiserver is not installed.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var assets = RealApiServer.Assets();
@@ -45,7 +45,7 @@ public sealed class RealKubernetes : IAsyncDisposable
         }
     }
 
-    /// <summary>A namespace whose administrator lets the operator's pods have some Secrets and service accounts.</summary>
+    /// <summary>Creates a namespace that allows the operator's pods to use the given Secrets and service accounts.</summary>
     public async Task<string> AddNamespaceAsync(string secrets, string serviceAccounts, CancellationToken cancellationToken)
     {
         var name = $"shown-{Interlocked.Increment(ref _namespaces)}";
@@ -86,8 +86,8 @@ public sealed class RealKubernetes : IAsyncDisposable
         return name;
     }
 
-    /// <summary>Shows what the operator applies.</summary>
-    /// <returns>Why it is refused; null where it is accepted.</returns>
+    /// <summary>Applies an object as the operator, in a dry run.</summary>
+    /// <returns>The API server's error message, or null if the request was accepted.</returns>
     public Task<string?> ApplyAsync(IKubernetesObject<V1ObjectMeta> item, string @namespace, CancellationToken cancellationToken)
     {
         var request = new HttpRequestMessage(
@@ -99,7 +99,7 @@ public sealed class RealKubernetes : IAsyncDisposable
         return SendAsync(request, item, (string)ApplyPatch.Create(item).Content, "application/apply-patch+yaml", cancellationToken);
     }
 
-    /// <summary>Shows what a controller of Kubernetes makes.</summary>
+    /// <summary>Creates an object in a dry run, as a Kubernetes controller would.</summary>
     /// <inheritdoc cref="ApplyAsync"/>
     public Task<string?> CreateAsync(IKubernetesObject<V1ObjectMeta> item, string @namespace, CancellationToken cancellationToken)
     {
@@ -108,7 +108,7 @@ public sealed class RealKubernetes : IAsyncDisposable
         return SendAsync(request, item, KubernetesJson.Serialize(item), "application/json", cancellationToken);
     }
 
-    /// <summary>Stores an object as the administrator, as something that the operator then finds.</summary>
+    /// <summary>Stores an object as the administrator, so that the operator can then try to change it.</summary>
     /// <inheritdoc cref="ApplyAsync"/>
     public Task<string?> StoreAsync(IKubernetesObject<V1ObjectMeta> item, string @namespace, CancellationToken cancellationToken) =>
         SendAsync(
@@ -119,8 +119,8 @@ public sealed class RealKubernetes : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Shows a patch of a stored object, as the operator.</summary>
-    /// <param name="patch">A strategic merge patch. Null to delete the object.</param>
+    /// <summary>Patches or deletes a stored object as the operator, in a dry run.</summary>
+    /// <param name="patch">A strategic merge patch, or null to delete the object.</param>
     /// <inheritdoc cref="ApplyAsync"/>
     public Task<string?> ChangeAsync(
         IKubernetesObject<V1ObjectMeta> item,
@@ -157,7 +157,7 @@ public sealed class RealKubernetes : IAsyncDisposable
                 Assets = assets,
                 Folder = Path.Combine(_folder.FullName, "server"),
                 Controllers = ["namespace"],
-                // Classes that documents name are made by others.
+                // The manifests reference PriorityClasses and RuntimeClasses that the operator does not create.
                 DisabledAdmission = ["Priority", "RuntimeClass"],
             },
             TimeProvider.System,
@@ -169,12 +169,13 @@ public sealed class RealKubernetes : IAsyncDisposable
         await Kubectl.RunAsync(cancellationToken, "--kubeconfig", kubeconfig, "apply", "--server-side", "-k", deploy);
         var configuration = KubernetesClientConfiguration.BuildConfigFromConfigFile(kubeconfig);
 
-        // Over HTTP/2 a real server hangs up on a client whose first frame is two seconds late, as it is on a busy machine.
+        // The API server closes an HTTP/2 connection if the first frame does not arrive within two seconds. This can happen on a busy
+        // machine.
         configuration.DisableHttp2 = true;
         var client = new Kubernetes(configuration);
         _client = client;
 
-        // The API server learns of new policies by watching.
+        // The API server loads new policies asynchronously, so wait until it enforces them.
         var foreign = new V1ConfigMap
         {
             ApiVersion = "v1",

@@ -74,7 +74,7 @@ public sealed class DisruptionLimiterTests
         Assert.Null(limiter.TryAcquire(Of("c"), true));
     }
 
-    /// <summary>Else what waits for its window would follow the repair.</summary>
+    /// <summary>Otherwise, a change that is waiting for its maintenance window would run right after the repair.</summary>
     [Fact]
     public void Repair_slot_does_not_count_as_a_change_in_progress()
     {

@@ -16,7 +16,7 @@ public sealed class MaintenanceWindowTests
     [InlineData("2026-11-26T00:59:59Z", true)]
     [InlineData("2026-11-26T01:00:00Z", false)]
     [InlineData("2026-11-28T22:00:00Z", false)]
-    // Summer time: the same wall clock is an hour earlier.
+    // During daylight saving time, the window opens one hour earlier in UTC.
     [InlineData("2026-07-01T19:59:59Z", false)]
     [InlineData("2026-07-01T20:00:00Z", true)]
     public void Window_is_evaluated_in_its_configured_time_zone(string now, bool open)
@@ -38,7 +38,7 @@ public sealed class MaintenanceWindowTests
     {
         var held = State("2026-11-27T23:30:00Z", Window(), Window(cron: "0 30 6 ? * SUN"))!;
 
-        // Friday night, still open until 02:00 of Saturday; after that Sunday comes before Monday.
+        // Friday's window is open until 02:00 on Saturday. The next window to open is Sunday's, which precedes Monday's.
         Assert.Null(State("2026-11-28T00:30:00Z", Window()));
         Assert.Null(held);
         held = State("2026-11-28T01:30:00Z", Window(), Window(cron: "0 30 6 ? * SUN"))!;

@@ -12,7 +12,7 @@ public sealed class OperatorAdmissionTests
 
     private readonly FakeTimeProvider _time = new(new(2026, 11, 25, 12, 0, 0, TimeSpan.Zero));
 
-    /// <summary>A new operator knows of no slot that the one before has given.</summary>
+    /// <summary>Disruption slots are not persisted, so a restarted operator does not know which clusters held a slot.</summary>
     [Fact]
     public void Restarted_operator_finishes_a_started_change_after_the_window_closes()
     {

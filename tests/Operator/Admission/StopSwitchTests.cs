@@ -6,7 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Tests.Admission;
 
 /// <summary>
-/// A whole operator in front of an API server: thrown, nothing is written but what reports; released, it resumes automatically.
+/// Runs a complete operator against an API server. While the stop switch is set, the operator only reports status. It resumes automatically
+/// when the switch is cleared.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class StopSwitchTests
@@ -69,7 +70,7 @@ public sealed class StopSwitchTests
 
         await client.CoreV1.CreateNamespacedConfigMapAsync(new() { Metadata = Thrown("") }, "default", cancellationToken: Token);
 
-        // Before the deletion, which comes by another watch.
+        // The deletion arrives on a different watch, so wait until the operator has observed the stop switch.
         await OperatorWorld.UntilAsync(
             () => Task.FromResult(OperatorWorld.State(host).StoppedBecause is not null),
             "the operator knows that it is stopped"

@@ -6,14 +6,17 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Architecture;
 
-/// <summary>What holds the engine and its domains apart, and each step together; read from the sources and the built program.</summary>
+/// <summary>
+/// Inspects the sources and assemblies to check that the engine is independent of the domains and that each step is self-contained.
+/// </summary>
 public sealed partial class EngineTests
 {
-    /// <summary>Below the domains, by folder of src.</summary>
+    /// <summary>The folders in <c>src</c> that contain the shared layers below the domains.</summary>
     private static readonly string[] Generic = ["Specs", "Drift", "Sync", "Reconcile"];
 
     /// <summary>
-    /// The files that may name a domain: the list of modules, the help texts, and the status branch, whose file names are a stored format.
+    /// The files that may mention a domain. They contain the module list, the help text and the file names of the status branch, which are
+    /// a stored format.
     /// </summary>
     private static readonly string[] MayName = ["Modules.cs", "CommandCatalog.cs", "RootCommandFactory.cs", "StatusFiles.cs"];
 
@@ -77,10 +80,7 @@ public sealed partial class EngineTests
     public void Every_domain_has_steps() =>
         Assert.All(Modules.Create(), module => Assert.Contains(StepTypes, step => step.Assembly == module.GetType().Assembly));
 
-    /// <summary>
-    /// Its description, its execution and its effect on the model are declared by it, or by the step that it gives other words to, and each
-    /// step has a file of its own.
-    /// </summary>
+    /// <summary>A step may inherit these methods from another step that it only describes differently.</summary>
     [Theory]
     [MemberData(nameof(Steps))]
     public void Each_step_has_its_own_file_and_implements_Describe_ExecuteAsync_and_ApplyTo(string name)
@@ -101,13 +101,15 @@ public sealed partial class EngineTests
 
     private static bool IsStep(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IStep<>);
 
-    /// <summary>Without comments.</summary>
+    /// <summary>Removes comment lines from source text.</summary>
     private static string Code(string text) => Comment().Replace(text, "");
 
     [GeneratedRegex(@"^\s*//.*$", RegexOptions.Multiline)]
     private static partial Regex Comment();
 
-    /// <summary>The format of metrics is named after a domain, and an example in a help text is not code.</summary>
+    /// <summary>
+    /// Matches mentions of a domain that are not dependencies: the Prometheus metrics exporter and examples in help text.
+    /// </summary>
     [GeneratedRegex("AddPrometheusExporter|UseOpenTelemetryPrometheusScrapingEndpoint|such as etcd/orders|as in etcd/orders")]
     private static partial Regex Exporter();
 }

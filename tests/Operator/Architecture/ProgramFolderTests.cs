@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Operator.Tests.Architecture;
 
 /// <summary>
-/// Who knows whom among the folders of the program, read from its sources: what finds things out knows the state, and so does what shows
-/// it.
+/// Checks the dependencies between the folders of <c>src/Operator</c>. The code that collects state and the code that displays it
+/// communicate through the State folder.
 /// </summary>
 public sealed class ProgramFolderTests
 {
@@ -28,7 +28,7 @@ public sealed class ProgramFolderTests
     {
         var outputs = Uses.Where(entry => SourceFolders.IsWithin(entry.Key, Outputs)).ToList();
 
-        // The branch, custom resources, Events, HTTP and the page.
+        // The five outputs are the status branch, custom resources, Events, HTTP and the web UI.
         Assert.True(outputs.Count >= 5, string.Join(", ", outputs.Select(entry => entry.Key)));
         Assert.All(
             outputs,

@@ -7,9 +7,10 @@ namespace GitOpsOperator.Operator.Tests.Architecture;
 internal static partial class SourceFolders
 {
     /// <summary>
-    /// By namespace, the namespaces that its files name. The project's own root is left out: what stands there puts the others together.
+    /// Maps each namespace to the namespaces that its files reference. References to the root namespace are omitted, because that namespace
+    /// only wires the others together.
     /// </summary>
-    /// <param name="project">Folder below <c>src</c>.</param>
+    /// <param name="project">The project's folder, relative to <c>src</c>.</param>
     public static Dictionary<string, IReadOnlySet<string>> Uses(string project, string rootNamespace)
     {
         var root = Path.Combine(Checkout.File("src"), project);
@@ -34,7 +35,7 @@ internal static partial class SourceFolders
             );
     }
 
-    /// <returns>Null where there is none; else from one folder back to the same.</returns>
+    /// <returns>A path that starts and ends at the same folder, or null if there is no cycle.</returns>
     public static IReadOnlyList<string>? CycleIn(Dictionary<string, IReadOnlySet<string>> uses)
     {
         HashSet<string> done = [];
@@ -70,11 +71,13 @@ internal static partial class SourceFolders
             ? $"{rootNamespace}.{folder.Replace(Path.DirectorySeparatorChar, '.')}"
             : rootNamespace;
 
-    /// <summary>The folder that a name is in: it may be that of a type.</summary>
+    /// <summary>Returns the namespace that contains a qualified name, which may be the name of a type.</summary>
     private static string NamespaceOf(string name, HashSet<string> folders, string rootNamespace) =>
         folders.Where(folder => IsWithin(name, folder)).MaxBy(folder => folder.Length) ?? rootNamespace;
 
-    /// <summary>Of a <c>using</c>, of an alias or <c>static</c> one, of a razor file's, or of a name that is written out.</summary>
+    /// <summary>
+    /// Matches a qualified name in code or in any <c>using</c> directive, including aliases, static imports and Razor files.
+    /// </summary>
     [GeneratedRegex(@"GitOpsOperator\.\w[\w.]*")]
     private static partial Regex Named();
 }

@@ -13,8 +13,8 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Canaries;
 
 /// <summary>
-/// A token that comes back in an error's words, as from a child that dies with it on its lips, is followed into everything that reports
-/// the error. That it is not found proves something only where the same words arrive with the mark in the token's place.
+/// Checks that a token is redacted from every output when a failing child process prints it. The tests also require the surrounding text
+/// and the redaction mark, which proves that the error reached the output.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class CanaryTests : IDisposable
@@ -24,7 +24,9 @@ public sealed class CanaryTests : IDisposable
     private const string Before = "refused the token";
     private const string After = "of this call";
 
-    /// <summary>Finds the token in its configuration, as nobody else told it, and repeats it.</summary>
+    /// <summary>
+    /// A script that reads the token from the Git configuration, which is its only source, and prints it in an error message.
+    /// </summary>
     private const string Babble =
         "token=$(sed -n 's/.*Basic \\(.*\\)\"/\\1/p' \"$GIT_CONFIG_GLOBAL\" | base64 -d | cut -d: -f2); "
         + $"echo \"{Before} $token {After}\" >&2; exit 1";
@@ -70,7 +72,7 @@ public sealed class CanaryTests : IDisposable
             case "exception":
                 return (await Assert.ThrowsAsync<IOException>(() => follower.ReadWithoutApplyingAsync(Token))).ToString();
             default:
-                // Words of the server, on the way of a revision that somebody asks for.
+                // This channel reports the server's error when a user requests a revision.
                 return (await mirror.FetchProposalAsync("refs/heads/feature", "7", Token)).Error!.ToString();
         }
     }

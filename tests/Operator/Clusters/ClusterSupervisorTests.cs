@@ -11,7 +11,7 @@ public sealed class ClusterSupervisorTests
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");
 
-    /// <summary>Else <c>sync</c> would end in the middle of a change.</summary>
+    /// <summary>Otherwise, <c>sync</c> would exit in the middle of a change.</summary>
     [Fact]
     public async Task Supervisor_is_not_idle_while_a_cluster_is_progressing_or_its_last_pass_failed()
     {
@@ -22,7 +22,7 @@ public sealed class ClusterSupervisorTests
         Assert.False(await IsIdleAsync(seen with { Phase = ClusterPhase.Progressing }));
     }
 
-    /// <summary>Else <c>wait</c> would find it converged at a commit that was refused.</summary>
+    /// <summary>Otherwise, <c>wait</c> would report the cluster as converged at a rejected commit.</summary>
     [Fact]
     public async Task Report_of_a_kept_cluster_is_pending_until_the_next_observation()
     {

@@ -9,7 +9,9 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Clusters;
 
-/// <summary>Clusters that no document defines any more keep certificates that are valid, and their status says until when.</summary>
+/// <summary>
+/// The operator keeps renewing the certificates of clusters that no longer have a manifest, and reports the expiry in their status.
+/// </summary>
 public sealed class OrphanRenewalTests
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");
@@ -18,7 +20,7 @@ public sealed class OrphanRenewalTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>A git server may be away for longer than a certificate is valid.</summary>
+    /// <summary>A Git server outage can outlast a certificate.</summary>
     [Fact]
     public async Task Certificates_are_still_renewed_while_the_repository_is_unreadable()
     {
@@ -66,7 +68,7 @@ public sealed class OrphanRenewalTests
         Assert.Contains("valid until 2027-03-01 08:30 UTC (orders-tls-0)", report.Conditions[^1].Message, StringComparison.Ordinal);
         Assert.Equal(ClusterPhase.Orphaned, known.Find("fleet", Broken)?.Phase);
 
-        // A document is back: what is known of the cluster by now is nothing that the renewal may replace.
+        // After the manifest is restored, a late renewal result must not overwrite the cluster's report.
         known.Manage("fleet", Orders);
         known.Renewed(new("fleet", Orders), []);
         Assert.Null(known.Find("fleet", Orders));

@@ -8,7 +8,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary><c>check</c> says what is missing, before the operator is installed and after.</summary>
+/// <summary><c>check</c> reports missing prerequisites, both before and after the operator is installed.</summary>
 [Tier(Tier.Long)]
 public sealed class CheckCommandTests(ITestOutputHelper output)
 {
@@ -33,7 +33,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         Assert.Matches(@"(?m)^warning +operator: .+ has never run .+ kubectl apply -k deploy$", text);
     }
 
-    /// <summary>The file of its token is a Secret's, which is mounted in the operator's pod.</summary>
+    /// <summary>The token file comes from a Secret, which is mounted only in the operator's pod.</summary>
     [Fact]
     public async Task Missing_token_file_before_installation_does_not_hide_the_other_checks()
     {
@@ -79,7 +79,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         Assert.DoesNotContain("'etcd/default/*'", text, StringComparison.Ordinal);
     }
 
-    /// <summary>The operator has the network of the pods, and the command has the API server alone.</summary>
+    /// <summary>The operator can reach the pod network, but the command may be able to reach only the API server.</summary>
     [Fact]
     public async Task Unreachable_member_is_a_warning_when_check_runs_outside_the_operator_pod()
     {
@@ -136,7 +136,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         Assert.EndsWith("cannot list statefulsets.apps in all namespaces", (string?)right["message"], StringComparison.Ordinal);
     }
 
-    /// <summary>Without it the operator would wait for the right to Secrets, and begin nothing.</summary>
+    /// <summary>Without this file, the operator would wait for permission to access Secrets and never start.</summary>
     [Fact]
     public async Task Namespace_scoped_check_names_the_RBAC_file_to_apply_in_each_namespace()
     {
@@ -234,7 +234,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         Assert.Matches("(?m)^warning +account of shop: .+ shop/deployer lacks .+ namespace shop: create, .+ secrets\\. ", text);
         Assert.Matches("(?m)^error +account of shop: .+ lacks .+ namespace shop-test: .+ statefulsets.apps", text);
 
-        // The operator itself may not ask about other accounts, nor list namespaces.
+        // The operator has no permission to query the access of other accounts or to list namespaces.
         var (_, inPod) = await RunAsync(
             "--kubeconfig",
             await world.KubeconfigOfAsync(Namespace, "gitops-operator"),

@@ -7,11 +7,11 @@ using k8s;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>The jobs that users copy, for pull requests with a document of each kind.</summary>
+/// <summary>Runs the example CI jobs on pull requests that contain a manifest of each kind.</summary>
 [Tier(Tier.Long)]
 public sealed class CiExampleTests : IDisposable
 {
-    /// <summary>By the file's name. What is selected by others follows those.</summary>
+    /// <summary>The manifests, keyed by file name. Selected resources are listed after the clusters that select them.</summary>
     private static readonly Dictionary<string, string> Documents = new()
     {
         ["etcd"] = """
@@ -72,7 +72,7 @@ public sealed class CiExampleTests : IDisposable
             spec: {{spec}}
             """;
 
-    /// <summary>It manages everything, and only in one namespace.</summary>
+    /// <summary>Starts an operator with all domains enabled, for a repository that is restricted to one namespace.</summary>
     private async Task StartOperatorAsync(OperatorWorld world)
     {
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -101,7 +101,7 @@ public sealed class CiExampleTests : IDisposable
         await OperatorWorld.UntilReadyAsync(host);
     }
 
-    /// <summary>A pull request with each of the documents, under the names that both forges give it.</summary>
+    /// <summary>Pushes a pull request with all the manifests, under both the GitHub and the GitLab ref name.</summary>
     private void Propose(int number, Func<string, string> change)
     {
         _git.Git(_git.Work, "checkout", "--quiet", "-b", $"proposal-{number}", "main");

@@ -7,14 +7,14 @@ using YamlDotNet.RepresentationModel;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>
-/// Runs the jobs of <c>examples/ci/</c> as they are written. The programs that a CI server gives them are replaced: <c>docker</c> runs the
-/// program of this build, and what <c>gh</c> or <c>curl</c> would post is kept.
+/// Runs the unmodified jobs in <c>examples/ci/</c> with fake CI tools. The fake <c>docker</c> runs the locally built program. The fake
+/// <c>gh</c> and <c>curl</c> save the comment instead of posting it.
 /// </summary>
 internal sealed class CiRunner(OperatorWorld world, TestRepository git)
 {
     private static readonly string[] Sections = ["before_script", "script"];
 
-    /// <summary>The program sees the folder as <c>/plan</c>, as in a container.</summary>
+    /// <summary>A fake <c>docker</c> that maps the container path <c>/plan</c> to a local folder.</summary>
     private const string Docker = """
         #!/bin/sh
         set -e
@@ -35,7 +35,7 @@ internal sealed class CiRunner(OperatorWorld world, TestRepository git)
         exec "$PROGRAM" "$@"
         """;
 
-    /// <summary>There is no comment yet.</summary>
+    /// <summary>A fake <c>gh</c> for a pull request that has no comments yet.</summary>
     private const string Gh = """
         #!/bin/sh
         for word; do case $word in body=@*) cp "${word#body=@}" "$KEPT/comment.md" ;; esac; done
@@ -62,7 +62,7 @@ internal sealed class CiRunner(OperatorWorld world, TestRepository git)
     private string Kept => Path.Combine(Folder, "kept");
 
     /// <summary>Runs the job for a pull request.</summary>
-    /// <returns>Whether the job succeeds, and the comment that it makes.</returns>
+    /// <returns>Whether the job succeeded, and the comment that it posted.</returns>
     public async Task<(bool Succeeded, string Comment)> RunAsync(string example, int number)
     {
         Directory.CreateDirectory(Kept);
@@ -137,7 +137,7 @@ internal sealed class CiRunner(OperatorWorld world, TestRepository git)
         return await ShellAsync("sh", string.Join('\n', lines), variables);
     }
 
-    /// <summary>Ends at the first command that fails, as the shells of both do.</summary>
+    /// <summary>Runs a script and stops at the first failing command, as GitHub Actions and GitLab CI do.</summary>
     private async Task<bool> ShellAsync(string shell, string script, Dictionary<string, string> variables)
     {
         var start = new ProcessStartInfo(shell, ["-e", "-c", script])

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>What holds for every command line.</summary>
+/// <summary>Tests the behavior that all commands share.</summary>
 public sealed class CommandLineTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("command-line-");
@@ -94,7 +94,9 @@ public sealed class CommandLineTests : IDisposable
         Assert.Contains("prometheus.enabled is false", (string?)finding["message"], StringComparison.Ordinal);
     }
 
-    /// <summary>The components of deploy/ enable domains by the operator's environment, which a command does not see.</summary>
+    /// <summary>
+    /// The components in deploy/ enable domains through the operator's environment variables, which are not visible to a command.
+    /// </summary>
     [Theory]
     [InlineData("metadata: {name: main, namespace: monitoring}\nspec: {}", "[namespace-not-allowed]")]
     [InlineData("metadata: {name: main, namespace: shop}\nspec: {replicas: many}", "[wrong-type]")]

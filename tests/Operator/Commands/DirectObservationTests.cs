@@ -8,7 +8,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>Commands that look at the clusters themselves find what the operator would have against a commit.</summary>
+/// <summary>Commands that observe the clusters directly report the same problems with a commit as the operator would.</summary>
 [Tier(Tier.Long)]
 public sealed class DirectObservationTests
 {

@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>Scripts rely on the codes: the enum, every command's help and docs/cli.md say the same.</summary>
+/// <summary>Scripts rely on the exit codes, so the enum, the help of each command and docs/cli.md must agree.</summary>
 public sealed partial class ExitCodeTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("exit-codes-");
@@ -17,7 +17,7 @@ public sealed partial class ExitCodeTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    /// <summary>With UPDATE_DOCS=1 it writes the page instead.</summary>
+    /// <summary>Set UPDATE_DOCS=1 to regenerate the page.</summary>
     [Fact]
     public void CLI_reference_page_is_up_to_date()
     {
@@ -38,7 +38,7 @@ public sealed partial class ExitCodeTests : IDisposable
         using var help = new StringWriter();
         Assert.Equal(0, await CommandLine.RunAsync([name, "--help"], Modules.Create, new() { Output = help }));
 
-        // The help is wrapped to a terminal's width, so that a code may begin a line.
+        // The help is wrapped to the terminal width, so an exit code may be at the start of a line.
         var said = Said().Match(Blank().Replace(help.ToString(), " "));
         Assert.True(said.Success, $"{name} --help says no exit codes:\n{help}");
         var inHelp = said.Groups["code"].Captures.Select(code => int.Parse(code.Value, CultureInfo.InvariantCulture));
@@ -102,7 +102,7 @@ public sealed partial class ExitCodeTests : IDisposable
         Assert.Equal((int)ExitCode.Error, await command.Parse([]).InvokeAsync(cancellationToken: Token));
     }
 
-    /// <summary>The examples for CI end well with a plan that can be merged, also with one that has to wait, and with no other.</summary>
+    /// <summary>A CI job must succeed for any plan that is safe to merge, including a plan that has to wait.</summary>
     [Theory]
     [Tier(Tier.Test)]
     [InlineData("github-actions.yaml"), InlineData("gitlab-ci.yaml")]
@@ -132,7 +132,7 @@ public sealed partial class ExitCodeTests : IDisposable
         ];
     }
 
-    /// <summary>The real program, as a script runs it.</summary>
+    /// <summary>Runs the program in a separate process, as a script would.</summary>
     private static Task<(int Code, string Text)> RunAsync(params string[] arguments) =>
         Programs.RunAsync("dotnet", [Path.Combine(AppContext.BaseDirectory, "gitops-operator.dll"), .. arguments], "", Token);
 

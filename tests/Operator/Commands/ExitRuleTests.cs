@@ -7,8 +7,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>
-/// The one rule of docs/cli.md, for every command: it ends with 0 only if everything that it was asked about was read, compared and is in
-/// order, and says what was not.
+/// Checks the exit code rule in docs/cli.md for every command. A command exits with 0 only if it checked all of its input and found no
+/// problems. It reports any input that it could not check.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutputHelper output) : IClassFixture<ExitRuleTests.Situations>
@@ -16,12 +16,12 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
     private const string Silent = "silent operator";
 
     /// <summary>
-    /// The situation, the command, its exit code, and what it has to say. FOLDER is the working copy, CONFIG the operator's configuration,
-    /// EMPTY a folder without documents.
+    /// Each row has a scenario, a command, the expected exit code and the expected output. FOLDER is the working copy, CONFIG is the
+    /// operator's configuration, and EMPTY is a folder without manifests.
     /// </summary>
     private static readonly (string Situation, string Command, int Code, string Says)[] Rows =
     [
-        // A document that cannot be read, beside one that can.
+        // The repository contains an invalid manifest and a valid manifest.
         ("broken document", "validate FOLDER", 4, "broken.yaml:4:14"),
         ("broken document", "validate FOLDER --config CONFIG", 4, "broken.yaml:4:14"),
         ("broken document", "plan FOLDER OPERATOR", 4, "broken.yaml:4:14"),
@@ -35,20 +35,20 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("broken document", "explain etcd/broken OPERATOR", 0, "broken.yaml:4:14"),
         ("broken document", "events OPERATOR", 0, "operator started"),
         ("broken document", "convert FOLDER/broken.yaml", 4, "broken.yaml:4:14"),
-        // One that says what its repository may not.
+        // The manifest uses a namespace that its repository does not allow.
         ("refused document", "validate FOLDER --config CONFIG", 4, "[namespace-not-allowed]"),
         ("refused document", "plan FOLDER OPERATOR", 4, "[namespace-not-allowed]"),
         ("refused document", "plan OPERATOR", 4, "[namespace-not-allowed]"),
         ("refused document", "diff OPERATOR", 4, "[namespace-not-allowed]"),
         ("refused document", "reconcile OPERATOR", 4, "[namespace-not-allowed]"),
         ("refused document", "wait etcd/orders --revision HEAD --timeout 1s OPERATOR", 4, "not allowed to use namespace"),
-        // One that only another repository may have.
+        // The manifest uses a namespace that is allowed only for another repository.
         ("two repositories", "validate FOLDER --config CONFIG", 4, "[namespace-not-allowed]"),
         ("two repositories", "plan FOLDER OPERATOR", 4, "[namespace-not-allowed]"),
-        // A file whose name does not end as documents do.
+        // The file does not have a manifest's file extension.
         ("broken document", "validate FOLDER/broken.txt", 4, "broken.txt:4:14"),
         ("broken document", "plan FOLDER/broken.txt OPERATOR", 4, "broken.txt:4:14"),
-        // A cluster that nobody knows.
+        // The cluster does not exist.
         ("two entries", "explain etcd/unknown OPERATOR", 2, "etcd/unknown"),
         ("two entries", "status etcd/unknown OPERATOR", 2, "etcd/unknown"),
         ("two entries", "events etcd/unknown OPERATOR", 2, "etcd/unknown"),
@@ -61,7 +61,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("two entries", "init nothing/unknown", 2, "nothing"),
         ("two entries", "schema nothing", 2, "nothing"),
         ("two entries", "completion nothing", 2, "nothing"),
-        // Two entries of the configuration for one repository: each is named, and only its folder is read.
+        // The configuration has two entries for one repository. Commands report each entry by name and read only its folder.
         ("two entries", "status OPERATOR", 0, "etcd/one"),
         ("two entries", "reconcile OPERATOR", 0, "repository second: at "),
         ("two entries", "plan OPERATOR", 1, "repository second: at "),
@@ -72,13 +72,13 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("two entries", "wait etcd/one --revision HEAD --timeout 1s OPERATOR", 3, "etcd/one"),
         ("two entries", "suspend OPERATOR", 0, "All changes are suspended"),
         ("two entries", "resume OPERATOR", 0, ""),
-        // One cluster whose document is broken in two repositories.
+        // Two repositories contain an invalid manifest for the same cluster.
         ("broken twice", "plan --config CONFIG OPERATOR", 4, "second/twice.yaml:4:14"),
         ("broken twice", "status OPERATOR", 0, "second/twice.yaml:4:14"),
-        // A document that was deleted in the working copy, and is not committed yet.
+        // A manifest was deleted from the working copy, but the deletion is not committed yet.
         ("deleted document", "plan FOLDER OPERATOR", 5, "etcd/orders\n  removed from Git: the cluster keeps running"),
         ("deleted document", "plan FOLDER/other.yaml OPERATOR", 1, "etcd/other"),
-        // Nothing to read.
+        // There are no manifests.
         ("nothing to read", "validate EMPTY", 2, "no supported manifests"),
         ("nothing to read", "plan EMPTY OPERATOR", 2, "no cluster manifests"),
         ("nothing to read", "plan OPERATOR", 2, "repository platform"),
@@ -88,7 +88,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("nothing to read", "status OPERATOR", 3, "repository platform"),
         ("nothing to read", "check --config CONFIG --kubeconfig KUBECONFIG", 4, "repository platform"),
         ("nothing to read", "convert EMPTY/nothing.yaml", 2, "nothing.yaml"),
-        // Nobody answers.
+        // The operator is unresponsive.
         (Silent, "plan OPERATOR", 2, "does not respond"),
         (Silent, "diff OPERATOR", 2, "does not respond"),
         (Silent, "explain etcd/orders OPERATOR", 2, "does not respond"),
@@ -131,7 +131,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         Assert.Contains(says, answer.Text, StringComparison.Ordinal);
     }
 
-    /// <summary>A world for each situation, started when the first command asks for it.</summary>
+    /// <summary>Provides a test environment for each scenario. Each environment starts on first use.</summary>
     public sealed class Situations : IAsyncDisposable
     {
         private readonly Dictionary<string, (OperatorWorld World, string Operator)> _worlds = [];

@@ -7,7 +7,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>A folder defines etcd/orders in b/, and the cluster was made from a/ of the entry 'a'.</summary>
+/// <summary>
+/// In these tests, a local folder defines etcd/orders in b/, but the cluster was created from a/ by the repository entry 'a'.
+/// </summary>
 public sealed class FolderAdmissionTests : IDisposable
 {
     private const string Elsewhere = "/srv/git/a.git";
@@ -59,7 +61,7 @@ public sealed class FolderAdmissionTests : IDisposable
     public void Cluster_owned_by_the_same_repository_produces_no_message() =>
         Assert.Equal("", Judge(Clone, Elsewhere, [_orders], file: "a/orders.yaml"));
 
-    /// <summary>Returns the errors, or else what was not checked.</summary>
+    /// <summary>Returns the error, or the list of skipped checks if there is no error.</summary>
     private string Judge(string urlOfA, string urlOfB, ClusterReportDto[] known, string file = "b/orders.yaml", string? origin = null)
     {
         _folder.CreateSubdirectory(".git");

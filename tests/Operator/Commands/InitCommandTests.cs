@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>What people begin with has nothing that <c>validate</c> would find.</summary>
 public sealed class InitCommandTests
 {
     [Theory]

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary><c>diff --config</c> tells a document that is accepted from one that is carried out.</summary>
+/// <summary><c>diff --config</c> distinguishes a manifest that is only accepted from a manifest that is fully applied.</summary>
 public sealed class LiveDiffTests
 {
     [Theory]

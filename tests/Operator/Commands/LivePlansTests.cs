@@ -8,11 +8,11 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>What <c>plan</c> shows of a cluster that the running operator does not change now.</summary>
+/// <summary>Tests the output of <c>plan</c> for a cluster that the running operator cannot currently change.</summary>
 [Tier(Tier.Test)]
 public sealed class LivePlansTests
 {
-    /// <summary>Whoever asks while the window is closed wants to know what comes when it opens.</summary>
+    /// <summary>A user who runs <c>plan</c> while the window is closed wants to see the steps that will run when it opens.</summary>
     [Theory]
     [InlineData("maintenance-window", PlanVerdict.Changes)]
     [InlineData("operator-stopped", PlanVerdict.Changes)]

@@ -8,7 +8,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>Commands find the operator that looks after a live cluster of any kind.</summary>
+/// <summary>Commands can find the operator that manages a running cluster of any kind.</summary>
 public sealed class ObjectOwnersTests
 {
     private static readonly Dictionary<string, string> Pod = new() { ["app"] = "any" };

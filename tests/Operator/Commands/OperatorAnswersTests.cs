@@ -15,17 +15,19 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary><c>plan</c> and <c>diff</c> without a configuration: they succeed only if the operator knows that all is as git says.</summary>
+/// <summary>
+/// Without a configuration file, <c>plan</c> and <c>diff</c> succeed only if the operator confirms that all clusters match Git.
+/// </summary>
 public sealed class OperatorAnswersTests
 {
     private const string Commit = "3f2a1bc9d8e7f60514233241506f7e8d9cab1f23";
 
     private static readonly ClusterKey First = new("etcd", "default", "team-000");
 
-    /// <summary>One cluster and two repositories, without any trouble.</summary>
+    /// <summary>A healthy operator with one cluster and two repositories.</summary>
     private readonly PageSample _sample = new(healthy: 0);
 
-    /// <summary>Clusters of which the operator has no plan.</summary>
+    /// <summary>The clusters for which the operator has no plan.</summary>
     private readonly HashSet<ClusterKey> _withoutPlan = [];
 
     private ImmutableArray<string> _leftOut = [];
@@ -115,7 +117,7 @@ public sealed class OperatorAnswersTests
         await ExpectAsync(ExitCode.Blocked, ExitCode.Blocked);
     }
 
-    /// <summary>Such as a rule that Prometheus refuses: the cluster has converged without it.</summary>
+    /// <summary>For example, Prometheus rejects a rule and the cluster converges without that rule.</summary>
     [Fact]
     public async Task Skipped_selected_resource_blocks_plan_and_diff()
     {
@@ -155,7 +157,7 @@ public sealed class OperatorAnswersTests
         Assert.Equal(ExitCode.Blocked, compared.Code);
     }
 
-    /// <summary>Nobody has changed it, and it is not as git says all the same.</summary>
+    /// <summary>The cluster has no drift, but it does not match Git yet.</summary>
     [Fact]
     public async Task Diff_reports_a_progressing_cluster_as_not_yet_in_sync()
     {
@@ -234,7 +236,7 @@ public sealed class OperatorAnswersTests
         Assert.Equal(named, compared.Unknown.Concat(compared.Waiting));
         Assert.Equal((plan, diff), (planned.Code, compared.Code));
 
-        // Whoever reads only standard output is not left with "No changes".
+        // A user who reads only standard output must not see "No changes" as the last line after a failure.
         var lastLine = ResultOutput.Write(planned, "text", "\n\n", answer => answer.Text).TrimEnd().Split('\n')[^1];
         Assert.False(plan is ExitCode.Error or ExitCode.Blocked && lastLine.StartsWith("No changes", StringComparison.Ordinal), lastLine);
     }

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>The commands for daily use, each against an operator that runs.</summary>
+/// <summary>Tests the commands for daily use against a running operator.</summary>
 [Tier(Tier.Long)]
 public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 {
@@ -96,7 +96,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         var host = await world.StartOperatorAsync("operator");
         await OperatorWorld.UntilReadyAsync(host);
 
-        // A slip in git keeps nobody from being restarted.
+        // An invalid manifest for another cluster must not prevent the restart.
         world.Commit("stock.yaml", _ => world.Document.Replace("orders", "stock").Replace("size: 3", "sise: 3"));
         var (code, text) = await RunAsync(world, host, "restart", "etcd/orders");
 
@@ -107,7 +107,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         Assert.Matches("^.+ does not manage etcd/gone\\. ", (await RunAsync(world, host, "restart", "etcd/gone")).Text);
     }
 
-    /// <summary>The request would be carried out on the day on which somebody lets the operator change the cluster again.</summary>
+    /// <summary>Otherwise, the restart would run unexpectedly when the cluster is resumed.</summary>
     [Fact]
     public async Task Restart_of_a_suspended_cluster_is_rejected()
     {
@@ -139,7 +139,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         Assert.Equal("abcdefgh", string.Concat(written.Metadata.Annotations["example.com/all"].Order()));
     }
 
-    /// <summary>Shards that Helm installs have all their Leases in the namespace of the first.</summary>
+    /// <summary>Shards that are installed with Helm keep all their Leases in the namespace of the first shard.</summary>
     [Fact]
     public async Task Logs_looks_for_the_operator_pod_in_the_pod_namespace_not_the_Lease_namespace()
     {
@@ -172,7 +172,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
             await RunAsync(world, host, "wait", "etcd/orders", "-n", "shop")
         );
 
-        // Again where the operator had not yet come so far, or did not answer, within the second that the command has.
+        // The operator may not reach the expected state or respond within the one-second timeout, so the command is retried.
         Task SaysAsync(string revision, string pattern) =>
             Eventually.AnswersAsync(
                 () => RunAsync(world, host, "wait", "etcd/orders", "--timeout", "1s", "--revision", revision),
@@ -230,7 +230,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         var answer = await Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), arguments, "", Token);
         output.WriteLine($"{string.Join(' ', arguments)}: {answer}");
 
-        // What acts says on which API server; the rest is what the test is about.
+        // Commands that make changes print the API server's address, which is irrelevant to these tests.
         return (answer.Code, Acting().Replace(answer.Text, ""));
     }
 

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>Commands of somebody who has a kubeconfig and, for a plan, a folder of documents.</summary>
+/// <summary>Tests the commands as a user who has only a kubeconfig and, for <c>plan</c>, a folder of manifests.</summary>
 [Tier(Tier.Long)]
 public sealed class OutsideCommandsTests(ITestOutputHelper output)
 {
@@ -128,7 +128,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         Assert.StartsWith("All changes are suspended: the operator is stopped by hand\n", text, StringComparison.Ordinal);
     }
 
-    /// <summary>Its shards have names of their own that begin with it.</summary>
+    /// <summary>Each shard has its own Lease, whose name starts with the custom name.</summary>
     [Fact]
     public async Task Suspend_finds_all_shards_of_an_operator_by_its_custom_Lease_name()
     {

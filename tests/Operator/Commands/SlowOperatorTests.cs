@@ -12,7 +12,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>Commands ask an operator that is busy, or whose active replica changes.</summary>
+/// <summary>Tests the commands against an operator that is busy or is changing its active replica.</summary>
 [Tier(Tier.Long)]
 public sealed class SlowOperatorTests
 {
@@ -38,7 +38,7 @@ public sealed class SlowOperatorTests
             context => SayAsync(context, Status("Progressing")),
             context => Fail(context, HttpStatusCode.ServiceUnavailable),
             context => SayAsync(context, Status("Converged")),
-            // Nothing else ends a watch.
+            // The watch exits only on an authentication error.
             context => Fail(context, HttpStatusCode.Unauthorized),
         ]);
         await using var server = await ServeAsync(context => answers.Dequeue()(context));

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary><c>status</c> says what the operator that runs says.</summary>
+/// <summary>Tests <c>status</c> against a running operator.</summary>
 [Tier(Tier.Test)]
 public sealed class StatusCommandTests(ITestOutputHelper output)
 {
@@ -42,7 +42,7 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
     {
         await using var world = await OperatorWorld.StartAsync();
 
-        // Again where the machine took longer than the command waits for the cluster.
+        // On a slow machine, the request to the API server can time out, so the command is retried.
         var (code, text) = await Eventually.AnswersAsync(
             () => RunAsync("--kubeconfig", world.Kubeconfig),
             answer => !answer.Text.Contains("timed out after", StringComparison.Ordinal),

@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>What <c>status</c> and <c>explain</c> show of what an operator says.</summary>
+/// <summary>Tests how <c>status</c> and <c>explain</c> format the operator's status.</summary>
 public sealed class StatusTextTests
 {
     private const string Fault = "rules.yaml:1: PrometheusRule a/b is left out: bad expression";

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary><c>sync</c> ends with success only where everything that git says is so.</summary>
+/// <summary><c>sync</c> succeeds only if all clusters match Git.</summary>
 [Tier(Tier.Test)]
 public sealed class SyncCommandTests
 {

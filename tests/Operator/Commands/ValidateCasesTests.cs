@@ -5,8 +5,8 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>
-/// Documents as people write them, and what <c>validate</c> must say: NAME.yaml with NAME.expect, whose lines are <c>error LINE REGEX</c>,
-/// <c>warning LINE REGEX</c>, <c>clean</c>, <c>not REGEX</c> and <c>clusters N</c>.
+/// Runs <c>validate</c> on realistic manifests. Each NAME.yaml has a NAME.expect file with the expected results. Each line of that file is
+/// <c>error LINE REGEX</c>, <c>warning LINE REGEX</c>, <c>clean</c>, <c>not REGEX</c> or <c>clusters N</c>.
 /// </summary>
 public sealed partial class ValidateCasesTests
 {

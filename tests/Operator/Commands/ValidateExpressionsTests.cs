@@ -3,7 +3,7 @@ using GitOpsOperator.Operator.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>What only promtool can say of a rule: a CI job is told before the operator is.</summary>
+/// <summary><c>validate</c> runs promtool, so that a CI job detects invalid rule expressions before they reach the operator.</summary>
 public sealed class ValidateExpressionsTests : IDisposable
 {
     private const string Rules = """

@@ -3,7 +3,9 @@ using GitOpsOperator.Operator.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary><c>validate --config</c> judges a folder as one of the configured repositories, and says as which.</summary>
+/// <summary>
+/// <c>validate --config</c> applies the settings of one configured repository to a folder, and reports which repository it used.
+/// </summary>
 public sealed class ValidateRepositoryTests : IDisposable
 {
     private const string UrlOfA = "https://git.example.com/a.git";

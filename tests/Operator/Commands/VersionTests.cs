@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>The version is written in Directory.Build.props, and everything else that says one agrees.</summary>
+/// <summary>Directory.Build.props defines the version. All other files that contain the version must match it.</summary>
 public sealed partial class VersionTests
 {
     private static string Version { get; } = XDocument.Load(Checkout.File("Directory.Build.props")).Descendants("Version").Single().Value;
@@ -21,7 +21,7 @@ public sealed partial class VersionTests
             .InvokeAsync(new() { Output = output }, TestContext.Current.CancellationToken);
 
         Assert.Equal(0, code);
-        // The assembly that is executed is the tests' own, and is built with the same version.
+        // The command reports the version of the test assembly, which is built with the same version as the operator.
         Assert.Equal(Version, output.ToString().Trim().Split('+')[0]);
     }
 

@@ -7,11 +7,11 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary><c>wait</c> right after a push, while what the operator knows is older.</summary>
+/// <summary>Tests <c>wait</c> immediately after a push, while the operator's status is still stale.</summary>
 [Tier(Tier.Test)]
 public sealed class WaitCommandTests
 {
-    /// <summary>One cluster that is as the last commit but one says.</summary>
+    /// <summary>An operator with one cluster that has converged at the previous commit.</summary>
     private readonly PageSample _sample = new(healthy: 0);
 
     public WaitCommandTests() => _sample.Add("platform", PageSample.Converged("team-000", 0));

@@ -7,7 +7,7 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>A cluster has converged at a commit only when that is followed, and the cluster was looked at since.</summary>
+/// <summary>A cluster has converged at a commit only if the operator has read the commit and has observed the cluster since then.</summary>
 public sealed class WaitProgressTests
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");
@@ -106,7 +106,7 @@ public sealed class WaitProgressTests
         Assert.Equal((true, ExitCode.Blocked, "Correct it"), (progress.IsFinal, progress.Code, progress.Remediation));
     }
 
-    /// <summary>Each entry of the configuration polls by itself, though several may follow folders of one repository.</summary>
+    /// <summary>Each repository entry is polled separately, even if several entries refer to folders of the same repository.</summary>
     [Theory]
     [InlineData("a", ExitCode.Success), InlineData("b", ExitCode.Progressing), InlineData(null, ExitCode.Progressing)]
     public void Wait_requires_the_commit_in_the_repository_entry_that_defines_the_cluster(string? repository, ExitCode code)
@@ -149,7 +149,7 @@ public sealed class WaitProgressTests
         Assert.Equal(code, WaitProgress.FromStatus(status, Orders, "abcdef0").Code);
     }
 
-    /// <summary>Nobody knows then what git says now.</summary>
+    /// <summary>If the repository is unreadable, the latest commit is unknown.</summary>
     [Theory]
     [InlineData(null, ExitCode.Success), InlineData("the server does not answer", ExitCode.Progressing)]
     public void Wait_without_a_revision_requires_a_readable_repository(string? error, ExitCode code)
@@ -239,7 +239,7 @@ public sealed class WaitProgressTests
         );
     }
 
-    /// <summary>A replica that does not serve keeps nothing from being as git says.</summary>
+    /// <summary>A cluster can match Git even if one of its replicas is not serving.</summary>
     [Fact]
     public void Converged_result_includes_the_Degraded_message()
     {

@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>A command finds its API server as kubectl does, and names it.</summary>
+/// <summary>Commands select the API server in the same way as kubectl, and print its address.</summary>
 [Tier(Tier.Test)]
 public sealed class WhichClusterTests
 {
@@ -13,7 +13,7 @@ public sealed class WhichClusterTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>A CI runner is a pod of one cluster, and is given the kubeconfig of another.</summary>
+    /// <summary>A CI runner can be a pod in one cluster and use a kubeconfig for another cluster.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task KUBECONFIG_takes_precedence_over_the_service_account_in_a_pod()
@@ -42,7 +42,7 @@ public sealed class WhichClusterTests
         Assert.Contains($"api-server: {AddressOf(production)} runs Kubernetes", with, StringComparison.Ordinal);
     }
 
-    /// <summary>Pipelines set a variable to nothing where they have no value.</summary>
+    /// <summary>CI pipelines set a variable to an empty string if it has no value.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task KUBECONFIG_files_are_merged_and_empty_variables_are_ignored()

@@ -36,7 +36,7 @@ public sealed class ConfigurationTests : IDisposable
             Read($"repositories: [{{name: a, url: /tmp/a}}]\nleaderElection: {{{election}}}").LeaderElection.RetryPeriod
         );
 
-    /// <summary>Releases of the chart that share the work have a namespace each, and the first shard asks the clusters of all.</summary>
+    /// <summary>With Helm, each shard runs in its own namespace, and the first shard connects to the clusters of all shards.</summary>
     [Theory]
     [InlineData(1, "operators")]
     [InlineData(3, "")]
@@ -49,7 +49,9 @@ public sealed class ConfigurationTests : IDisposable
         Assert.Equal(expected, configuration.OperatorNamespace);
     }
 
-    /// <summary>As after a merge of two branches. Else the second would be all that holds, and the first gone without a word.</summary>
+    /// <summary>
+    /// A merge of two branches can duplicate a key. Without this error, the second value would silently replace the first.
+    /// </summary>
     [Theory]
     [InlineData("repositories: [{name: a, url: /tmp/a}]\nrepositories: [{name: b, url: /tmp/b}]", "2")]
     [InlineData("repositories:\n  - name: a\n    url: /tmp/a\n    allow: {namespaces: [a]}\n    allow: {images: [quay.io]}", "5")]
@@ -277,7 +279,7 @@ public sealed class ConfigurationTests : IDisposable
             StringComparison.Ordinal
         );
 
-    /// <summary>Whoever takes the last name out of a list does not mean all of them.</summary>
+    /// <summary>Removing the last repository from the list must not grant access to all repositories.</summary>
     [Theory]
     [InlineData("", true)]
     [InlineData(", repositories: []", false)]

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Configuration;
 
-/// <summary>What the operator tells others of its configuration, and what a file of theirs makes of it.</summary>
+/// <summary>Tests the settings that the operator serves to commands, and how a local configuration file overrides them.</summary>
 public sealed class PlanSettingsTests : IDisposable
 {
     private const string Own = """
@@ -141,7 +141,7 @@ public sealed class PlanSettingsTests : IDisposable
         Assert.Equal("clusters", Assert.Single(ReadOver(File, Served(_ => true)).Repositories).Path);
     }
 
-    /// <summary>Of two lists of what a repository may do, one would be gone in silence.</summary>
+    /// <summary>Otherwise, one of two <c>allow</c> lists could be silently ignored.</summary>
     [Fact]
     public void Duplicate_key_is_an_error_with_its_line_number()
     {

@@ -5,7 +5,9 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Configuration;
 
-/// <summary>What people write of a repository: taken as they mean it, or told, and never an exception at the start.</summary>
+/// <summary>
+/// Repository options are either normalized or rejected with a configuration error. They never cause an unhandled exception at startup.
+/// </summary>
 public sealed partial class RepositoryConfigurationTests
 {
     [Theory]
@@ -84,7 +86,7 @@ public sealed partial class RepositoryConfigurationTests
         Assert.DoesNotContain("secret", error, StringComparison.Ordinal);
     }
 
-    /// <summary>For each name of the whole configuration: null where a string, list or number should be.</summary>
+    /// <summary>Sets the documented options to null in place of a string, list or number.</summary>
     [Fact]
     public void Option_with_a_null_value_keeps_its_default()
     {
@@ -141,7 +143,7 @@ public sealed partial class RepositoryConfigurationTests
         Assert.Equal(new RepositoryLimits { MaxFetchBytes = 5, MaxMemoryBytes = 1_000_000_000 }, remote.Limits);
     }
 
-    /// <summary>Whoever reads in a message that an option is to be set has to be able to set it.</summary>
+    /// <summary>If a message recommends setting an option, that option must exist.</summary>
     [Fact]
     public void Every_option_named_in_a_sync_message_exists_in_the_configuration()
     {
@@ -150,7 +152,7 @@ public sealed partial class RepositoryConfigurationTests
             .ToHashSet(StringComparer.Ordinal);
         var named = Directory
             .EnumerateFiles(Checkout.File("src", "Sync"), "*.cs", SearchOption.AllDirectories)
-            // What is written for git has git's own options.
+            // GitConfiguration.cs contains the names of Git's own options.
             .Where(file => !file.Contains("/obj/", StringComparison.Ordinal) && Path.GetFileName(file) != "GitConfiguration.cs")
             .SelectMany(File.ReadLines)
             .Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal) && !line.Contains('@', StringComparison.Ordinal))
@@ -217,7 +219,7 @@ public sealed partial class RepositoryConfigurationTests
     [GeneratedRegex(@"\{[^}]*\}?")]
     private static partial Regex Hole();
 
-    /// <summary>Words that only options are: with an upper-case letter inside, or below a section.</summary>
+    /// <summary>Matches text that looks like an option name: a camelCase word or a name with a section prefix.</summary>
     [GeneratedRegex(@"\b((limits|pullRequests)\.)?[a-z]+([A-Z][a-z]+)+\b|\b(limits|pullRequests)\.[a-z]+\b")]
     private static partial Regex Name();
 }

@@ -2,7 +2,7 @@ using GitOpsOperator.Operator.Configuration;
 
 namespace GitOpsOperator.Operator.Tests.Configuration;
 
-/// <summary>Who asks for signatures gets them checked, or no start.</summary>
+/// <summary>If signature verification is configured without usable keys, the operator must fail to start.</summary>
 public sealed class VerifyConfigurationTests
 {
     [Theory]

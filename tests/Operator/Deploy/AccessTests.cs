@@ -16,7 +16,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
-/// <summary>A service account is held to its roles: the operator to those of deploy/, others to theirs.</summary>
+/// <summary>Runs the operator and other service accounts with RBAC enforced. The operator has only the roles in deploy/.</summary>
 public sealed class AccessTests
 {
     private const string Namespace = "gitops-operator-system";
@@ -118,7 +118,7 @@ public sealed class AccessTests
             "the cluster is shown"
         );
 
-        // A refused call is one that was asked for beyond what is granted, and nothing is granted at the scope of the cluster.
+        // Only namespaced permissions are granted, so any cluster-wide request would be recorded as forbidden.
         Assert.Empty(calls);
         Assert.Empty((await client.AppsV1.ListNamespacedStatefulSetAsync("kube-system", cancellationToken: Token)).Items);
         var finding = Assert.Single(
@@ -128,7 +128,7 @@ public sealed class AccessTests
         Assert.Matches("does not watch .+ default, kube-public", finding.Message);
     }
 
-    /// <summary>By the command that the manual gives, with the options for etcd that deploy/ has.</summary>
+    /// <summary>Uses the installation command from the manual and the etcd options from deploy/.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Namespace_scoped_operator_becomes_ready_after_the_documented_installation()
@@ -258,14 +258,14 @@ public sealed class AccessTests
             StringComparison.Ordinal
         );
 
-        // What a WebSocket opens here takes more than reading.
+        // Port forwarding over a WebSocket requires the create permission, even though it uses a GET request.
         Assert.Contains(
             "cannot create resource \"pods/portforward\"",
             await ForbiddenAsync(() => account.CoreV1.ConnectGetNamespacedPodPortforwardAsync("any", "default", cancellationToken: Token)),
             StringComparison.Ordinal
         );
 
-        // Applying what is not there makes it.
+        // Server-side apply requires the create permission if the object does not exist.
         Task<V1ConfigMap> ApplyAsync() =>
             account.CoreV1.PatchNamespacedConfigMapAsync(
                 new V1Patch(

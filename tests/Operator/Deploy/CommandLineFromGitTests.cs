@@ -3,7 +3,9 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
-/// <summary>The command line is built from a git URL by the commands of docs/install.md. What is not committed is no part of it.</summary>
+/// <summary>
+/// Builds the CLI from a Git URL with the commands in docs/install.md. Uncommitted changes are not included in the build.
+/// </summary>
 [Tier(Tier.Long)]
 public sealed partial class CommandLineFromGitTests : IDisposable
 {

@@ -2,7 +2,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
-/// <summary>deploy/ as a user changes it: with components that are comments as delivered.</summary>
+/// <summary>Copies deploy/ and uncomments optional components in kustomization.yaml, as a user would.</summary>
 internal static class DeployCopy
 {
     /// <returns>The folder for <c>kubectl apply -k</c>.</returns>

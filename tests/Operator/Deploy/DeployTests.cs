@@ -17,7 +17,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
-/// <summary>deploy/ as users apply it: rendered and applied by kubectl.</summary>
+/// <summary>Renders and applies deploy/ with kubectl, as a user would.</summary>
 public sealed partial class DeployTests : IDisposable
 {
     private const string Namespace = "gitops-operator-system";
@@ -42,7 +42,7 @@ public sealed partial class DeployTests : IDisposable
         await Kubectl.RunAsync(Token, "--kubeconfig", kubeconfig, "apply", "-k", Folder);
         Assert.Equal(before, await VersionsAsync());
 
-        // kubectl says "configured" of a disruption budget whenever it is applied, so the objects themselves are asked.
+        // kubectl reports a PodDisruptionBudget as "configured" on every apply, so the test compares resource versions instead.
         Task<string> VersionsAsync() =>
             Kubectl.RunAsync(
                 Token,
@@ -107,10 +107,10 @@ public sealed partial class DeployTests : IDisposable
             ports
         );
 
-        // A configuration that was written before there was a port for probes has it at the same place.
+        // A configuration that omits healthPort must use the same port for probes.
         Assert.Equal(configuration.Http.HealthEndpoint, new HttpConfiguration { Listen = configuration.Http.Listen }.HealthEndpoint);
 
-        // The kubelet alone asks there.
+        // Only the kubelet uses the health port, so the Service and the network policy expose only the metrics port.
         Assert.Equal("metrics", (await RenderedAsync<V1Service>()).Spec.Ports.Single().TargetPort.Value);
         var policy = await RenderedAsync<V1NetworkPolicy>();
         Assert.Equal("metrics", Assert.Single(Assert.Single(policy.Spec.Ingress).Ports).Port.Value);
@@ -153,7 +153,7 @@ public sealed partial class DeployTests : IDisposable
         Assert.Equal($"verbs: [{verbs}]", text[secrets + 1].Trim());
     }
 
-    /// <summary>It was not always part of the whole.</summary>
+    /// <summary>The component is enabled by default, but existing overlays may still list it explicitly.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Listing_the_TLS_component_in_an_overlay_does_not_change_the_output()
@@ -165,7 +165,7 @@ public sealed partial class DeployTests : IDisposable
         Assert.Equal(plain, await Kubectl.RunAsync(Token, "kustomize", deploy));
     }
 
-    /// <summary>Programs of others run there.</summary>
+    /// <summary>The init containers run third-party images.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Service_account_token_is_mounted_only_in_the_operator_container()
@@ -246,7 +246,7 @@ public sealed partial class DeployTests : IDisposable
             binding => Assert.Equal((Namespace, "Role"), (binding.Metadata.NamespaceProperty, binding.RoleRef.Kind))
         );
 
-        // What gives access in a namespace grants rules that are there, to the account that is there.
+        // Each RoleBinding for a namespace must reference a ClusterRole and a service account that exist.
         foreach (var name in (string[])["access.yaml", "access-etcd-tls.yaml", "access-prometheus.yaml", "access-alertmanager.yaml"])
         {
             var access = KubernetesYaml.Deserialize<V1RoleBinding>(
@@ -293,7 +293,7 @@ public sealed partial class DeployTests : IDisposable
         await File.WriteAllTextAsync(path, KubernetesJson.Serialize(new { groups = new[] { new { name = "dashboard", rules } } }), Token);
         await Promtool.AcceptsAsync(["check", "rules", path], "", Token);
 
-        // What the operator serves is held to metrics.md, and etcd's names to the alert rules, each by a test of its own.
+        // Other tests check the operator's metrics against metrics.md, and the etcd metrics against the alert rules.
         var known =
             await File.ReadAllTextAsync(Checkout.File("docs", "metrics.md"), Token)
             + await File.ReadAllTextAsync(Checkout.File("deploy", "monitoring", "etcd-rules.yaml"), Token);
@@ -312,7 +312,7 @@ public sealed partial class DeployTests : IDisposable
         }
     }
 
-    /// <summary>The port of clients wants a certificate where a cluster has TLS.</summary>
+    /// <summary>The client port requires a certificate if the cluster uses TLS.</summary>
     [Fact]
     public async Task PodMonitor_scrapes_etcd_on_the_metrics_port_that_needs_no_certificate()
     {
@@ -358,7 +358,7 @@ public sealed partial class DeployTests : IDisposable
         }
     }
 
-    /// <summary>Policies look at the port of the pods behind a Service, which is 5353 on OpenShift.</summary>
+    /// <summary>Network policies match the port of the pods behind a Service. On OpenShift, the DNS pods listen on port 5353.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Network_policy_allows_DNS_on_ports_53_and_5353()
@@ -373,7 +373,7 @@ public sealed partial class DeployTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    /// <summary>As kustomize renders it with components that are comments as delivered.</summary>
+    /// <summary>Renders deploy/ with Kustomize after enabling the given optional components.</summary>
     private async Task<string> RenderWithAsync(params string[] components) =>
         await Kubectl.RunAsync(Token, "kustomize", await DeployCopy.WithAsync(_folder.FullName, components, Token));
 

@@ -6,8 +6,8 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
 /// <summary>
-/// Everything is taken by the Kubernetes that KUBEBUILDER_ASSETS names, without an unknown field: <c>make test-kube KUBERNETES=1.21.2</c>
-/// is the oldest one.
+/// Checks that the Kubernetes version in KUBEBUILDER_ASSETS accepts all manifests and recognizes all their fields. To test the oldest
+/// supported version, run <c>make test-kube KUBERNETES=1.21.2</c>.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class InstallTests : IDisposable
@@ -47,14 +47,14 @@ public sealed class InstallTests : IDisposable
         await Kubectl.RunAsync(Token, "--kubeconfig", Kubeconfig, "apply", "--validate=strict", "-f", chart);
     }
 
-    /// <summary>By the commands of docs/install.md, for a private repository.</summary>
+    /// <summary>Follows the commands in docs/install.md for a private repository.</summary>
     [Theory]
     [Tier(Tier.Long)]
     [InlineData(Helm.Oldest)]
     [InlineData(Helm.Newest)]
     public async Task Git_credentials_survive_Helm_upgrade_uninstall_and_reinstall(string helm)
     {
-        // The chart takes git.example.com for its own placeholder.
+        // The chart treats git.example.com as a placeholder, so the test uses a different host.
         const string Url = "https://git.example.org/private.git";
         await Helm.RunAsync(helm, Token, "version");
         await using var server = await StartAsync();

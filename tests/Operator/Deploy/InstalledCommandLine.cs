@@ -9,11 +9,11 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
-/// <summary>Installs and uses the command line as somebody does who has no checkout.</summary>
-/// <param name="packages">The folder that <c>scripts/command-line.sh</c> has filled.</param>
+/// <summary>Installs and runs the CLI as a user without a source checkout would.</summary>
+/// <param name="packages">The output folder of <c>scripts/command-line.sh</c>.</param>
 internal sealed class InstalledCommandLine(string packages) : IDisposable
 {
-    /// <summary>By the field e_machine of the ELF header.</summary>
+    /// <summary>Architecture names, keyed by the e_machine field of the ELF header.</summary>
     private static readonly Dictionary<int, string> Architectures = new() { [62] = "amd64", [183] = "arm64" };
 
     private readonly DirectoryInfo _elsewhere = Directory.CreateTempSubdirectory("elsewhere-");
@@ -22,7 +22,7 @@ internal sealed class InstalledCommandLine(string packages) : IDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Installs the .NET tool and the plugin of kubectl, and has each of them validate, plan and show the status.</summary>
+    /// <summary>Installs the .NET tool and the kubectl plugin, and runs <c>validate</c>, <c>plan</c> and <c>status</c> with both.</summary>
     public async Task AssertWorksAsync()
     {
         await SucceedsAsync("dotnet", "tool", "install", "gitops-operator", "--tool-path", _elsewhere.FullName, "--source", packages);
@@ -47,7 +47,9 @@ internal sealed class InstalledCommandLine(string packages) : IDisposable
         }
     }
 
-    /// <summary>Asserts that an archive has the program, its runtime and libgit2, and no machine code of another architecture.</summary>
+    /// <summary>
+    /// Asserts that an archive contains the program, the .NET runtime and libgit2, and that all native code is for the given architecture.
+    /// </summary>
     public async Task AssertBuiltForAsync(string architecture)
     {
         var native = Directory
@@ -66,7 +68,7 @@ internal sealed class InstalledCommandLine(string packages) : IDisposable
 
     public void Dispose() => _elsewhere.Delete(recursive: true);
 
-    /// <summary>Does what krew does by the manifest.</summary>
+    /// <summary>Verifies and unpacks the archive that the plugin manifest lists, as Krew would.</summary>
     /// <returns>The path of the program.</returns>
     private async Task<string> UnpackAsync(string architecture)
     {
@@ -79,7 +81,7 @@ internal sealed class InstalledCommandLine(string packages) : IDisposable
         return Path.Combine(folder, $"{platform["bin"]}");
     }
 
-    /// <returns>Null for a file that is no program or library of Linux.</returns>
+    /// <returns>The file's architecture, or null if the file is not an ELF binary.</returns>
     private static string? ReadArchitecture(string path)
     {
         using var file = File.OpenRead(path);

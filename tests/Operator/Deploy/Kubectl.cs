@@ -2,10 +2,10 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
-/// <summary>The kubectl that <c>scripts/binaries.sh</c> has fetched.</summary>
+/// <summary>Runs the kubectl that <c>scripts/binaries.sh</c> downloads.</summary>
 internal static class Kubectl
 {
-    /// <summary>What it prints; fails the test where it fails.</summary>
+    /// <summary>Runs kubectl and returns its output. Fails the test if kubectl fails.</summary>
     public static async Task<string> RunAsync(CancellationToken cancellationToken, params string[] arguments)
     {
         var program = Binaries.Kubectl;

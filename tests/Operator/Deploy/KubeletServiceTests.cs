@@ -11,7 +11,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
-/// <summary>The Service of the kubelets is kept with the rights of deploy/prometheus/kubelet.yaml, and no others.</summary>
+/// <summary>The permissions in deploy/prometheus/kubelet.yaml are sufficient to maintain the kubelet Service.</summary>
 public sealed class KubeletServiceTests
 {
     private const string Namespace = "gitops-operator-system";

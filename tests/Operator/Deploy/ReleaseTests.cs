@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
-/// <summary>What <c>make release</c> makes can be installed, and is what deploy/ says.</summary>
+/// <summary>Checks that the artifacts of <c>make release</c> can be installed and match deploy/.</summary>
 [Tier(Tier.Test)]
 public sealed class ReleaseTests : IDisposable
 {
@@ -26,8 +26,7 @@ public sealed class ReleaseTests : IDisposable
     [Tier(Tier.Long)]
     public async Task Release_pins_the_image_by_digest_and_lists_a_checksum_for_every_file()
     {
-        // It builds the program three times.
-        // Skipped where there is no helm.
+        // The release builds the program three times, so skip the test early if Helm is missing.
         await Helm.RunAsync(Token, "version");
         var (code, text) = await ReleaseAsync(Version);
         Assert.True(code == 0, text);
@@ -45,7 +44,7 @@ public sealed class ReleaseTests : IDisposable
             )
         );
 
-        // Programs of others are pinned as well, whatever registry they come from.
+        // Third-party images are also pinned, even if they are pulled from another registry.
         var tools = await Helm.RunAsync(
             Token,
             "template",
@@ -118,7 +117,7 @@ public sealed class ReleaseTests : IDisposable
             PodOf(Manifests.Read(objects))["initContainers"]!.AsArray().Select(one => $"{one!["image"]}").Order(StringComparer.Ordinal);
     }
 
-    /// <param name="pins">FIRST stands for the first image that needs a digest.</param>
+    /// <param name="pins">The value of PINS. FIRST is a placeholder for the first image that needs a digest.</param>
     [Theory]
     [InlineData("", "PINS has no digest for")]
     [InlineData("FIRST@" + Digest, "PINS has no digest for")]
@@ -145,7 +144,7 @@ public sealed class ReleaseTests : IDisposable
         return [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)];
     }
 
-    /// <param name="pins">Null for a digest of each tool.</param>
+    /// <param name="pins">The value of PINS, or null to supply a digest for every tool image.</param>
     private async Task<(int Code, string Text)> ReleaseAsync(string version, string? pins = null) =>
         await Programs.RunAsync(
             "env",

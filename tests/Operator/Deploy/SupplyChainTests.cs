@@ -3,7 +3,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
-/// <summary>What is installed, and what it is built with, is named by a version or by its content.</summary>
+/// <summary>Checks that deployed images and build dependencies are pinned by version or digest.</summary>
 public sealed partial class SupplyChainTests
 {
     public static TheoryData<string> Workflows =>
@@ -15,7 +15,7 @@ public sealed partial class SupplyChainTests
         var images = Directory
             .EnumerateFiles(Checkout.Deploy, "*.yaml", SearchOption.AllDirectories)
             .SelectMany(path => Image().Matches(File.ReadAllText(path)).Select(match => match.Groups[1].Value))
-            // The operator's own, whose tag stands in kustomization.yaml and in the chart.
+            // The operator's own image is tagged in kustomization.yaml and in the chart.
             .Where(image => image != "gitops-operator" && !image.StartsWith("{{", StringComparison.Ordinal))
             .Append(Tag().Match(File.ReadAllText(Checkout.File("deploy", "kustomization.yaml"))).Groups[1].Value)
             .ToList();
@@ -40,7 +40,7 @@ public sealed partial class SupplyChainTests
             Assert.Matches($@"(?m)^ARG {image[1..]}=\S+:\d+\.\d+-noble\S*$", text);
         }
 
-        // What apt installs comes from one day of the archive where that is given.
+        // If UBUNTU_SNAPSHOT is set, apt must install all packages from that snapshot.
         Assert.All(
             Apt().Matches(text),
             match => Assert.Contains("${UBUNTU_SNAPSHOT:+--snapshot \"$UBUNTU_SNAPSHOT\"}", match.Value, StringComparison.Ordinal)
@@ -71,7 +71,9 @@ public sealed partial class SupplyChainTests
         Assert.All(uses, match => Assert.Matches(@"^[a-z-]+/[a-z-]+@[0-9a-f]{40} # v\d+\.\d+\.\d+$", match.Groups[1].Value));
     }
 
-    /// <summary>A job of <c>pull_request</c> runs as its branch has it, and a secret of the repository goes to every branch.</summary>
+    /// <summary>
+    /// A <c>pull_request</c> job runs the workflow from the pull request's branch, and repository secrets are available to every branch.
+    /// </summary>
     [Fact]
     public void Example_workflow_uses_pull_request_target_an_environment_and_no_actions()
     {

@@ -4,10 +4,10 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Documentation;
 
-/// <summary>docs/alerts.md, to whose entries alerts link.</summary>
+/// <summary>Reads the alerts in deploy/ and their runbook entries in docs/alerts.md.</summary>
 internal static partial class AlertReference
 {
-    /// <summary>Every alert that deploy/ has.</summary>
+    /// <summary>The names of all alerts in deploy/.</summary>
     public static ImmutableArray<string> Alerts { get; } =
     [
         .. Directory
@@ -15,12 +15,12 @@ internal static partial class AlertReference
             .SelectMany(file => Alert().Matches(File.ReadAllText(file)).Select(match => match.Groups[1].Value)),
     ];
 
-    /// <summary>What the page has an entry for.</summary>
+    /// <summary>The names of the alerts that have an entry in docs/alerts.md.</summary>
     public static ImmutableArray<string> Entries { get; } =
     [.. Entry().Matches(File.ReadAllText(Checkout.File("docs", "alerts.md"))).Select(match => match.Groups[1].Value)];
 
-#pragma warning disable CA1308 // As forges make anchors of headings.
-    /// <summary>Where the page has the entry of an alert.</summary>
+#pragma warning disable CA1308 // Git providers generate lowercase anchors for headings.
+    /// <summary>Returns the anchor of an alert's entry in docs/alerts.md.</summary>
     public static string AnchorOf(string alert) => alert.ToLowerInvariant();
 #pragma warning restore CA1308
 

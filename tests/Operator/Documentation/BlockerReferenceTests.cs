@@ -17,7 +17,7 @@ public sealed class BlockerReferenceTests
         .. new OperatorConfiguration().Modules.Select(module => module.GetType().Assembly),
     ];
 
-    /// <summary>With UPDATE_DOCS=1 it writes the table instead.</summary>
+    /// <summary>Set UPDATE_DOCS=1 to regenerate the tables.</summary>
     [Fact]
     public void Every_blocker_rule_is_documented() => GeneratedPage.PartMatches(Table(), "docs", "reference", "rules.md");
 

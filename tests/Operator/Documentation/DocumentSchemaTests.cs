@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Documentation;
 
-/// <summary>Editors are told what the definition in deploy/ says, and that a field that nobody knows is a mistake.</summary>
+/// <summary>Generates the JSON schema for editors from the CRD in deploy/. The schema also rejects unknown fields.</summary>
 public sealed class DocumentSchemaTests
 {
     private const string Kept = "x-kubernetes-preserve-unknown-fields";
@@ -40,7 +40,9 @@ public sealed class DocumentSchemaTests
         );
     }
 
-    /// <summary>An object that names its fields has no others, unless Kubernetes keeps them.</summary>
+    /// <summary>
+    /// Forbids additional properties in every object that lists its properties, unless the CRD preserves unknown fields in that object.
+    /// </summary>
     private static void Close(JsonNode? node)
     {
         switch (node)

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.Tests.Documentation;
 /// <summary>Generates the table of pod privileges in docs/multi-tenancy.md.</summary>
 public sealed class PrivilegeReferenceTests
 {
-    /// <summary>With UPDATE_DOCS=1 it writes the table instead.</summary>
+    /// <summary>Set UPDATE_DOCS=1 to regenerate the table.</summary>
     [Fact]
     public void Every_privilege_is_documented()
     {

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Election;
 
-/// <summary>One replica as far as the election goes, with a clock and a line of its own.</summary>
+/// <summary>Simulates the leader election of one replica, with its own clock and API server connection.</summary>
 internal sealed class Contender : IAsyncDisposable
 {
     private static readonly LeaderElectionConfiguration Defaults = new();
@@ -20,7 +20,7 @@ internal sealed class Contender : IAsyncDisposable
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>By the contenders' clocks: many times what any election takes.</summary>
+    /// <summary>The limit in simulated time, which is far longer than any election takes.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromHours(1);
 
     private readonly CancellationTokenSource _stop = new();
@@ -33,7 +33,7 @@ internal sealed class Contender : IAsyncDisposable
     public Contender(ApiServer api, string name, DateTimeOffset? clock = null)
         : this(api, name, Shard.Whole, clock) { }
 
-    /// <param name="shard">Of several it holds what they hold together as well.</param>
+    /// <param name="shard">The replica's shard. If there are several shards, the replica also acquires the Lease that they share.</param>
     public Contender(ApiServer api, string name, Shard shard, DateTimeOffset? clock = null)
     {
         Shard = shard;
@@ -57,10 +57,10 @@ internal sealed class Contender : IAsyncDisposable
 
     public Line Line { get; } = new();
 
-    /// <summary>Reads that reached the server.</summary>
+    /// <summary>The number of read requests that reached the API server.</summary>
     public int Reads => _calls.Calls.Count(IsRead);
 
-    /// <summary>Writes that reached the server.</summary>
+    /// <summary>The number of write requests that reached the API server.</summary>
     public int Writes => _calls.Calls.Count(call => !IsRead(call));
 
     public LeaseElection Election { get; }
@@ -74,14 +74,14 @@ internal sealed class Contender : IAsyncDisposable
     private LeaseElection Contend(string lease, string identity, LeadershipState state, bool isShared) =>
         new(_client, new("default", lease, identity, Duration, RenewDeadline, RetryPeriod) { IsShared = isShared }, state, Clock, _log);
 
-    /// <summary>What the election has logged, and what was asked, for the message of a failure.</summary>
+    /// <summary>Returns the election log and the most recent requests, for use in assertion messages.</summary>
     public override string ToString() => $"{_log}\n{string.Join('\n', _calls.Calls.TakeLast(20))}";
 
     public async Task ReleaseAsync() => await (await _acquiring).DisposeAsync();
 
-    /// <summary>Moves the clocks of all together, step by step, until the condition holds.</summary>
-    /// <param name="always">Called before each step.</param>
-    /// <returns>How long that took by these clocks.</returns>
+    /// <summary>Advances the clocks of all contenders in small steps until the condition is true.</summary>
+    /// <param name="always">A callback that runs before each step.</param>
+    /// <returns>The elapsed simulated time.</returns>
     public static async Task<TimeSpan> RunUntilAsync(Func<bool> condition, Action? always = null, params Contender[] contenders)
     {
         var passed = TimeSpan.Zero;
@@ -102,7 +102,7 @@ internal sealed class Contender : IAsyncDisposable
         return passed;
     }
 
-    /// <summary>Moves the clocks of all together by so much.</summary>
+    /// <summary>Advances the clocks of all contenders by the given time.</summary>
     public static async Task RunForAsync(TimeSpan time, Action? always = null, params Contender[] contenders)
     {
         var end = contenders[0].Clock.GetUtcNow() + time;

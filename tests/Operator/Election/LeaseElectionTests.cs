@@ -4,7 +4,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Election;
 
-/// <summary>Replicas that contend for one Lease at a real API server, by clocks that the test moves.</summary>
+/// <summary>Tests replicas that compete for one Lease on a running API server, using fake clocks.</summary>
 public sealed class LeaseElectionTests : IAsyncLifetime
 {
     private ApiServer _api = null!;
@@ -64,7 +64,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
         Assert.True(passed <= 2 * Contender.RetryPeriod, $"{passed}");
     }
 
-    /// <summary>It had arrived when the process was told to stop, and its answer had not.</summary>
+    /// <summary>The API server stored the renewal, but the process began to shut down before it received the response.</summary>
     [Fact]
     public async Task Lease_is_released_even_if_the_last_renewal_was_not_acknowledged()
     {
@@ -83,7 +83,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
         Assert.NotEqual("holder", (await LeaseAsync()).Spec.HolderIdentity);
     }
 
-    /// <summary>As often as a standby of client-go's election.</summary>
+    /// <summary>The leader election in client-go uses the same interval.</summary>
     [Fact]
     public async Task Standby_polls_the_Lease_every_two_seconds()
     {
@@ -141,7 +141,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
         await using var paused = await HolderAsync("paused");
         await using var other = new Contender(_api, "other");
 
-        // Only the other's clock runs: of a process that is stopped, no code runs either.
+        // Advance only the standby's clock, because a paused process runs no code.
         await Contender.RunUntilAsync(() => other.Holds, null, other);
         var writes = paused.Writes;
         var version = (await LeaseAsync()).Metadata.ResourceVersion;
@@ -150,7 +150,7 @@ public sealed class LeaseElectionTests : IAsyncLifetime
         Assert.False(paused.Holds);
         await Contender.RunUntilAsync(() => paused.Lost, () => Assert.False(paused.Holds), paused);
 
-        // Its one try to renew was refused: the version that it would have replaced is gone.
+        // The paused replica tries to renew at most once. The API server rejects the renewal because its resource version is stale.
         Assert.InRange(paused.Writes - writes, 0, 1);
         var lease = await LeaseAsync();
         Assert.Equal(("other", version), (lease.Spec.HolderIdentity, lease.Metadata.ResourceVersion));

@@ -1,14 +1,14 @@
 namespace GitOpsOperator.Operator.Tests.Election;
 
-/// <summary>One contender's line to the API server, which can be cut.</summary>
+/// <summary>Injects network faults into one contender's connection to the API server.</summary>
 internal sealed class Line : DelegatingHandler
 {
     public bool Cut { get; set; }
 
-    /// <summary>Calls are sent and never answered.</summary>
+    /// <summary>If true, requests hang without a response.</summary>
     public bool Silent { get; set; }
 
-    /// <summary>The next answer to a write is lost on its way back.</summary>
+    /// <summary>If true, the next write reaches the API server but its response is lost.</summary>
     public bool LoseNextAnswer { get; set; }
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Election;
 
-/// <summary>Several operators that share the clusters, and what becomes of these when their number changes.</summary>
+/// <summary>Tests how clusters are assigned to shards, and how they are reassigned when the number of shards changes.</summary>
 public sealed class ShardTests
 {
     private static readonly ClusterKey[] Clusters =
@@ -24,7 +24,7 @@ public sealed class ShardTests
         Assert.InRange(moved.Count, 2_350, 2_650);
     }
 
-    /// <summary>Two shards are replaced by three, one after the other, as a rolling update does it.</summary>
+    /// <summary>Replaces two shards with three, one replica at a time, as in a rolling update.</summary>
     [Fact]
     public async Task Resharding_never_assigns_a_cluster_to_two_active_shards()
     {
@@ -45,7 +45,7 @@ public sealed class ShardTests
         await Contender.RunUntilAsync(() => young.All(one => one.Holds), Never, [.. old, .. young]);
         Assert.All(old, one => Assert.False(one.Holds));
 
-        // One that is cut off costs the others nothing.
+        // A partitioned shard does not affect the other shards.
         young[1].Line.Cut = true;
         await RunAsync(2 * Contender.Duration);
         Assert.Equal([true, false, true], young.Select(one => one.Holds));

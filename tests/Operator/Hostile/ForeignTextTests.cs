@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Operator.Tests.Hostile;
 
-/// <summary>Text of documents and servers gives no order to a terminal, a CI runner or a forge.</summary>
+/// <summary>Text from manifests and servers cannot inject commands into a terminal, a CI runner or a Git provider.</summary>
 public sealed class ForeignTextTests
 {
     private const string Orders = "a\u001b[2J ##vso[task.setvariable variable=x]y";

@@ -13,9 +13,9 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Operator.Tests.Hostile;
 
 /// <summary>
-/// What whoever may push can put into a repository, from the push to the hand-over: each is told, with bounded work, and nothing
-/// of it reaches a cluster. The cluster that was there before stays as it was; of one that is named and cannot be read, nothing is begun.
-/// Memory is counted for the whole process, so no other test runs beside it.
+/// Pushes malicious content to a repository and checks that the operator reports it with bounded resource use. The existing cluster must
+/// remain unchanged, and no cluster may be created from an invalid manifest. Allocations are measured for the whole process, so these tests
+/// do not run in parallel with other tests.
 /// </summary>
 [Tier(Tier.Test)]
 [Collection(nameof(HostileRepositoryTests))]
@@ -32,7 +32,8 @@ public sealed class HostileRepositoryTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     /// <summary>
-    /// Name → what it does to the bare repository, a word of what is told about it, and megabytes that this process may allocate.
+    /// The attacks, keyed by name. Each attack has a change to the bare repository, text that the error must contain, and an allocation
+    /// limit in megabytes.
     /// </summary>
     private static readonly Dictionary<string, Attack> Table = new()
     {
@@ -139,7 +140,7 @@ public sealed class HostileRepositoryTests : IDisposable
             With(bare).Entry("40000", "bomb", Bomb(bare)).Commit("refs/pull/7/head");
         }
 
-        // The target goes on, so that there is something to merge.
+        // Add a commit to the target branch, so that the merge is not a fast-forward.
         _repository.Commit("Another file", ("readme.md", "more\n"));
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         using var mirror = GitMirror.Open(
@@ -169,7 +170,7 @@ public sealed class HostileRepositoryTests : IDisposable
 
             """;
 
-    /// <summary>The good document, for others to stand beside.</summary>
+    /// <summary>Returns a tree that contains the valid manifest, to which an attack adds its own entries.</summary>
     private static RawTree With(Repository bare) => new RawTree(bare).File(OrdersFile, Document("orders", 3));
 
     private static ObjectId Inner(Repository bare) => new RawTree(bare).File("evil.yaml", Evil).Write();

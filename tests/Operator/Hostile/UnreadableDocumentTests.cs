@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Hostile;
 
-/// <summary>A value that the Kubernetes client cannot read is an error of its document, and the documents beside it are read.</summary>
+/// <summary>A value that the Kubernetes client cannot parse causes an error only for the manifest that contains it.</summary>
 public sealed class UnreadableDocumentTests
 {
     private const string Etcd = """

@@ -11,7 +11,7 @@ public sealed class SteadyTimeTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Repositories were not read any more until the clock had come to where it had been.</summary>
+    /// <summary>Otherwise, repository polling would stop until the clock caught up with its previous time.</summary>
     [Fact]
     public async Task Scheduled_jobs_keep_running_after_the_clock_is_set_back()
     {
@@ -43,7 +43,7 @@ public sealed class SteadyTimeTests
         await host.StopAsync(Token);
     }
 
-    /// <summary>Not private: the scheduler makes it.</summary>
+    /// <summary>This class cannot be private, because the scheduler instantiates it.</summary>
     internal sealed class Tick : IJob
     {
         public ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken)

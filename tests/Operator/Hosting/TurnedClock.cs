@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Operator.Tests.Hosting;
 
-/// <summary>A clock that somebody sets while a program runs.</summary>
+/// <summary>Simulates a system clock that is adjusted while the program is running.</summary>
 internal sealed class TurnedClock : TimeProvider
 {
     public TimeSpan Ahead { get; set; }

@@ -3,7 +3,7 @@ using k8s.KubeConfigModels;
 
 namespace GitOpsOperator.Operator.Tests.Hosting;
 
-/// <summary>Several files of KUBECONFIG count as they do for kubectl.</summary>
+/// <summary>Multiple files in KUBECONFIG are merged in the same way as in kubectl.</summary>
 public sealed class UserKubeconfigTests
 {
     [Fact]

@@ -10,7 +10,7 @@ using GitOpsOperator.TestKit.Image;
 
 namespace GitOpsOperator.Operator.Tests.Image;
 
-/// <summary>What works on a developer's machine has to work with the files of the image alone.</summary>
+/// <summary>Checks that the operator works with only the files in its container image.</summary>
 [Tier(Tier.Long)]
 public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, IDisposable
 {
@@ -170,7 +170,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
         Assert.Equal("all keys", await File.ReadAllTextAsync(Path.Combine(_repository.Work, "fetched.db"), Token));
     }
 
-    /// <summary>As where a platform gives each namespace user ids of its own.</summary>
+    /// <summary>Some platforms assign a separate UID range to each namespace.</summary>
     [Fact]
     public async Task Unknown_UID_is_reported_as_the_cause_instead_of_a_bad_signature()
     {
@@ -182,8 +182,8 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
         Assert.Matches("error +status of platform: .*cannot sign .*No user exists for uid 4242.*/etc/passwd", text);
     }
 
-    /// <summary>Makes a repository with a signed commit, and a configuration that checks it and signs the status.</summary>
-    /// <returns>The folder of the repository.</returns>
+    /// <summary>Creates a repository with a signed commit, and a configuration that verifies commits and signs status commits.</summary>
+    /// <returns>The path of the bare repository.</returns>
     private async Task<string> SignedRepositoryAsync()
     {
         var key = _repository.Folder("key");
@@ -210,7 +210,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
         return bare;
     }
 
-    /// <summary>Returns what <c>check</c> says, with an API server that is not there.</summary>
+    /// <summary>Runs <c>check</c> with an unreachable API server and returns the output.</summary>
     private async Task<string> CheckAsync(string user = ImageRoot.User)
     {
         await WriteAsync(

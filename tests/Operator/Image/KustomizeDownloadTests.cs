@@ -77,7 +77,7 @@ public sealed class KustomizeDownloadTests : IDisposable
         return Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(Archive)));
     }
 
-    /// <param name="checksum">Empty selects the pinned checksum, as an unset build argument does.</param>
+    /// <param name="checksum">The expected checksum. An empty string selects the pinned checksum, like an unset build argument.</param>
     private async Task<(int Code, string Error)> RunAsync(string architecture, string checksum)
     {
         var start = new ProcessStartInfo(Checkout.File("scripts", "image-kustomize.sh"), [Root, architecture])

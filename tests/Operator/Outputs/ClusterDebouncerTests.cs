@@ -56,7 +56,7 @@ public sealed class ClusterDebouncerTests
         Assert.False(waiting.IsCompleted);
         _debouncer.Notify();
 
-        // The window begins on another thread, at a moment that the test does not see.
+        // The window starts on another thread at an unknown time, so keep advancing the clock.
         await Eventually.TrueAsync(
             () =>
             {

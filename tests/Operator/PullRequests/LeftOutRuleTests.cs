@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 
-/// <summary>A whole operator with a real promtool reviews rules that are valid YAML, and that Prometheus refuses.</summary>
+/// <summary>Runs a complete operator with a real promtool to review rules that are valid YAML but that Prometheus rejects.</summary>
 [Tier(Tier.Long)]
 public sealed class LeftOutRuleTests : IDisposable
 {
@@ -42,7 +42,7 @@ public sealed class LeftOutRuleTests : IDisposable
             Assert.Contains($"PrometheusRule default/{rule} is skipped", forge.OwnComments(number).Single(), StringComparison.Ordinal);
         }
 
-        // The rule that was faulty before is not its fault.
+        // A rule that was already invalid does not fail an unrelated pull request.
         Assert.Equal("success", (await StatusAsync(forge, harmless)).State);
     }
 
@@ -57,7 +57,7 @@ public sealed class LeftOutRuleTests : IDisposable
             """
         );
 
-    /// <summary>Waits for the first status that is a verdict: one is pending while the operator does not see the cluster yet.</summary>
+    /// <summary>Waits for the first final commit status. The status is pending until the operator has observed the cluster.</summary>
     private static async Task<(string State, string? Description)> StatusAsync(GitHubStandIn forge, string head)
     {
         await Eventually.TrueAsync(

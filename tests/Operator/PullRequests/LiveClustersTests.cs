@@ -14,12 +14,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 
-/// <summary>What a review looks at in the cluster.</summary>
+/// <summary>Tests how a pull request review reads the live cluster state.</summary>
 public sealed class LiveClustersTests
 {
     private const string Account = "team-a/deployer";
 
-    /// <summary>What a review has read with more rights would be known to the cluster's own loop.</summary>
+    /// <summary>
+    /// Otherwise, data that the review read with broader permissions would become available to the cluster's reconcile loop.
+    /// </summary>
     [Fact]
     public async Task Review_impersonates_the_service_account_of_its_repository()
     {
@@ -54,7 +56,9 @@ public sealed class LiveClustersTests
         Assert.Null(Impersonation.Account);
     }
 
-    /// <summary>A merge that changes only rules leaves the commit of the cluster's own document as it was.</summary>
+    /// <summary>
+    /// The report's commit does not reveal that it is stale, because a merge that changes only rules does not update that commit.
+    /// </summary>
     [Fact]
     public async Task Stale_report_is_ignored_while_a_newer_one_is_pending()
     {

@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 
-/// <summary>What a pull request is said to change, for each kind of document.</summary>
+/// <summary>Tests the changes that are reported for a pull request, for each kind of manifest.</summary>
 [Tier(Tier.Long)]
 public sealed class ProposalTests : IDisposable
 {
@@ -72,7 +72,7 @@ public sealed class ProposalTests : IDisposable
 
     public void Dispose() => _git.Dispose();
 
-    /// <summary>Whether a namespace has the labels that are asked for is known in Kubernetes alone.</summary>
+    /// <summary>Namespace labels are not stored in Git, so the comparison must assume that a namespace selector can match.</summary>
     [Theory]
     [Tier(Tier.Test)]
     [InlineData(Alertmanager, Receiver, "name: on-call, key: url", "name: nobody, key: url", "AlertmanagerConfig orders/orders")]
@@ -123,7 +123,7 @@ public sealed class ProposalTests : IDisposable
         Assert.NotEqual(0, proposal.ErrorsBefore);
     }
 
-    /// <summary>After the merge nothing of it would be followed.</summary>
+    /// <summary>After the merge, the operator would not apply any edit to the invalid manifest.</summary>
     [Fact]
     public async Task Existing_errors_are_reported_only_if_their_manifest_is_edited()
     {
@@ -140,7 +140,7 @@ public sealed class ProposalTests : IDisposable
         Assert.Equal("etcd/b", Assert.Single(beside.Changes).Cluster.ToString());
     }
 
-    /// <summary>After the merge it would be kept, with just this error.</summary>
+    /// <summary>After the merge, the operator would keep the cluster and report the same error.</summary>
     [Fact]
     public async Task Emptying_a_file_is_an_error_but_deleting_it_releases_the_cluster()
     {
@@ -183,7 +183,7 @@ public sealed class ProposalTests : IDisposable
         Assert.DoesNotContain(unrelated.Findings, finding => finding.Severity == FindingSeverity.Error);
     }
 
-    /// <summary>Its cluster is looked after as it was last accepted, until the merge.</summary>
+    /// <summary>Until the merge, the operator manages the cluster with its last accepted manifest.</summary>
     [Fact]
     public async Task Deleting_an_invalid_manifest_releases_its_cluster()
     {
@@ -195,7 +195,9 @@ public sealed class ProposalTests : IDisposable
         Assert.Equal(("etcd/a", DocumentChange.Removed, 2), ($"{change.Cluster}", change.Change, proposal.ClustersInAll));
     }
 
-    /// <summary>The cluster is let go as soon as the other file is corrected, and that pull request cannot tell.</summary>
+    /// <summary>
+    /// The cluster is released as soon as the other file is fixed, and the pull request with that fix cannot detect the release.
+    /// </summary>
     [Fact]
     public async Task Deleting_a_manifest_releases_its_cluster_even_if_another_file_is_unparsable()
     {
@@ -264,7 +266,9 @@ public sealed class ProposalTests : IDisposable
                 """;
     }
 
-    /// <summary>An Alertmanager keeps a reference to every config. Its fields are made on demand, and take no memory.</summary>
+    /// <summary>
+    /// An Alertmanager keeps a reference to every selected AlertmanagerConfig. Its fields are computed on demand and retain no memory.
+    /// </summary>
     [Fact]
     public async Task Changed_Alertmanager_is_charged_one_reference_for_each_selected_config()
     {
@@ -307,7 +311,7 @@ public sealed class ProposalTests : IDisposable
 
             """;
 
-    /// <summary>Proposes a change of what is on the main branch.</summary>
+    /// <summary>Commits the files to a new branch and compares that branch with the main branch.</summary>
     private async Task<Proposal> CompareAsync(params (string Path, string? Content)[] files)
     {
         var token = TestContext.Current.CancellationToken;

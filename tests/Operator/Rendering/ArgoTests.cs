@@ -2,7 +2,7 @@ using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
 
 namespace GitOpsOperator.Operator.Tests.Rendering;
 
-/// <summary>Argo CD Applications that point to the same repository are followed with their settings.</summary>
+/// <summary>The operator renders Argo CD Applications that point to the same repository, and applies their settings.</summary>
 [Tier(Tier.Test)]
 public sealed class ArgoTests : IDisposable
 {

@@ -2,7 +2,7 @@ using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
 
 namespace GitOpsOperator.Operator.Tests.Rendering;
 
-/// <summary>Flux Kustomizations that point to the same repository are followed with their settings.</summary>
+/// <summary>The operator renders Flux Kustomizations that point to the same repository, and applies their settings.</summary>
 [Tier(Tier.Test)]
 public sealed class FluxTests : IDisposable
 {

@@ -2,7 +2,7 @@ using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
 
 namespace GitOpsOperator.Operator.Tests.Rendering;
 
-/// <summary>Common Kustomize layouts give the manifests that <c>kustomize build</c> gives.</summary>
+/// <summary>For common Kustomize layouts, the operator renders the same manifests as <c>kustomize build</c>.</summary>
 [Tier(Tier.Test)]
 public sealed class KustomizeLayoutTests : IDisposable
 {

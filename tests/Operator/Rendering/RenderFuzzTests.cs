@@ -2,7 +2,9 @@ using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
 
 namespace GitOpsOperator.Operator.Tests.Rendering;
 
-/// <summary>Random edits of kustomizations, Flux and Argo CD manifests never make the code before a build throw.</summary>
+/// <summary>
+/// The code that prepares a build must not throw for randomly damaged kustomizations, Flux manifests or Argo CD manifests.
+/// </summary>
 public sealed class RenderFuzzTests
 {
     private static readonly string[] Pieces =

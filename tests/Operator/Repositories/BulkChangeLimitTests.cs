@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>A commit that changes more clusters than it may, from git to the clusters.</summary>
+/// <summary>Tests commits that change more clusters than the limit allows, using a real Git repository.</summary>
 [Tier(Tier.Long)]
 public sealed partial class BulkChangeLimitTests : IDisposable
 {
@@ -55,7 +55,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
         Assert.Matches("^3 clusters would change .* limit of 2 ", findings[0].Message);
         var digest = Digest().Match(findings[0].Message).Groups[1].Value;
 
-        // Not for anything else: one of them has moved on.
+        // The approval no longer matches, because cluster c now has a different change.
         Commit(("a", 5, digest), ("b", 5, ""), ("c", 7, ""), ("d", 3, ""), ("e", 1, ""));
         Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept"], (await world.PassAsync())[..3]);
 
@@ -83,7 +83,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
         Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept", "etcd/d with size 5"], await world.PassAsync());
     }
 
-    /// <summary>A document that a rule refuses differs from what was accepted for ever, and so may one of a cluster that sleeps.</summary>
+    /// <summary>The manifest of a refused change or a suspended cluster can differ from the accepted manifest indefinitely.</summary>
     [Fact]
     public async Task Commit_applied_before_a_restart_does_not_count_as_a_change()
     {
@@ -95,13 +95,13 @@ public sealed partial class BulkChangeLimitTests : IDisposable
         await using var world = Open(new() { Remembers = _ => true }, statuses);
         Assert.Equal(["etcd/a with size 5", "etcd/b with size 5", "etcd/c with size 5"], await world.PassAsync());
 
-        // What is committed while no operator runs is one.
+        // A commit that is pushed while the operator is down does count as a change.
         Commit(("a", 7, ""), ("b", 7, ""), ("c", 7, ""));
         await using var next = Open(new() { Remembers = _ => true }, statuses);
         Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept"], await next.PassAsync());
     }
 
-    /// <summary>In an emergency nobody has time for an approval. That they go on needs one.</summary>
+    /// <summary>In an emergency, there is no time to get an approval. Resuming the clusters does require an approval.</summary>
     [Fact]
     public async Task Bulk_suspend_is_exempt_from_the_limit_but_bulk_resume_is_not()
     {
@@ -131,7 +131,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
         }
     }
 
-    /// <summary>One rule that many Prometheus select is as much of a change as many documents.</summary>
+    /// <summary>Changing one rule that many Prometheus servers select has the same impact as changing many manifests.</summary>
     [Fact]
     public async Task Changed_rule_counts_for_each_selecting_Prometheus_even_after_a_restart()
     {
@@ -182,14 +182,16 @@ public sealed partial class BulkChangeLimitTests : IDisposable
         Commit(("c", 5, ""), ("d", 5, ""));
         Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept", "etcd/d kept"], await world.PassAsync());
 
-        // That it goes on is no approval.
+        // Resuming the operator does not approve the changes.
         isStopped = false;
         await world.PassAsync();
         Commit(("e", 1, ""));
         Assert.Equal(4, (await world.PassAsync()).Count(taken => taken.EndsWith("kept", StringComparison.Ordinal)));
     }
 
-    /// <summary>The clusters follow it by then, whether a pass came before the next commit or not.</summary>
+    /// <summary>
+    /// The clusters apply these changes as soon as the operator resumes, even if the repository is not polled before the next commit.
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

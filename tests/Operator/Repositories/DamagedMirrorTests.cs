@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>What is told of a repository whose copy on disk is damaged: the error while it lasts, and nothing of it afterwards.</summary>
+/// <summary>The operator reports an error while the local mirror of a repository is corrupt, and clears the error after recovery.</summary>
 [Tier(Tier.Test)]
 public sealed class DamagedMirrorTests : IAsyncDisposable
 {

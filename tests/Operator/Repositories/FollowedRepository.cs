@@ -14,8 +14,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>One life of an operator whose clusters are only recorded.</summary>
-/// <param name="scopes">Of all repositories that it follows.</param>
+/// <summary>Simulates one operator process that records the desired state of its clusters without reconciling them.</summary>
+/// <param name="scopes">The scopes of all configured repositories.</param>
 internal sealed class OperatorLife(RecordingDomain domain, params IReadOnlyCollection<RepositoryScope> scopes) : IAsyncDisposable
 {
     public RecordingDomain Domain => domain;
@@ -26,23 +26,25 @@ internal sealed class OperatorLife(RecordingDomain domain, params IReadOnlyColle
 
     public ClusterSupervisor Clusters => field ??= new([domain], new(scopes), Known, Shard);
 
-    /// <summary>The part of all clusters that it manages.</summary>
+    /// <summary>The shard that this operator manages.</summary>
     public Shard Shard { get; init; } = Shard.Whole;
 
     public ValueTask DisposeAsync() => Clusters.DisposeAsync();
 }
 
-/// <summary>A real repository with what follows it, from git to what is desired of clusters.</summary>
+/// <summary>
+/// Connects a real Git repository to a <c>RepositoryFollower</c>, which turns commits into the desired state of clusters.
+/// </summary>
 internal sealed class FollowedRepository : IAsyncDisposable
 {
     private readonly OperatorLife _life;
     private readonly GitMirror _mirror;
 
-    /// <param name="limit">Clusters that one commit may change.</param>
-    /// <param name="url">Where it is thought to be; null: where it is.</param>
-    /// <param name="statuses">What the status branch says; null: nothing.</param>
-    /// <param name="records">What outlives the operator; null: nothing.</param>
-    /// <param name="waves">In which its clusters follow a commit; null: all at once.</param>
+    /// <param name="limit">The maximum number of clusters that one commit may change.</param>
+    /// <param name="url">The configured URL, or null to use the repository's actual URL.</param>
+    /// <param name="statuses">The contents of the status branch, or null if the branch is empty.</param>
+    /// <param name="records">The state that persists across operator restarts, or null to persist no state.</param>
+    /// <param name="waves">The rollout waves, or null to apply a commit to all clusters simultaneously.</param>
     public FollowedRepository(
         string name,
         TestRepository repository,
@@ -81,11 +83,11 @@ internal sealed class FollowedRepository : IAsyncDisposable
 
     public ManifestRenderer Renderer { get; } = new(Modules.AllKinds, TimeProvider.System);
 
-    /// <summary>What was found wrong at the last pass, without what is only advised.</summary>
+    /// <summary>The validation errors from the last pass, excluding warnings.</summary>
     public ImmutableArray<Finding> Errors => [.. Follower.Report.Findings.Where(finding => finding.Severity == FindingSeverity.Error)];
 
-    /// <summary>Follows a repository.</summary>
-    /// <param name="statuses">What the status branch says; null: nothing.</param>
+    /// <summary>Creates a follower for a repository.</summary>
+    /// <param name="statuses">The contents of the status branch, or null if the branch is empty.</param>
     public static RepositoryFollower Of(
         string name,
         GitMirror mirror,
@@ -119,7 +121,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
             log ?? NullLogger<RepositoryFollower>.Instance
         );
 
-    /// <summary>What the pass handed over, in order of the clusters.</summary>
+    /// <summary>Runs one pass and returns the calls that the domain received, sorted by cluster.</summary>
     public async Task<string[]> PassAsync()
     {
         var before = _life.Domain.HandedOver.Length;

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>What the status advises and promises while <c>allow</c> refuses a cluster's document.</summary>
+/// <summary>Tests the reason and remediation in a cluster's status when the <c>allow</c> policy rejects its manifest.</summary>
 public sealed class KeptClustersTests
 {
     private static readonly SourceFile Orders = new(

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>What operators write down of repositories, in an API server of the test.</summary>
+/// <summary>Stores the operator's persistent repository records in a test API server.</summary>
 internal sealed class KeptRecords(ApiServer api) : IAsyncDisposable
 {
     private readonly Kubernetes _client = new(api.ClientConfiguration());
@@ -18,8 +18,8 @@ internal sealed class KeptRecords(ApiServer api) : IAsyncDisposable
     public static async Task<KeptRecords> StartAsync() =>
         new(await ApiServer.StartAsync(new ApiServerOptions(), TestContext.Current.CancellationToken));
 
-    /// <summary>As another life of the operator finds them.</summary>
-    /// <param name="isStopped">Whether the operator is stopped by hand. Null if it never is.</param>
+    /// <summary>Opens the records as a newly started operator would.</summary>
+    /// <param name="isStopped">Returns whether the operator is suspended. If null, the operator is never suspended.</param>
     public RepositoryRecords Open(Func<bool>? isStopped = null, TimeProvider? time = null) =>
         new(
             _client,

@@ -8,7 +8,10 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>Documents that are gone: where that is a wish, their clusters are let go, and where it may be a slip they are kept.</summary>
+/// <summary>
+/// If a manifest is removed deliberately, the operator releases its cluster. If the removal may be an accident, the operator keeps managing
+/// the cluster.
+/// </summary>
 [Tier(Tier.Long)]
 public sealed class LostDefinitionTests : IDisposable
 {
@@ -67,7 +70,9 @@ public sealed class LostDefinitionTests : IDisposable
         Assert.Empty(repository.Errors);
     }
 
-    /// <summary>After a restart the record is all there is, so the status has to say what is not in force.</summary>
+    /// <summary>
+    /// After a restart, the cluster runs from its stored record, so the status must explain why the manifest in Git is not applied.
+    /// </summary>
     [Theory]
     [Tier(Tier.Test)]
     [InlineData("spec: {size: 3}\n", "document-unusable", "spec.version")]
@@ -89,7 +94,7 @@ public sealed class LostDefinitionTests : IDisposable
         Assert.Contains(text, why.Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>Its document may be the one that cannot be told apart, unless the cluster was let go long ago.</summary>
+    /// <summary>The unparsable manifest may define the cluster, unless the cluster was already released.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -123,7 +128,7 @@ public sealed class LostDefinitionTests : IDisposable
         var domain = new RecordingDomain();
         domain.There[Orders] = new(_repository.FileUrl, "orders.yaml");
 
-        // The status has no uid, as that of a Prometheus or Alertmanager.
+        // The status has no UID, like the status of a Prometheus or Alertmanager.
         var statuses = RecordedClusterStatuses.None with
         {
             ReportOf = cluster => ClusterReport.Unseen(cluster, null) with { Phase = written },
@@ -139,7 +144,7 @@ public sealed class LostDefinitionTests : IDisposable
         Assert.DoesNotContain(Orders, life.Clusters.ListByRepository("platform").Keys);
     }
 
-    /// <summary>Whatever was let go before may be among them, so none is managed.</summary>
+    /// <summary>The operator cannot determine which clusters were already released, so it does not manage any of them.</summary>
     [Fact]
     public async Task Clusters_are_blocked_if_the_repository_is_unreadable_at_startup()
     {

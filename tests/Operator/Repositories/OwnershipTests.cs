@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>Two repositories that define the same cluster, and what may become of it.</summary>
+/// <summary>Tests which repository owns a cluster that two repositories define.</summary>
 [Tier(Tier.Long)]
 public sealed class OwnershipTests : IDisposable
 {
@@ -97,7 +97,7 @@ public sealed class OwnershipTests : IDisposable
         await a.PassAsync();
         Assert.Equal(ClusterPhase.Orphaned, life.Known.Find("a", Orders)!.Phase);
 
-        // Nothing was committed to b meanwhile.
+        // Repository b takes over without a new commit.
         Assert.Equal(["etcd/orders with size 3"], await b.PassAsync());
         await SaidToBeOfBAsync(life);
         Assert.Empty(b.Errors);
@@ -138,7 +138,9 @@ public sealed class OwnershipTests : IDisposable
         Assert.Equal(["etcd/stock with size 1"], await two.PassAsync());
     }
 
-    /// <summary>Otherwise a slip in the former folder would keep the cluster from its loop after the next start.</summary>
+    /// <summary>
+    /// Otherwise, an error in the previous folder would prevent the cluster from being reconciled after the next restart.
+    /// </summary>
     [Fact]
     public async Task Source_path_is_updated_when_a_manifest_moves_to_another_folder()
     {
@@ -191,7 +193,10 @@ public sealed class OwnershipTests : IDisposable
     public void Equivalent_URLs_identify_the_same_repository(string was, string now, bool same) =>
         Assert.Equal(same, new RepositoryScopes(new RepositoryScope("a", now, "", [])).Find(new(was, "orders.yaml")) is not null);
 
-    /// <summary>Its objects are told, or the next start would take it for the other's again.</summary>
+    /// <summary>
+    /// Waits until the cluster's objects name repository b as their source. Without this update, a restart would assign the cluster to its
+    /// previous repository.
+    /// </summary>
     private Task SaidToBeOfBAsync(OperatorLife life) =>
         OperatorWorld.UntilAsync(
             () => Task.FromResult(life.Domain.Told.GetValueOrDefault(Orders)?.Repository == _b.FileUrl),

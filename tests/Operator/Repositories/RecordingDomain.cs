@@ -9,7 +9,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>A domain that only remembers what git made of it, so that a test can tell that nothing was.</summary>
+/// <summary>A fake domain that records the calls that it receives, so that a test can verify which changes reached a cluster.</summary>
 internal sealed class RecordingDomain : IClusterDomain
 {
     private readonly List<string> _handedOver = [];
@@ -18,7 +18,7 @@ internal sealed class RecordingDomain : IClusterDomain
 
     public ViewAge? Stale => null;
 
-    /// <summary>What was desired, kept or let go of, in order.</summary>
+    /// <summary>A chronological log of the clusters that were updated, kept or released.</summary>
     public ImmutableArray<string> HandedOver
     {
         get
@@ -30,34 +30,34 @@ internal sealed class RecordingDomain : IClusterDomain
         }
     }
 
-    /// <summary>What each cluster reports.</summary>
+    /// <summary>The report that every cluster returns, or null if there is no report yet.</summary>
     public ClusterReport? Report { get; init; }
 
-    /// <summary>What a domain remembers from before the operator was started.</summary>
+    /// <summary>Returns whether a manifest differs from the spec that the domain stored before the operator started.</summary>
     public Func<ClusterDocument, bool> Remembers { get; init; } = _ => false;
 
     public bool IsChange(ClusterDocument document) => Remembers(document);
 
-    /// <summary>The document that each cluster follows.</summary>
+    /// <summary>The current manifest of each cluster.</summary>
     public ConcurrentDictionary<ClusterKey, ClusterDocument> Followed { get; } = [];
 
-    /// <summary>Why clusters follow no newer document.</summary>
+    /// <summary>The reason why a newer manifest is held back, for each cluster.</summary>
     public ConcurrentDictionary<ClusterKey, Blocker> Held { get; } = [];
 
-    /// <summary>What was known beside the documents of clusters that were kept.</summary>
+    /// <summary>The source information that was passed for each kept cluster.</summary>
     public ConcurrentDictionary<ClusterKey, DocumentSource> Kept { get; } = [];
 
-    /// <summary>What is there from before the operator was started.</summary>
+    /// <summary>The clusters that existed before the operator started.</summary>
     public Dictionary<ClusterKey, ClusterOrigin> There { get; } = [];
 
     public IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => There;
 
     public IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins => There;
 
-    /// <summary>What objects were to say from then on of where they are made from.</summary>
+    /// <summary>The new origin that the operator requested for each cluster's objects.</summary>
     public ConcurrentDictionary<ClusterKey, ClusterOrigin> Told { get; } = [];
 
-    /// <summary>The certificates of a cluster without a document.</summary>
+    /// <summary>Returns the certificates of an orphaned cluster.</summary>
     public Func<ClusterKey, ImmutableArray<CertificateReport>> Renew { get; init; } = _ => [];
 
     public Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
@@ -71,7 +71,7 @@ internal sealed class RecordingDomain : IClusterDomain
 
     public IClusterControl Control(ClusterKey cluster, Action changed) => new Recorded(this, cluster);
 
-    /// <summary>What is left to be done of a cluster. Null where it was not looked at.</summary>
+    /// <summary>Returns the plan for a cluster, or null if the cluster has not been observed.</summary>
     public Func<ClusterKey, PlanView?> Plans { get; init; } = _ => null;
 
     public string? Explain(ClusterKey cluster) => $"{cluster} is recorded";

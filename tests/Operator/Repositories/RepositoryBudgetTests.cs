@@ -19,7 +19,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _clusters.DisposeAsync();
 
-    /// <summary>The sizes are those of docs/sizing.md. All other repositories are empty.</summary>
+    /// <summary>The sizes come from docs/sizing.md. All other repositories are empty.</summary>
     [Theory]
     [Tier(Tier.Long)]
     [InlineData(512, 50, 1_500)]
@@ -88,7 +88,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
 
         (RepositoryMemory, RepositoryBudgets) Start()
         {
-            // The share of a is taken, so that all that it claims is missing from the pool.
+            // Use up the share of repository a, so that all of its further claims come from the shared pool.
             var started = new RepositoryBudgets(["a", "b"], 1024 * Mebibyte);
             started.Memory["a"].Claim().Set(started.Memory.Share);
             return (new("a", started.Memory["a"], TimeSpan.FromHours(1), _clusters, records.Open()), started);

@@ -4,7 +4,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>Two operators that share the clusters of one repository.</summary>
+/// <summary>Tests two shards that divide the clusters of one repository between them.</summary>
 [Tier(Tier.Test)]
 public sealed class ShardedRepositoryTests : IDisposable
 {
@@ -33,7 +33,7 @@ public sealed class ShardedRepositoryTests : IDisposable
         var broken = Names.First(name => second.Shard.Has(Key(name)));
         _repository.Commit("One goes", ($"{gone}.yaml", null), ($"{broken}.yaml", Document(broken).Replace("size: 3", "size: many")));
 
-        // What one of them cannot read may define any cluster; here it is known whose it is.
+        // An unreadable manifest could define any cluster. Here, the cluster name is readable, so the error affects only one shard.
         Assert.Contains($"etcd/{gone} let go", await one.PassAsync());
         Assert.Contains($"etcd/{broken} kept", await other.PassAsync());
         Assert.Empty(one.Errors);
@@ -41,7 +41,7 @@ public sealed class ShardedRepositoryTests : IDisposable
         Assert.DoesNotContain(second.Domain.HandedOver, told => told.EndsWith("let go", StringComparison.Ordinal));
     }
 
-    /// <summary>One approval lets all shards follow, and it is the one that the pull request named.</summary>
+    /// <summary>A single approval must unblock all shards, and it must match the approval that was shown in the pull request.</summary>
     [Fact]
     public async Task All_shards_hold_a_bulk_change_and_request_the_same_approval()
     {
@@ -64,7 +64,7 @@ public sealed class ShardedRepositoryTests : IDisposable
 
     private static ClusterKey Key(string name) => new("etcd", "default", name);
 
-    /// <summary>An operator that finds all clusters there.</summary>
+    /// <summary>Creates a shard for which all clusters already exist.</summary>
     private OperatorLife Life(int index)
     {
         var domain = new RecordingDomain();

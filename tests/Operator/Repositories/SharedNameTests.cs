@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>Two clusters of one namespace have no object in common, whatever they are called.</summary>
+/// <summary>Two clusters in the same namespace must never use the same Kubernetes object, regardless of their names.</summary>
 public sealed class SharedNameTests
 {
     private const string Tls = ", tls: {}";

@@ -2,7 +2,7 @@ using GitOpsOperator.Operator.Tests.Running;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>What becomes of a whole operator where its configuration asks for signatures; which count is tried with the mirror.</summary>
+/// <summary>Runs a complete operator that requires signed commits. The mirror's tests cover which signatures are accepted.</summary>
 public sealed class SignedRepositoryTests
 {
     [Fact]

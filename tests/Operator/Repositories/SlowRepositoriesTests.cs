@@ -6,7 +6,6 @@ using GitOpsOperator.Operator.Tests.Running;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>What a repository takes of time is its own.</summary>
 [Tier(Tier.Long)]
 public sealed class SlowRepositoriesTests
 {
@@ -17,7 +16,7 @@ public sealed class SlowRepositoriesTests
     [InlineData(25)]
     public async Task Unresponsive_Git_servers_do_not_delay_polls_of_other_repositories(int silent)
     {
-        // The kernel accepts for it, and nobody reads.
+        // The kernel accepts connections for this listener, but the test never reads from them.
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
         await using var world = await OperatorWorld.StartAsync();
@@ -48,7 +47,7 @@ public sealed class SlowRepositoriesTests
 
         Assert.DoesNotContain(polls.Keys, name => name.StartsWith("silent", StringComparison.Ordinal));
 
-        // Ends their calls, for which the operator would wait at its end.
+        // Abort the pending requests, because the operator would wait for them during shutdown.
         server.Stop();
     }
 }

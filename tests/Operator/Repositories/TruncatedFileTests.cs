@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
-/// <summary>The file fleet.yaml defines the clusters a, b and c, and a commit cuts it off.</summary>
+/// <summary>The file fleet.yaml defines the clusters a, b and c, and a commit truncates the file.</summary>
 [Tier(Tier.Test)]
 public sealed class TruncatedFileTests : IDisposable
 {

@@ -6,12 +6,12 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Tests.Requests;
 
-/// <summary>Which polls count for somebody who wants to know what was pushed a moment ago.</summary>
+/// <summary>Tests which polls are recent enough for a command that must see the latest push.</summary>
 public sealed class FreshPollsTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Otherwise a git server that is slower than one question may take would never be waited for to the end.</summary>
+    /// <summary>Otherwise, a command would never complete if the Git server is slower than the timeout of one request.</summary>
     [Fact]
     public async Task Retried_request_accepts_a_poll_that_started_after_the_original_request()
     {

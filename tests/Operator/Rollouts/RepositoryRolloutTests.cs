@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
-/// <summary>Two Prometheus, of which one is a canary, from git to what they follow.</summary>
+/// <summary>Rolls out commits from a real Git repository to two Prometheus servers, one of which is a canary.</summary>
 [Tier(Tier.Long)]
 public sealed class RepositoryRolloutTests : IAsyncLifetime
 {
@@ -117,7 +117,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         Assert.Equal("document-unusable", _domain.Kept[Production].Held!.Rule);
     }
 
-    /// <summary>It is a new cluster then, and the others wait for that one.</summary>
+    /// <summary>The misspelled name creates a new cluster, and later waves wait for that cluster.</summary>
     [Fact]
     public async Task Typo_in_the_canary_name_does_not_let_later_waves_start_early()
     {
@@ -136,8 +136,8 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         Assert.Equal("v3.5.0", VersionOf(Production));
     }
 
-    /// <summary>It holds data by then, so a later commit is no way around the canary.</summary>
-    /// <param name="version">What the cluster runs under its new name.</param>
+    /// <summary>The renamed cluster already holds data when the next commit arrives, so that commit must not bypass the canary.</summary>
+    /// <param name="version">The version that the cluster runs under its new name.</param>
     [Theory]
     [InlineData("v3.4.0")]
     [InlineData("v3.4.1")]
@@ -188,7 +188,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         Assert.Equal("up == 1", ExpressionOf(Production, "production"));
     }
 
-    /// <summary>It has converged, and what the commit is about is not at work there.</summary>
+    /// <summary>The canary has converged, but the changed rule is not active on it.</summary>
     [Fact]
     public async Task Canary_that_skips_the_changed_rule_blocks_later_waves()
     {
@@ -208,7 +208,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         Assert.Equal("up == bool(", ExpressionOf(Production, "common"));
     }
 
-    /// <summary>It takes all that is not in git away from a Prometheus.</summary>
+    /// <summary>This annotation makes a Prometheus drop all selected resources that are not in Git.</summary>
     [Fact]
     [Tier(Tier.Test)]
     public async Task Objects_from_annotation_waits_for_its_wave_but_an_approval_does_not()
@@ -254,7 +254,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     private Task FollowAsync() => _repository.Follower.PassAsync(TestContext.Current.CancellationToken);
 
-    /// <summary>The cluster says that it is as it was asked to be, but for what it leaves out.</summary>
+    /// <summary>Reports the cluster as converged, with the given skipped resources.</summary>
     private void Converge(ClusterKey cluster, params SkippedResource[] leftOut) =>
         _life.Known.Report(
             "platform",

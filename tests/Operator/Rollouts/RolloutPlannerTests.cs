@@ -5,7 +5,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
-/// <summary>Sixty clusters in three waves: 6, 18, and 36 that no wave names.</summary>
+/// <summary>
+/// Tests a rollout to 60 clusters. The two configured waves have 6 and 18 clusters, and the final wave has the remaining 36.
+/// </summary>
 public sealed class RolloutPlannerTests
 {
     private const string Old = "old";
@@ -20,10 +22,10 @@ public sealed class RolloutPlannerTests
     private int _stopAfter = 1;
     private int _atOnce;
 
-    /// <summary>Clusters whose documents cannot be used.</summary>
+    /// <summary>The clusters that have an invalid manifest.</summary>
     private readonly HashSet<int> _unusable = [];
 
-    /// <summary>Clusters that go on without a part of the change.</summary>
+    /// <summary>The clusters that skip a selected resource of the change.</summary>
     private readonly HashSet<int> _lacking = [];
 
     [Fact]
@@ -89,7 +91,7 @@ public sealed class RolloutPlannerTests
         Assert.All(stopped.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Kind));
         Assert.Contains($"because {string.Join(", ", broken)} failed", stopped.Report!.Stopped, StringComparison.Ordinal);
 
-        // One fewer than that is borne.
+        // The rollout continues if the number of failures is below the threshold.
         _live[broken[0]] = (ClusterOutcome.Healthy, _now - Soak);
         Assert.Equal(36, Follow(New).Begins.Length);
     }
@@ -173,7 +175,7 @@ public sealed class RolloutPlannerTests
         Assert.Equal("wave 1 of 1 (rest): 0 of 1 clusters done", plan.Report!.Summary);
     }
 
-    /// <summary>What the canary is to become is not known, so it proves nothing to the others.</summary>
+    /// <summary>The canary's desired state is unknown, so its health does not show that the change is safe.</summary>
     [Fact]
     public void Invalid_manifest_blocks_later_waves_until_it_is_fixed()
     {
@@ -209,7 +211,7 @@ public sealed class RolloutPlannerTests
         Assert.All(stopped.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Kind));
     }
 
-    /// <summary>Else it would go back to what it was before, and forward again.</summary>
+    /// <summary>Otherwise, the cluster would roll back to its previous spec and later roll forward again.</summary>
     [Fact]
     public void Cluster_keeps_its_rollout_revision_after_its_manifest_becomes_invalid()
     {
@@ -237,7 +239,7 @@ public sealed class RolloutPlannerTests
         Assert.Equal(18, Follow(New).Begins.Length);
     }
 
-    /// <summary>An operator that was started since has not seen it fail, and takes its time to find that out again.</summary>
+    /// <summary>A restarted operator has not observed the failure and needs time to detect it again.</summary>
     [Fact]
     public void Failure_persists_until_the_cluster_is_healthy_or_gets_a_newer_commit()
     {
@@ -256,7 +258,7 @@ public sealed class RolloutPlannerTests
         Assert.Null(Follow(Newer).Report!.Stopped);
     }
 
-    /// <summary>A rollout does not end for as long as anything is broken, and each commit is followed all the same.</summary>
+    /// <summary>A rollout cannot complete while a manifest is invalid, but new commits are still rolled out.</summary>
     [Fact]
     public void Rollback_skips_the_waves_while_another_manifest_is_invalid()
     {
@@ -268,7 +270,7 @@ public sealed class RolloutPlannerTests
             _now += Soak;
         }
 
-        // The last wave has not followed the newer one yet.
+        // The last wave has not received the newer commit yet.
         Assert.Equal(24, Follow(New).Begins.Length);
     }
 
@@ -279,7 +281,7 @@ public sealed class RolloutPlannerTests
         Assert.Null(Follow(Old).Report);
     }
 
-    /// <summary>The others go on when they need not wait for it any more, and not with the next commit.</summary>
+    /// <summary>The next wave must start when the wait ends, even if there is no new commit.</summary>
     [Fact]
     public void Planner_schedules_the_next_wave_after_a_tolerated_failure()
     {
@@ -295,7 +297,9 @@ public sealed class RolloutPlannerTests
 
     private static ClusterKey Cluster(int number) => new("etcd", "default", $"c{number:00}");
 
-    /// <summary>What begins has the new spec from then on, and is being changed. The state goes by its written form each time.</summary>
+    /// <summary>
+    /// Runs the planner and marks the clusters that it starts as progressing. The rollout state is serialized and read back on every call.
+    /// </summary>
     private RolloutPlan Follow(string revision, int? only = null)
     {
         var waves = new Waves([new("canary", null, ["*"], Soak, _atOnce), new("second", null, ["*"], Soak, 0)], _stopAfter);

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
-/// <summary>How far rollouts are is kept in one ConfigMap, of which an API server takes 1 MiB.</summary>
+/// <summary>The progress of all rollouts is stored in one ConfigMap, which the API server limits to 1 MiB.</summary>
 public sealed class RolloutRecordTests : IAsyncLifetime
 {
     private const string Key = "platform.rollout";
@@ -44,7 +44,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
         }
     }
 
-    /// <summary>No cluster begins that a restarted operator would not know of.</summary>
+    /// <summary>The write must fail, so that the operator does not start a change that it would forget after a restart.</summary>
     [Fact]
     public async Task Oversized_record_fails_to_write_and_leaves_the_previous_record_intact()
     {
@@ -57,7 +57,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
         Assert.Equal(last, await _records.Open().ReadAsync(Key, Token));
     }
 
-    /// <summary>People and earlier releases read it.</summary>
+    /// <summary>Users and older operator versions must be able to read the record.</summary>
     [Fact]
     public async Task Small_record_is_stored_as_plain_text()
     {
@@ -101,7 +101,9 @@ public sealed class RolloutRecordTests : IAsyncLifetime
         Assert.Equal(text, await _records.Open().ReadAsync(Key, Token));
     }
 
-    /// <summary>Returns a rollout in which all clusters have begun. No two have the same spec, which compresses worst.</summary>
+    /// <summary>
+    /// Returns a rollout in which all clusters have started. Every cluster has a different spec, which is the worst case for compression.
+    /// </summary>
     private static Rollout Begun(string repository, int clusters)
     {
         var keys = Enumerable

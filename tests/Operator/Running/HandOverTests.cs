@@ -20,7 +20,7 @@ public sealed class HandOverTests
         await OperatorWorld.UntilReadyAsync(second);
         Assert.False(OperatorWorld.State(second).Leadership.IsLeader);
 
-        // In the middle of its work: the cluster's record and its first objects are being written.
+        // Stop the leader while it is writing the cluster's record and first objects.
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         await OperatorWorld.UntilAsync(
             async () =>
@@ -44,7 +44,7 @@ public sealed class HandOverTests
         );
         await stopped;
 
-        // It was given back: one that expires names its old holder until the next one takes it.
+        // An empty holder proves that the Lease was released. An expired Lease keeps its previous holder until another replica acquires it.
         await using var changes = client
             .CoordinationV1.WatchListNamespacedLeaseAsync(
                 "default",
@@ -60,7 +60,7 @@ public sealed class HandOverTests
 
         Assert.Equal("", changes.Current.Item2.Spec.HolderIdentity ?? "");
 
-        // The second takes up what the first had begun.
+        // The second replica continues the change that the first replica started.
         await OperatorWorld.UntilAsync(
             async () => (await client.AppsV1.ListNamespacedStatefulSetAsync("default", cancellationToken: Token)).Items.Count > 0,
             "the first member is started"

@@ -6,7 +6,7 @@ using k8s;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-/// <summary>A repository whose documents can do no more than a service account of its team.</summary>
+/// <summary>With impersonation, a repository's manifests are limited to the permissions of the team's service account.</summary>
 [Tier(Tier.Test)]
 public sealed class ImpersonationTests
 {
@@ -49,7 +49,7 @@ public sealed class ImpersonationTests
             OperatorWorld.State(host).Clusters.Find("platform", new ClusterKey("etcd", "kube-public", "elsewhere"));
     }
 
-    /// <summary>As docs/multi-tenancy.md has it.</summary>
+    /// <summary>The setup from docs/multi-tenancy.md.</summary>
     private const string Team = """
         apiVersion: v1
         kind: ServiceAccount

@@ -5,13 +5,13 @@ using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-/// <summary>A change of a whole fleet, with a slip in the document of the canary.</summary>
+/// <summary>Tests a change to all clusters in which the canary's manifest contains a typo.</summary>
 [Tier(Tier.Test)]
 public sealed class InvalidCanaryManifestTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>The wave names its cluster with the default namespace, as commands take it.</summary>
+    /// <summary>The wave's pattern includes the default namespace, which commands also accept.</summary>
     [Fact]
     public async Task Invalid_canary_manifest_blocks_later_waves()
     {
@@ -52,7 +52,7 @@ public sealed class InvalidCanaryManifestTests
             "the commit is followed"
         );
 
-    /// <summary>The size that the cluster's record has as accepted. Null before there is one.</summary>
+    /// <summary>Returns the accepted size from the cluster's record, or null if no spec has been accepted yet.</summary>
     private static async Task<int?> AcceptedAsync(Kubernetes client, string cluster)
     {
         var maps = await client.CoreV1.ListNamespacedConfigMapAsync("default", cancellationToken: Token);

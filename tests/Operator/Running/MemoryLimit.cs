@@ -3,16 +3,16 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-/// <summary>
-/// A memory cgroup such as a container's limit makes one, where this machine lets the test make one (version 1 or 2, as root).
-/// </summary>
+/// <summary>Simulates a container memory limit with a cgroup (v1 or v2). Creating the cgroup requires root.</summary>
 internal sealed class MemoryLimit : IAsyncDisposable
 {
     private readonly string? _folder;
 
     private MemoryLimit(string? folder) => _folder = folder;
 
-    /// <summary>False where the process runs without a limit, and only what it uses is measured.</summary>
+    /// <summary>
+    /// False if the cgroup could not be created. The process then runs without a limit, and the test only measures its usage.
+    /// </summary>
     public bool Holds => _folder is not null;
 
     public static MemoryLimit TryMake(long bytes)
@@ -34,7 +34,7 @@ internal sealed class MemoryLimit : IAsyncDisposable
             }
             catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
             {
-                // Not for this user, or not for this controller: the next way, or none.
+                // The user lacks permission or the memory controller is unavailable. Try the next cgroup version, or run without a limit.
                 if (Directory.Exists(folder))
                 {
                     Directory.Delete(folder);
@@ -45,10 +45,15 @@ internal sealed class MemoryLimit : IAsyncDisposable
         return new(null);
     }
 
-    /// <summary>For a shell: puts itself, and so what it becomes, under the limit.</summary>
+    /// <summary>
+    /// A shell command prefix that moves the shell into the cgroup. The limit also applies to the program that the shell executes.
+    /// </summary>
     public string Enter => _folder is null ? "" : $"echo $$ > '{_folder}/cgroup.procs' && ";
 
-    /// <summary>After its processes have ended. The kernel lets go of the last one a moment later.</summary>
+    /// <summary>
+    /// Deletes the cgroup after its processes have exited. The deletion is retried because the kernel releases the last process with a
+    /// delay.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (_folder is { } folder)

@@ -9,7 +9,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-/// <summary>A document that moves to another repository, with a real API server: the live objects say at once whose they are.</summary>
+/// <summary>
+/// When a manifest moves to another repository, the operator immediately records the new repository on the cluster's objects.
+/// </summary>
 [Tier(Tier.Test)]
 public sealed class MovedDocumentTests : IDisposable
 {

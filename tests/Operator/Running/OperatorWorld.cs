@@ -14,7 +14,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-/// <summary>An API server and a repository with one cluster, in front of which whole operators run as `run` builds them.</summary>
+/// <summary>
+/// A test environment with an API server and a repository that defines one cluster. It starts complete operators in the same way as the
+/// <c>run</c> command.
+/// </summary>
 internal sealed class OperatorWorld : IAsyncDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("operator-");
@@ -24,16 +27,16 @@ internal sealed class OperatorWorld : IAsyncDisposable
 
     public ApiServer Api { get; }
 
-    /// <summary>Of the administrator.</summary>
+    /// <summary>The path of the administrator's kubeconfig.</summary>
     public string Kubeconfig => Path.Combine(_folder.FullName, "kubeconfig");
 
-    /// <summary>As the operator knows it.</summary>
+    /// <summary>The repository URL in the operator's configuration.</summary>
     public string RepositoryUrl => Path.Combine(_folder.FullName, "platform.git");
 
-    /// <summary>A folder for whatever a test needs.</summary>
+    /// <summary>A temporary folder for the test's own files.</summary>
     public string Folder => _folder.FullName;
 
-    /// <summary>The working copy, as somebody edits it.</summary>
+    /// <summary>The path of the working copy in which tests edit manifests.</summary>
     public string Repository => Path.Combine(_folder.FullName, "repository");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -66,10 +69,10 @@ internal sealed class OperatorWorld : IAsyncDisposable
         return world;
     }
 
-    /// <summary>The one that it begins with.</summary>
+    /// <summary>The manifest of the initial cluster, etcd/orders.</summary>
     public string Document => File.ReadAllText(Path.Combine(Repository, "orders.yaml"));
 
-    /// <summary>The commit that the followed branch is at.</summary>
+    /// <summary>The latest commit on the branch that the operator polls.</summary>
     public string Head
     {
         get
@@ -79,7 +82,7 @@ internal sealed class OperatorWorld : IAsyncDisposable
         }
     }
 
-    /// <summary>Changes a document, or makes it, in a commit; one that is made empty is removed.</summary>
+    /// <summary>Creates or edits a file and pushes the commit. Deletes the file if the new content is empty.</summary>
     public void Commit(string file, Func<string, string> change)
     {
         var path = Path.Combine(Repository, file);
@@ -98,15 +101,15 @@ internal sealed class OperatorWorld : IAsyncDisposable
         Commit(repository, $"Change {file}");
     }
 
-    /// <summary>A file that the operator has written back; null where it has not.</summary>
+    /// <summary>Returns a file from the status branch, or null if the file does not exist.</summary>
     public string? StatusFile(string path)
     {
         using var repository = new Repository(RepositoryUrl);
         return (repository.Branches["gitops-status/default"]?.Tip[path]?.Target as Blob)?.GetContentText();
     }
 
-    /// <summary>Writes a file beside the repository.</summary>
-    /// <returns>Its path.</returns>
+    /// <summary>Writes a file to the temporary folder.</summary>
+    /// <returns>The path of the file.</returns>
     public string Write(string name, string text)
     {
         var path = Path.Combine(_folder.FullName, name);
@@ -122,7 +125,7 @@ internal sealed class OperatorWorld : IAsyncDisposable
         repository.Network.Push(repository.Network.Remotes["origin"], "refs/heads/main", new PushOptions());
     }
 
-    /// <summary>A kubeconfig with a token of a service account.</summary>
+    /// <summary>Writes a kubeconfig that authenticates as a service account, and returns its path.</summary>
     public async Task<string> KubeconfigOfAsync(string @namespace, string account)
     {
         using var client = new Kubernetes(Api.ClientConfiguration());
@@ -136,7 +139,7 @@ internal sealed class OperatorWorld : IAsyncDisposable
         return path;
     }
 
-    /// <param name="kubeconfig">Another API server than the world's.</param>
+    /// <param name="kubeconfig">The kubeconfig for the operator, or null to use the administrator's kubeconfig.</param>
     public async Task<IHost> StartOperatorAsync(
         string name,
         string? kubeconfig = null,
@@ -180,7 +183,7 @@ internal sealed class OperatorWorld : IAsyncDisposable
 
     public static OperatorState State(IHost host) => host.Services.GetRequiredService<OperatorState>();
 
-    /// <summary>Asks where the path belongs: probes have a port of their own.</summary>
+    /// <summary>Sends an HTTP request to the operator. Probe paths use the health port, and other paths use the main port.</summary>
     public static Task<(HttpStatusCode Code, string Text)> AskAsync(IHost host, string path, HttpMethod? method = null)
     {
         var endpoint = host.Services.GetRequiredService<HttpEndpoint>();

@@ -6,7 +6,7 @@ using k8s;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-/// <summary>Whoever may write ConfigMaps anywhere must not be able to take the operator down with them.</summary>
+/// <summary>A user who can create ConfigMaps in any namespace must not be able to exhaust the operator's memory.</summary>
 [Tier(Tier.Long)]
 public sealed class OthersObjectsTests
 {
@@ -82,7 +82,7 @@ public sealed class OthersObjectsTests
         }
     }
 
-    /// <summary>Resident memory at its highest (proc(5): VmHWM).</summary>
+    /// <summary>Returns the peak resident memory in bytes (VmHWM in proc(5)).</summary>
     private static long PeakOf(Process program)
     {
         var line = File.ReadLines($"/proc/{program.Id}/status").Single(line => line.StartsWith("VmHWM:", StringComparison.Ordinal));
@@ -98,7 +98,7 @@ public sealed class OthersObjectsTests
         }
         catch (HttpRequestException)
         {
-            // It does not listen yet.
+            // The operator is not listening yet.
             return false;
         }
     }

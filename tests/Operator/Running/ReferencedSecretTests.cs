@@ -7,7 +7,9 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-/// <summary>Secrets that documents refer to are cached, and each repository reads them with its own account.</summary>
+/// <summary>
+/// The operator caches the Secrets that manifests reference, but each repository must read them with its own service account.
+/// </summary>
 public sealed class ReferencedSecretTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

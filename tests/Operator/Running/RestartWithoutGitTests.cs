@@ -11,14 +11,14 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-/// <summary>A whole operator is started anew, and can read no revision of its repository.</summary>
+/// <summary>Restarts a complete operator while its repository is unreadable.</summary>
 [Tier(Tier.Long)]
 public sealed class RestartWithoutGitTests
 {
     private const string Summary = "status/README.md";
     private const string Banner = "**Cannot sync the repository:**";
 
-    /// <summary>Without replicas they converge on an API server that runs no pods.</summary>
+    /// <summary>These servers have no replicas, so they converge even though the test environment runs no pods.</summary>
     private const string Monitoring = """
         apiVersion: monitoring.coreos.com/v1
         kind: Prometheus
@@ -167,7 +167,7 @@ public sealed class RestartWithoutGitTests
         alertmanager.Amtool = Path.Combine(Binaries.Folder, "alertmanager");
     }
 
-    /// <summary>Lists the StatefulSets and what their pods would read, each with its version.</summary>
+    /// <summary>Lists the StatefulSets, ConfigMaps and Secrets of the servers, with their resource versions.</summary>
     private static async Task<string[]> ListVersionsAsync(Kubernetes client)
     {
         var selector = $"{ObjectLabels.Cluster}=main";

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Running;
 
 /// <summary>
-/// A whole operator is started anew, on a real API server: whatever has become of the documents, it writes nothing and says so.
+/// Restarts a complete operator after its manifests have become unusable. The operator must report the problem and keep the accepted state.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class RestartedOperatorTests
@@ -62,7 +62,7 @@ public sealed class RestartedOperatorTests
         Assert.Equal(before, await VersionsAsync(client));
     }
 
-    /// <summary>The git server may be down because of the very node that the operator has to get over.</summary>
+    /// <summary>The node failure that the operator has to repair may also have caused the Git server outage.</summary>
     [Fact]
     public async Task Cluster_is_repaired_from_its_accepted_manifest_while_Git_is_unreachable()
     {
@@ -118,7 +118,10 @@ public sealed class RestartedOperatorTests
 
     private static ClusterReport? Report(IHost host) => ReportedCluster.Find(OperatorWorld.State(host), Orders)?.Report;
 
-    /// <summary>What a cluster waits for itself comes first, and what is wrong with its document stands below.</summary>
+    /// <summary>
+    /// Returns whether the report shows the expected problem. If the cluster has another blocker, the manifest's error appears in the
+    /// findings.
+    /// </summary>
     private static bool Says(IHost host, string rule) =>
         Report(host) is { } report
         && (
@@ -127,7 +130,7 @@ public sealed class RestartedOperatorTests
                 : report.Blocker?.Rule == rule || report.Findings.Any(finding => finding.Contains(": error: ", StringComparison.Ordinal))
         );
 
-    /// <summary>The objects of the cluster, each with its version.</summary>
+    /// <summary>Lists the cluster's objects with their resource versions.</summary>
     private static async Task<string[]> VersionsAsync(Kubernetes client)
     {
         var selector = $"{ObjectLabels.Cluster}=orders";

@@ -6,7 +6,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-/// <summary>A branch that is rewritten while the operator does not run, and a state folder that went with its pod.</summary>
+/// <summary>
+/// Tests a branch that is rewritten while the operator is down, after the state folder was deleted with the operator's pod.
+/// </summary>
 [Tier(Tier.Test)]
 public sealed class RewrittenBranchTests : IDisposable
 {
@@ -14,7 +16,7 @@ public sealed class RewrittenBranchTests : IDisposable
 
     public void Dispose() => _git.Dispose();
 
-    /// <summary>Replicas take turns, and each keeps its folder as long as its pod lives.</summary>
+    /// <summary>Leadership can return to a replica, which keeps its state folder for the lifetime of its pod.</summary>
     [Fact]
     public async Task Reelected_leader_does_not_fall_back_to_its_stale_local_revision()
     {
@@ -75,7 +77,7 @@ public sealed class RewrittenBranchTests : IDisposable
         );
     }
 
-    /// <param name="name">Of its folder.</param>
+    /// <param name="name">The name of the replica's state folder.</param>
     private Task<IHost> StartAsync(OperatorWorld world, string name) =>
         world.StartOperatorAsync(
             name,

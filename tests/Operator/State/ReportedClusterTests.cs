@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.State;
 
-/// <summary>What is listed of documents that were never accepted.</summary>
+/// <summary>Tests how the status lists manifests that were never accepted.</summary>
 public sealed class ReportedClusterTests
 {
     [Fact]
@@ -33,7 +33,7 @@ public sealed class ReportedClusterTests
         );
         state.Repositories.Set(state.Repositories["shop"] with { Report = new("shop", "c0ffee05", null, [Error(main)]) });
 
-        // It is not looked at yet, as after a restart.
+        // The cluster has not been observed yet, as is the case after a restart.
         state.Clusters.Manage("platform", main);
 
         Assert.Equal("platform", Assert.Single(ReportedCluster.All(state)).Repository);

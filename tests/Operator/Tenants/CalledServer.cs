@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>A server at some address in the network. It says nothing, and counts who calls it.</summary>
+/// <summary>A TCP server that counts incoming connections and sends no data.</summary>
 internal sealed class CalledServer : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -40,7 +40,7 @@ internal sealed class CalledServer : IAsyncDisposable
             }
             catch (OperationCanceledException)
             {
-                // The test is over.
+                // The server is being disposed.
             }
         }
     }

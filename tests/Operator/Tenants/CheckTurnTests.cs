@@ -3,7 +3,9 @@ using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>Runs of promtool and amtool are limited for the whole process, so no other test runs beside this one.</summary>
+/// <summary>
+/// The concurrency limit for promtool and amtool applies to the whole process, so this test does not run in parallel with other tests.
+/// </summary>
 [Tier(Tier.Test)]
 [Collection(nameof(CheckTurnTests))]
 [CollectionDefinition(nameof(CheckTurnTests), DisableParallelization = true)]
@@ -13,7 +15,7 @@ public sealed class CheckTurnTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    /// <summary>All runs of the first team but one go on until the second team has had its turn.</summary>
+    /// <summary>All but one of team A's checks block until team B's check has run.</summary>
     [Fact]
     public async Task Queued_checks_of_one_tenant_do_not_starve_another_tenant()
     {

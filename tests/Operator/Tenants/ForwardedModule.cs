@@ -6,7 +6,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>A module whose domain reaches pods by the given connections, so that this machine's resolver is not asked for pods.</summary>
+/// <summary>
+/// Wraps a module so that its domain reaches pods through the given connections, without resolving pod names in the host's DNS.
+/// </summary>
 internal sealed class ForwardedModule(IDomainModule module, PodConnections connections) : IDomainModule
 {
     public ImmutableArray<DocumentKind> Kinds => module.Kinds;

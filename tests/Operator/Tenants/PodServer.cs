@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>The program in a team's pod, which answers whatever it likes.</summary>
+/// <summary>An HTTP server that simulates an untrusted program in a team's pod.</summary>
 internal sealed class PodServer(WebApplication app) : IAsyncDisposable
 {
     public int Port => new Uri(app.Urls.Single()).Port;
@@ -28,7 +28,7 @@ internal sealed class PodServer(WebApplication app) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // Answers without end are broken off.
+        // The canceled token aborts any endless responses.
         await app.StopAsync(new CancellationToken(canceled: true));
         await app.DisposeAsync();
     }

@@ -13,8 +13,8 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>
-/// The operator is restarted with a narrower <c>allow</c>. The documents in git are refused then, and those that it recalls from the
-/// cluster are the same ones.
+/// Restarts the operator with a stricter <c>allow</c> policy. Both the manifests in Git and their stored copies in the cluster then violate
+/// the policy.
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class RecalledPolicyTests

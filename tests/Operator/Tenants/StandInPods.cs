@@ -7,14 +7,14 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>Takes the place of kubelets: the API server forwards the ports of a test's pods to servers of that test.</summary>
+/// <summary>Replaces the kubelet in tests. The API server forwards pod ports to servers that the test runs.</summary>
 internal sealed class StandInPods(Kubernetes client) : IContainers
 {
     private readonly ConcurrentDictionary<(string Namespace, string Name), Pod> _pods = [];
     private int _addresses;
 
-    /// <summary>Creates a ready pod of a StatefulSet, with its claims.</summary>
-    /// <param name="port">The port of this machine that each of the pod's ports leads to.</param>
+    /// <summary>Creates a ready pod and its PVCs for a StatefulSet.</summary>
+    /// <param name="port">The local port to which all of the pod's ports are forwarded.</param>
     public async Task<Pod> RunAsync(string @namespace, string setName, int ordinal, int port)
     {
         var token = TestContext.Current.CancellationToken;
@@ -86,7 +86,7 @@ internal sealed class StandInPods(Kubernetes client) : IContainers
 
     public sealed record Pod(int Port)
     {
-        /// <summary>Every connection to the pod, the oldest first. One that the operator has ended is closed.</summary>
+        /// <summary>All connections to the pod, oldest first. A socket is closed after the operator disconnects.</summary>
         public ConcurrentQueue<Socket> Connections { get; } = [];
     }
 }

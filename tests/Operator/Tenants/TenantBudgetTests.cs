@@ -6,14 +6,16 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>The first team and a stranger ask for more disk and memory than there is. They are refused, and nobody else notices.</summary>
+/// <summary>
+/// Team A and an outside contributor exceed the disk and memory budgets. The operator rejects their changes without affecting other users.
+/// </summary>
 [Tier(Tier.Long)]
 public sealed class TenantBudgetTests
 {
     private const string Disk = "limits.diskBytes";
     private const string Memory = "limits.memoryBytes";
 
-    /// <summary>One team can have 14 MiB for documents, which is 160 clusters, and less than 1 MiB of disk.</summary>
+    /// <summary>Limits that allow one team 14 MiB of memory for manifests (160 clusters) and less than 1 MiB of disk space.</summary>
     private static LimitsConfiguration Small => new() { DiskBytes = 1 << 20, MemoryBytes = 64 << 20 };
 
     [Fact]
@@ -45,7 +47,7 @@ public sealed class TenantBudgetTests
         world.Propose(1, fork: true, Noise());
         world.Propose(2, fork: true, [.. Enumerable.Range(0, 20).Select(number => ($"{number}.yaml", (string?)comments))]);
 
-        // Each of these fits alone, and together they would take all that the team has.
+        // Each of these pull requests fits in the team's budget, but together they would exhaust it.
         for (var number = 3; number < 8; number++)
         {
             world.Propose(number, fork: true, ($"{number}.yaml", Toys($"of-{number}", 250)));
@@ -94,7 +96,7 @@ public sealed class TenantBudgetTests
     private static string Toys(string prefix, int count) =>
         string.Join("\n---\n", Enumerable.Range(0, count).Select(number => ToyCluster($"{prefix}-{number}", TeamA)));
 
-    /// <summary>Files that take 1 MiB however they are compressed.</summary>
+    /// <summary>Returns files with 1 MiB of random data, which compression cannot reduce.</summary>
     private static (string Path, string? Content)[] Noise()
     {
         var random = new Random(1);

@@ -13,18 +13,18 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>The operator talks to pods that run. What the first team does there changes nothing for the second.</summary>
+/// <summary>Tests the operator's connections to running pods. The actions of team A must not affect team B.</summary>
 [Tier(Tier.Long)]
 public sealed class TenantPodTests
 {
-    /// <summary>Too large for a team's share, so that it needs the turn that all teams have in common.</summary>
+    /// <summary>A response size that exceeds one team's share, so reading the response requires the slot that all teams share.</summary>
     private const int LargeBytes = 9 << 20;
 
     private static readonly byte[] Spaces = Encoding.UTF8.GetBytes(new string(' ', 1 << 20));
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>The first pod sends 50 MiB a second, and the others send much and then next to nothing.</summary>
+    /// <summary>The first pod sends 50 MiB per second. The other pods send a large burst and then continue very slowly.</summary>
     [Fact]
     public async Task Endless_pod_responses_are_aborted_while_a_large_one_of_another_tenant_is_read()
     {
@@ -65,8 +65,8 @@ public sealed class TenantPodTests
     }
 
     /// <summary>
-    /// The first team has the second one's member called with a certificate, which that member does not speak. If both had one connection
-    /// to that address, each of these calls would end the second team's.
+    /// Team A makes the operator connect with TLS to a member of team B that does not use TLS. If the teams shared one connection to that
+    /// address, each attempt would close team B's connection.
     /// </summary>
     [Fact]
     public async Task Import_that_targets_a_member_of_another_tenant_does_not_disrupt_its_connection()
@@ -87,7 +87,7 @@ public sealed class TenantPodTests
         world.Commit(TeamA, ("taken.yaml", Importing(names.ClientUrl(0), "own")));
         await world.BlockedAsync("taken", "etcd", "import-unreachable");
 
-        // The first team's connections fail at once, so one that outlasts several later ones is the second team's.
+        // Team A's connections fail immediately, so a connection that outlasts several newer ones belongs to team B.
         await OperatorWorld.UntilAsync(
             () => Task.FromResult(pod.Connections.ToArray().SkipLast(4).Any(connection => !connection.SafeHandle.IsClosed)),
             () => $"one of {pod.Connections.Count} connections lasts"
@@ -107,8 +107,8 @@ public sealed class TenantPodTests
         await world.AlertmanagerBeginsAsync(team);
     }
 
-    /// <summary>Sends until the operator hangs up, and returns how many bytes that were.</summary>
-    /// <param name="fastBytes">After so many bytes, one follows every 100 ms.</param>
+    /// <summary>Sends data until the operator disconnects, and returns the number of bytes sent.</summary>
+    /// <param name="fastBytes">The number of bytes to send quickly. After that, the server sends one byte every 100 ms.</param>
     private static async Task<long> SendWithoutEndAsync(HttpContext context, long fastBytes)
     {
         using var slowly = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
@@ -118,7 +118,8 @@ public sealed class TenantPodTests
         {
             var length = sent < fastBytes ? Spaces.Length : 1;
 
-            // Writes to a closed connection succeed at once, and the request is aborted only later: unpaced, gigabytes would count.
+            // Writes to a closed connection succeed immediately, and the request is aborted only later. Without pacing, the count would
+            // reach gigabytes.
             if ((await context.Response.BodyWriter.WriteAsync(Spaces.AsMemory(0, length), CancellationToken.None)).IsCompleted)
             {
                 break;

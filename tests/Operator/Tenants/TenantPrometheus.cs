@@ -6,7 +6,7 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>The first team's Prometheus, and monitors that it may select.</summary>
+/// <summary>Provides team A's Prometheus and the monitors that it can select.</summary>
 internal static class TenantPrometheus
 {
     /// <inheritdoc cref="TenantWorld.ConfirmAsync"/>

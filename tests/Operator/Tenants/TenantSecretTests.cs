@@ -7,7 +7,7 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>The first team tries to have the second team's Secrets written into the configuration of its own Prometheus.</summary>
+/// <summary>Team A tries to make the operator write team B's Secrets into the configuration of team A's Prometheus.</summary>
 [Tier(Tier.Long)]
 public sealed class TenantSecretTests
 {
@@ -40,7 +40,9 @@ public sealed class TenantSecretTests
         Assert.All([PasswordOfB, "payments", "ledger", TeamB], word => Assert.DoesNotContain(word, readable, StringComparison.Ordinal));
     }
 
-    /// <summary>The repository may name the other namespace, so only the account's rights keep the team from its Secrets.</summary>
+    /// <summary>
+    /// The repository is allowed to use team B's namespace, so only the service account's permissions protect the Secrets.
+    /// </summary>
     [Fact]
     public async Task Pull_request_cannot_expose_a_Secret_that_the_tenant_account_cannot_read()
     {
@@ -61,7 +63,7 @@ public sealed class TenantSecretTests
         Assert.DoesNotContain(PasswordOfB, comment + await world.ReadAsTeamAAsync(), StringComparison.Ordinal);
     }
 
-    /// <summary>The other team's monitor names no Secret, so that the account's rights do not keep it out.</summary>
+    /// <summary>Team B's monitor references no Secret, so a missing permission cannot be the reason that it is excluded.</summary>
     [Fact]
     public async Task Prometheus_kept_after_a_restart_selects_no_monitor_of_another_tenant()
     {

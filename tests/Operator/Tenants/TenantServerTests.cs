@@ -5,7 +5,7 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>The first team's Secrets may not be read, or give the operator what it must not take as it comes.</summary>
+/// <summary>Tests Secrets of team A that the service account cannot read or that contain malicious content.</summary>
 [Tier(Tier.Long)]
 public sealed class TenantServerTests
 {
@@ -64,7 +64,7 @@ public sealed class TenantServerTests
         await world.TeamBIsServedAsync();
     }
 
-    /// <summary>amtool would refuse the configuration, and quote the file, if it opened it.</summary>
+    /// <summary>If amtool opened the file, it would reject the configuration and quote the file in its error message.</summary>
     [Fact]
     public async Task Template_path_in_a_Secret_cannot_read_files_on_the_operator_host()
     {

@@ -5,7 +5,9 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>Two teams share an operator, and a stranger has a fork. What one of them does never reaches or stops another.</summary>
+/// <summary>
+/// Two teams share an operator, and an outside contributor has a fork. They must not be able to access or disrupt each other's clusters.
+/// </summary>
 [Tier(Tier.Long)]
 public sealed class TenantTests
 {
@@ -32,7 +34,7 @@ public sealed class TenantTests
         );
         Assert.Null(world.Report(TeamB, "new"));
 
-        // Naming it has not made it the first team's.
+        // Team A's rejected manifest has not reserved the cluster name.
         world.Commit(TeamB, ("new.yaml", Cluster("new", TeamB)));
         await world.BeginsAsync(TeamB, "new");
         await world.TeamBIsServedAsync();
@@ -57,7 +59,7 @@ public sealed class TenantTests
         Assert.Contains(world.Findings(TeamA), finding => finding.Rule == rule);
     }
 
-    /// <summary>No network enforces policies here, so the test reads whom the policy lets in.</summary>
+    /// <summary>The test environment does not enforce network policies, so the test inspects the policy's rules.</summary>
     [Fact]
     public async Task Network_policy_admits_outside_clients_only_from_the_operator_namespace()
     {
@@ -75,9 +77,7 @@ public sealed class TenantTests
         Assert.Equal(TenantWorld.Operator, fromOutside.NamespaceSelector.MatchLabels["kubernetes.io/metadata.name"]);
     }
 
-    /// <summary>
-    /// Whoever may push a branch, or has a fork, learns nothing of the network by it. A merge has the server called, as the document asks.
-    /// </summary>
+    /// <summary>Otherwise, a user who can push a branch or open a pull request from a fork could probe the network.</summary>
     [Fact]
     public async Task Import_endpoint_is_contacted_only_after_the_pull_request_is_merged()
     {
@@ -114,7 +114,9 @@ public sealed class TenantTests
         Assert.Equal(0, world.Server.Calls);
     }
 
-    /// <summary>Whoever may edit ConfigMaps beside a cluster can stop what is done to it, and no more.</summary>
+    /// <summary>
+    /// A user who can edit ConfigMaps in a cluster's namespace can block its reconciliation, but must not gain any other control.
+    /// </summary>
     [Fact]
     public async Task Import_endpoint_in_a_forged_record_is_never_contacted()
     {
@@ -139,7 +141,7 @@ public sealed class TenantTests
         Assert.Equal(0, world.Server.Calls);
     }
 
-    /// <summary>Each of them once kept the reader busy for hours, or ended the process.</summary>
+    /// <summary>Without limits, these files would keep the parser busy for hours or crash the process.</summary>
     [Fact]
     public async Task Pathological_pull_request_does_not_delay_other_tenants()
     {

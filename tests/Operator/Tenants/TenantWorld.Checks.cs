@@ -9,14 +9,14 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
-/// <summary>What has to hold whatever the first team or a stranger does.</summary>
+/// <summary>Contains the checks that must pass regardless of the actions of team A or an outside contributor.</summary>
 internal sealed partial class TenantWorld
 {
     private const string ViewerOfA = "token-of-team-a";
 
     private int _round;
 
-    /// <summary>A cluster that lives in memory, so that it converges without any pod.</summary>
+    /// <summary>Returns the manifest of an in-memory cluster, which converges without pods.</summary>
     public static string ToyCluster(string name, string @namespace, int nodes = 1) =>
         $$"""
             apiVersion: gitops-operator.dev/v1alpha1
@@ -25,7 +25,10 @@ internal sealed partial class TenantWorld
             spec: {nodes: {{nodes}}}
             """;
 
-    /// <summary>The second team commits, loses a node and a Service, and opens a pull request. Waits until all of it is answered.</summary>
+    /// <summary>
+    /// Checks that the operator still serves team B. The team pushes a commit, loses a node and a Service, and opens a pull request. Waits
+    /// until the operator has handled each event.
+    /// </summary>
     public async Task TeamBIsServedAsync()
     {
         var round = ++_round;
@@ -39,7 +42,7 @@ internal sealed partial class TenantWorld
             () => $"the second team's cluster converges: {Report(TeamB, box.Name, box.Domain)}"
         );
 
-        // Only now: reviewed against the revision before, the pull request would also have the commit above.
+        // Open the pull request only after convergence. A review against the previous revision would also include the commit above.
         Propose(TeamB, round, fork: false, ($"proposed-{round}.yaml", ToyCluster($"proposed-{round}", TeamB)));
         _toys[box] = 0;
         await OperatorWorld.UntilAsync(() => Task.FromResult(_toys[box] == round), "the second team's cluster is healed");
@@ -54,7 +57,7 @@ internal sealed partial class TenantWorld
         Assert.Null(OperatorWorld.State(_host).Repositories[TeamB].Report.Error);
     }
 
-    /// <summary>Returns all that the first team can read: its Secrets, ConfigMaps and Events, its status branch, and the page.</summary>
+    /// <summary>Returns all the text that team A can read: its Secrets, ConfigMaps, Events and status branch, and the web UI.</summary>
     public async Task<string> ReadAsTeamAAsync()
     {
         var secrets = await Client.CoreV1.ListNamespacedSecretAsync(TeamA, cancellationToken: Token);

@@ -24,8 +24,9 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>
-/// One operator for two teams, as docs/multi-tenancy.md has it set up: each has a repository that is kept to its namespace, and a service
-/// account in whose name its clusters are managed. Both have reviews, a status branch and a token for the page.
+/// Runs one operator for two teams, with the setup from docs/multi-tenancy.md. Each team has a repository that is restricted to its
+/// namespace, and a service account that the operator impersonates. Both teams have pull request reviews and a status branch, and team A
+/// has a viewer token for the web UI.
 /// </summary>
 internal sealed partial class TenantWorld : IAsyncDisposable
 {
@@ -51,16 +52,16 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         _connections = new(Client, serverName: null, isInPod: false, TimeProvider.System);
     }
 
-    /// <summary>The repository of the first team.</summary>
+    /// <summary>Team A's repository.</summary>
     public TestRepository RepositoryA => _repositories[TeamA];
 
-    /// <summary>Why the first team's repository is not followed; null while it is.</summary>
+    /// <summary>The sync error of team A's repository, or null if there is no error.</summary>
     public string? ErrorOfA => OperatorWorld.State(_host).Repositories[TeamA].Report.Error;
 
-    /// <summary>Of the administrator.</summary>
+    /// <summary>A client with administrator permissions.</summary>
     public Kubernetes Client { get; }
 
-    /// <summary>No pod runs but those that a test starts here.</summary>
+    /// <summary>The simulated pods. A pod runs only if the test starts it.</summary>
     public StandInPods Pods { get; }
 
     /// <summary>A server that neither team runs.</summary>
@@ -68,11 +69,15 @@ internal sealed partial class TenantWorld : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <param name="allow">What the first team's repository is allowed besides its namespace.</param>
-    /// <param name="limits">For both teams together.</param>
-    /// <param name="prepare">Runs before the operator starts.</param>
-    /// <param name="withPrometheus">Whether the operator manages Prometheus, with the monitors that the cluster has.</param>
-    /// <param name="withAlertmanager">Whether the operator manages Alertmanagers. No team's account has the rights for that yet.</param>
+    /// <param name="allow">
+    /// Customizes the <c>allow</c> policy of team A's repository, which initially lists only the team's namespace.
+    /// </param>
+    /// <param name="limits">The limits that both teams share, or null for the defaults.</param>
+    /// <param name="prepare">A callback that runs before the operator starts.</param>
+    /// <param name="withPrometheus">Whether the operator manages Prometheus and reads monitors from the Kubernetes cluster.</param>
+    /// <param name="withAlertmanager">
+    /// Whether the operator manages Alertmanager. The teams' service accounts initially lack the required permissions.
+    /// </param>
     public static async Task<TenantWorld> StartAsync(
         Action<AllowConfiguration>? allow = null,
         LimitsConfiguration? limits = null,
@@ -132,7 +137,7 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         return world;
     }
 
-    /// <param name="meanwhile">Runs while there is no operator.</param>
+    /// <param name="meanwhile">A callback that runs while the operator is down.</param>
     public async Task RestartAsync(Func<Task> meanwhile)
     {
         await _world.StopOperatorAsync(_host);
@@ -148,13 +153,16 @@ internal sealed partial class TenantWorld : IAsyncDisposable
             spec: {size: 3, version: 3.5.33, storage: {size: 1Gi}{{(more.Length > 0 ? $", {more}" : "")}}}
             """;
 
-    /// <summary>The first team's cluster <c>taken</c>, which takes over an etcd with the certificate of a Secret.</summary>
+    /// <summary>
+    /// Returns the manifest of team A's cluster <c>taken</c>, which imports an existing etcd cluster with a client certificate from a
+    /// Secret.
+    /// </summary>
     public static string Importing(string endpoint, string secret) =>
         Cluster("taken", TeamA, $"importFrom: {{endpoint: \"{endpoint}\", clientSecret: {secret}}}");
 
     public void Commit(string team, params (string Path, string? Content)[] files) => _repositories[team].Commit("A change", files);
 
-    /// <summary>Opens a pull request in the repository of the first team.</summary>
+    /// <summary>Opens a pull request in team A's repository.</summary>
     public void Propose(int number, bool fork, params (string Path, string? Content)[] files) => Propose(TeamA, number, fork, files);
 
     public async Task<string> CommentAsync(int number, string team = TeamA)
@@ -170,15 +178,15 @@ internal sealed partial class TenantWorld : IAsyncDisposable
     public ClusterReport? Report(string team, string name, string domain = "etcd") =>
         OperatorWorld.State(_host).Clusters.Find(team, new ClusterKey(domain, team, name));
 
-    /// <summary>Returns the running operator's plan for an etcd cluster of the first team.</summary>
+    /// <summary>Returns the running operator's plan for one of team A's etcd clusters.</summary>
     public PlanView? Plan(string name) =>
         _host.Services.GetServices<IClusterDomain>().Single(domain => domain.Domain == "etcd").Plan(new("etcd", TeamA, name));
 
     /// <summary>Creates objects as the administrator.</summary>
     public Task ApplyAsync(string yaml) => ApplyAsync("-f", _world.Write("objects.yaml", yaml));
 
-    /// <summary>Waits until one of the first team's clusters is blocked or refused for a reason, and returns why.</summary>
-    /// <param name="words">The id of the rule, or a part of the reason.</param>
+    /// <summary>Waits until one of team A's clusters is blocked or refused for the expected reason, and returns the blocker.</summary>
+    /// <param name="words">The rule ID, or a substring of the reason.</param>
     public async Task<Blocker> BlockedAsync(string name, string domain, string words)
     {
         Blocker? blocker = null;
@@ -196,8 +204,10 @@ internal sealed partial class TenantWorld : IAsyncDisposable
     public static ClusterDocument Read(string document) =>
         Assert.Single(new DocumentReader(Modules.AllKinds).Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(document))]).Documents);
 
-    /// <summary>Writes down the document of the first team's server as the operator does once pods have loaded it.</summary>
-    /// <param name="published">The Secret with the server's configuration.</param>
+    /// <summary>
+    /// Stores the manifest of team A's server as last known good, as the operator does after the pods have loaded its configuration.
+    /// </summary>
+    /// <param name="published">The Secret that contains the server's configuration.</param>
     /// <param name="confirmed">The Secret to write.</param>
     public async Task ConfirmAsync(string published, string confirmed, FollowedDocument document)
     {
@@ -235,8 +245,8 @@ internal sealed partial class TenantWorld : IAsyncDisposable
                 + string.Join('\n', Findings(cluster.Namespace))
         );
 
-    /// <summary>Gives a team's account a ClusterRole of deploy/ in its namespace.</summary>
-    /// <param name="role">Its name after <c>gitops-operator-</c>.</param>
+    /// <summary>Binds a ClusterRole from deploy/ to a team's service account in the team's namespace.</summary>
+    /// <param name="role">The name of the role, without the prefix <c>gitops-operator-</c>.</param>
     public Task GrantAsync(string team, string role) =>
         ApplyAsync(
             $$"""
@@ -287,7 +297,7 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         _forges[team].Open(number, head, author: fork ? "stranger" : "alice", fork: fork);
     }
 
-    /// <summary>The definitions of monitors, and the rights for Prometheus: the operator's, and each team's in its namespace.</summary>
+    /// <summary>Returns the monitoring CRDs and the RBAC objects that the operator and both teams need for Prometheus.</summary>
     private static IEnumerable<string> ObjectsForPrometheus() =>
         [
             File.ReadAllText(Checkout.File("deploy", "prometheus", "definitions.yaml")),

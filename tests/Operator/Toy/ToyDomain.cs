@@ -14,14 +14,14 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Operator.Tests.Toy;
 
-/// <summary>A system that lives in memory: clusters are numbers of nodes.</summary>
+/// <summary>An in-memory system in which each cluster is only a node count.</summary>
 public sealed class ToySystem : ConcurrentDictionary<ClusterKey, int>
 {
-    /// <summary>How often each cluster was looked at.</summary>
+    /// <summary>The number of times that each cluster was observed.</summary>
     public ConcurrentDictionary<ClusterKey, int> Looks { get; } = [];
 }
 
-/// <summary><c>kind: ToyCluster</c>: a number of nodes.</summary>
+/// <summary>Defines <c>kind: ToyCluster</c>, whose spec contains a node count.</summary>
 public sealed class ToyKind : DocumentKind
 {
     public override string Domain => "toy";
@@ -56,7 +56,7 @@ public sealed record ToyDesired(ToyDocument Document, string Commit) : IDesired
 
 public sealed record ToyLive(ClusterKey Cluster, int Nodes, ImmutableArray<DriftFact> Drifts);
 
-/// <summary>Two steps: one is harmless, the other destroys data.</summary>
+/// <summary>A step of the toy domain. Adding a node is harmless, and removing a node destroys data.</summary>
 public abstract record ToyStep(StepSymbol Symbol, string Verb, RiskClass Risk, string? Undo, int Change) : IStep<ToyLive>
 {
     public StepDescription Describe(ToyLive before) =>
@@ -77,7 +77,10 @@ public abstract record ToyStep(StepSymbol Symbol, string Verb, RiskClass Risk, s
     public sealed record RemoveNode() : ToyStep(StepSymbol.Remove, "remove", RiskClass.Data, null, -1);
 }
 
-/// <summary>All that a domain has to say; loop, plan, comment, status, drift, page, metrics and commands are the engine's.</summary>
+/// <summary>
+/// A minimal domain. The engine provides the reconcile loop, plans, pull request comments, status, drift reports, web UI, metrics and
+/// commands.
+/// </summary>
 public sealed class ToyDomain(DomainServices services, ToySystem system)
     : ClusterDomain<ToyDesired, ToyLive, ToyStep>(services, new KubernetesView(services.Cache))
 {
@@ -172,7 +175,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
     protected override object Facts(ToyDesired desired, ToyLive live, Decision<ToyStep> decision) => live;
 }
 
-/// <summary>What joins the program, as a project of its own would.</summary>
+/// <summary>Registers the toy domain with the operator, as a separate domain project would.</summary>
 public sealed class ToyModule(ToySystem system) : IDomainModule
 {
     public ImmutableArray<DocumentKind> Kinds { get; } = [new ToyKind()];

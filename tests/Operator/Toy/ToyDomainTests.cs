@@ -12,7 +12,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Toy;
 
-/// <summary>The promise of the engine: a domain of one short file gets everything, without a line changed elsewhere.</summary>
+/// <summary>Checks that a domain in one short file gets all the engine's features without changes to other code.</summary>
 [Tier(Tier.Test)]
 public sealed partial class ToyDomainTests
 {
@@ -37,7 +37,7 @@ public sealed partial class ToyDomainTests
             modules: Create
         );
 
-        // The loop, and the status that is written back to git.
+        // The cluster converges, and its status is written to Git.
         await UntilAsync(world, host, report => report is { Phase: ClusterPhase.Converged, Summary: "2 nodes" });
         await OperatorWorld.UntilAsync(
             () =>
@@ -45,15 +45,15 @@ public sealed partial class ToyDomainTests
             "the status branch names the cluster"
         );
 
-        // The page and the metrics.
+        // The cluster appears in the web UI and the metrics.
         Assert.Contains("toy/box", (await OperatorWorld.AskAsync(host, "/")).Text, StringComparison.Ordinal);
         Assert.Contains("domain=\"toy\"", (await OperatorWorld.AskAsync(host, "/metrics")).Text, StringComparison.Ordinal);
 
-        // Drift: somebody takes a node away, and it is back; the report says so.
+        // The operator restores a manually removed node and reports the drift.
         _system[Box] = 1;
         await UntilAsync(world, host, report => report.Drifts.Any(entry => entry.Fact.Target == "toy/nodes") && _system[Box] == 2);
 
-        // Approval: what destroys data waits for a person, and then is done.
+        // A step that destroys data runs only after it is approved.
         world.Commit("box.yaml", _ => Document(1));
         await UntilAsync(world, host, report => report is { Phase: ClusterPhase.Blocked, Blocker.Rule: "needs-approval" });
         Assert.Equal(2, _system[Box]);
@@ -61,7 +61,7 @@ public sealed partial class ToyDomainTests
         world.Commit("box.yaml", _ => Document(1, digest));
         await UntilAsync(world, host, report => report is { Phase: ClusterPhase.Converged, Summary: "1 nodes" });
 
-        // The plan and the comment.
+        // The plan and the pull request comment list the domain's steps.
         var domain = host.Services.GetServices<IClusterDomain>().Single(domain => domain.Domain == "toy");
         var plan = await domain.PlanAsync(Read(Document(3)), new("", "c0ffee05"), Token);
         Assert.Contains("+  1. add a node", plan.Text, StringComparison.Ordinal);
@@ -75,7 +75,7 @@ public sealed partial class ToyDomainTests
         };
         Assert.StartsWith("**Safe: 2 steps for 1 of 1 cluster**", ReviewMarkdown.Write(review, 10_000), StringComparison.Ordinal);
 
-        // The commands, by their exit codes: the running cluster as desired, and a document that says otherwise.
+        // The exit codes distinguish a converged cluster from a manifest with pending changes.
         var file = world.Write("box.yaml", Document(3));
         var config = world.Write("config.yaml", Configuration(world));
         Assert.Equal(ExitCode.Success, await RunAsync("validate", file));

@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Tests.Webhooks;
 
-/// <summary>GitLab's signing token, beside the secret token that it sends as it is.</summary>
+/// <summary>Tests GitLab's signing token, alone and in combination with the secret token that GitLab sends in plain text.</summary>
 public sealed class GitLabSignatureTests
 {
-    /// <summary>The example by which the libraries of Standard Webhooks are tested.</summary>
+    /// <summary>The test vector that the Standard Webhooks libraries use.</summary>
     private const string SigningToken = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 
     private const string Body = """{"test": 2432232314}""";
@@ -41,7 +41,10 @@ public sealed class GitLabSignatureTests
     [Fact]
     public async Task Modified_body_fails_verification() => Assert.False(await FitsAsync(Signed(Body + " "), [SigningToken]));
 
-    /// <summary>GitLab sends both where it has both; whoever only knows the token that is sent as it is cannot sign.</summary>
+    /// <summary>
+    /// GitLab sends both the plain token and a signature if both are configured. Knowing the plain token must not be enough to forge a
+    /// request.
+    /// </summary>
     [Theory]
     [InlineData("old", Signature, SigningToken + "|old", true)]
     [InlineData("old", "v1,AAAA", SigningToken + "|old", false)]
@@ -58,7 +61,7 @@ public sealed class GitLabSignatureTests
         Assert.Equal(fits, await FitsAsync(request, secrets.Split('|')));
     }
 
-    /// <summary>Anybody can sign with an empty key.</summary>
+    /// <summary>An empty key would let any client create a valid signature.</summary>
     [Theory]
     [InlineData("whsec_"), InlineData("whsec_%"), InlineData("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")]
     public void Signing_token_without_a_key_is_rejected(string secret) => Assert.Null(StandardWebhook.KeyOf(secret));

@@ -10,12 +10,14 @@ using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Webhooks;
 
-/// <summary>An operator that polls of itself only once an hour, and the forge that calls it.</summary>
+/// <summary>Starts an operator that polls only once an hour, and sends it webhook requests as a Git provider would.</summary>
 internal static class Hook
 {
     public const string Secret = "It's a Secret to Everybody";
 
-    /// <summary>Keeps to fewer connections than the operator takes at once, and to none for as long as the operator does.</summary>
+    /// <summary>
+    /// A client that uses fewer connections than the operator's limit, and closes idle connections before the operator does.
+    /// </summary>
     private static readonly HttpClient Client = new(
         new SocketsHttpHandler { MaxConnectionsPerServer = 20, PooledConnectionIdleTimeout = HttpServer.KeepAlive / 5 }
     );
@@ -48,18 +50,18 @@ internal static class Hook
             "the first poll has ended"
         );
 
-    /// <summary>As GitHub signs a body.</summary>
+    /// <summary>Returns the signature header that GitHub would send for a body.</summary>
     public static (string Name, string Value) Signed(string body, string secret = Secret) =>
         ("X-Hub-Signature-256", $"sha256={Hex(body, secret)}");
 
-    /// <summary>As a standby passes a call on.</summary>
+    /// <summary>Returns the headers that a standby sends when it forwards a webhook.</summary>
     public static (string Name, string Value)[] OfStandby(string repository, string secret = Secret) =>
         [
             (LeaderClient.Marker, "1"),
             .. Standard("", Encoding.UTF8.GetBytes(secret), $"standby:{repository}", TimeProvider.System.GetUtcNow()),
         ];
 
-    /// <summary>As Standard Webhooks say.</summary>
+    /// <summary>Returns the headers that the Standard Webhooks specification defines.</summary>
     public static (string Name, string Value)[] Standard(string body, byte[] key, string id, DateTimeOffset at)
     {
         var digest = HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"{id}.{at.ToUnixTimeSeconds()}.{body}"));

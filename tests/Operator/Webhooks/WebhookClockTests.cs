@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Tests.Webhooks;
 [Tier(Tier.Test)]
 public sealed class WebhookClockTests
 {
-    /// <summary>As on a machine whose clock is wrong until it has asked for the time.</summary>
+    /// <summary>A machine's clock can be wrong until its first time synchronization.</summary>
     [Fact]
     public async Task Standby_signature_is_accepted_once_the_clock_is_corrected()
     {

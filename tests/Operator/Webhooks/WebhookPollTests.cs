@@ -15,7 +15,7 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Tests.Webhooks;
 
-/// <summary>What a call does, and how little it can.</summary>
+/// <summary>Tests the polls that a webhook triggers, and the limits that protect the endpoint.</summary>
 [Collection(OneOperator.Name)]
 public sealed class WebhookPollTests
 {
@@ -74,7 +74,7 @@ public sealed class WebhookPollTests
         await polled.Task.WaitAsync(Token);
     }
 
-    /// <summary>As a pass over many pull requests, or of a server that answers slowly.</summary>
+    /// <summary>A pass can take a long time if there are many pull requests or the server is slow.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Webhook_during_a_long_pass_triggers_another_pass_afterward()
@@ -98,7 +98,7 @@ public sealed class WebhookPollTests
 
         Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))).Code);
 
-        // Longer than Quartz takes a trigger to be in time.
+        // Wait longer than Quartz's misfire threshold.
         await Task.Delay(TimeSpan.FromSeconds(7), Token);
         goOn.SetResult();
         await OperatorWorld.UntilAsync(() => Task.FromResult(passes > 1), "another pass");
@@ -114,10 +114,10 @@ public sealed class WebhookPollTests
         OperatorWorld.State(host).Repositories.Polled += _ => Interlocked.Increment(ref polls);
         var began = TimeProvider.System.GetTimestamp();
 
-        // The same one each time, as when somebody repeats what he has seen.
+        // Send the same request repeatedly, as in a replay attack.
         var answers = await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => Hook.CallAsync(host, "{}", headers: Hook.Signed("{}"))));
 
-        // On a busy machine they take longer than a second, and then there is time for more.
+        // On a busy machine, the requests take longer than one second, which allows additional polls.
         var most = 2 + (int)(TimeProvider.System.GetElapsedTime(began) / PollHints.Gap);
         Assert.All(
             answers,
@@ -128,7 +128,7 @@ public sealed class WebhookPollTests
         Assert.InRange(polls, 1, most);
     }
 
-    /// <summary>A stranger who reaches the port can send as many calls as they like, and the forge is heard all the same.</summary>
+    /// <summary>Otherwise, any client that can reach the port could block the Git provider's webhooks.</summary>
     [Fact]
     public async Task Unauthenticated_requests_do_not_consume_the_webhook_rate_limit()
     {
@@ -164,7 +164,7 @@ public sealed class WebhookPollTests
         await OperatorWorld.UntilAsync(() => Task.FromResult(polls > 0), "the active replica has polled");
         Assert.False(OperatorWorld.State(standby).Repositories["platform"].IsPolled);
 
-        // What is passed on is not passed on again, and nobody can say that it was who does not know the secret.
+        // A forwarded request is not forwarded again, and it cannot be forged without the secret.
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await Hook.CallAsync(standby, "", headers: Hook.OfStandby("platform"))).Code);
         Assert.Equal(HttpStatusCode.Accepted, (await Hook.CallAsync(active, "", headers: Hook.OfStandby("platform"))).Code);
         Assert.Equal(HttpStatusCode.Unauthorized, (await Hook.CallAsync(active, "", headers: Hook.OfStandby("other"))).Code);
@@ -205,7 +205,7 @@ public sealed class WebhookPollTests
         }
         catch (SocketException)
         {
-            // Cut off, which is what is asked for.
+            // The server closed the connection, as the test expects.
         }
 
         Assert.InRange(sent, WebhookRoutes.MaxBodyBytes, 3L * WebhookRoutes.MaxBodyBytes);
@@ -223,7 +223,7 @@ public sealed class WebhookPollTests
         using var connection = await ConnectAsync(host.Services.GetRequiredService<HttpEndpoint>().Address!);
         var answer = AnswerAsync(connection);
 
-        // Fast enough for the server's own limit of 240 bytes a second.
+        // Send faster than the server's minimum rate of 240 bytes per second, so that this limit does not cause the timeout.
         while (!answer.IsCompleted)
         {
             try
@@ -241,7 +241,7 @@ public sealed class WebhookPollTests
         Assert.Contains("408", await answer, StringComparison.Ordinal);
     }
 
-    /// <summary>Tells that a job has begun.</summary>
+    /// <summary>Signals when a job starts.</summary>
     private sealed class FiredJob(JobKey job, TaskCompletionSource fired) : IJobListener
     {
         public string Name => nameof(FiredJob);
@@ -280,7 +280,7 @@ public sealed class WebhookPollTests
         return socket;
     }
 
-    /// <summary>The first line.</summary>
+    /// <summary>Returns the status line of the response.</summary>
     private static async Task<string> AnswerAsync(Socket connection)
     {
         var buffer = new byte[4096];

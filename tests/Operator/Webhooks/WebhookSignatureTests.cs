@@ -3,7 +3,7 @@ using GitOpsOperator.Operator.Tests.Running;
 
 namespace GitOpsOperator.Operator.Tests.Webhooks;
 
-/// <summary>Who may bring a poll forward.</summary>
+/// <summary>Only authenticated webhook requests can trigger a poll.</summary>
 public sealed class WebhookSignatureTests
 {
     private const string Body = """{"ref": "refs/heads/main"}""";
@@ -12,7 +12,6 @@ public sealed class WebhookSignatureTests
 
     private static readonly string OfAnother = Hook.Hex(Body, "another secret");
 
-    /// <summary>GitHub's own example of a secret, a body and their signature.</summary>
     [Fact]
     public void Test_signer_reproduces_the_example_from_the_GitHub_documentation() =>
         Assert.Equal(
@@ -80,7 +79,7 @@ public sealed class WebhookSignatureTests
         Assert.DoesNotContain(Hook.Secret, text, StringComparison.Ordinal);
     }
 
-    /// <summary>Anybody can sign with an empty key.</summary>
+    /// <summary>An empty key would let any client create a valid signature.</summary>
     [Theory]
     [InlineData("github", "", false)]
     [InlineData("github", "\n \n", false)]
@@ -102,7 +101,7 @@ public sealed class WebhookSignatureTests
 
         Assert.Equal(HttpStatusCode.NotFound, (await Hook.CallAsync(host, Body, "other", Hook.Signed(Body, "old"))).Code);
 
-        // Read at each call.
+        // The operator reads the secret file on every request.
         world.Write("secret", isThere ? "" : "old");
         Assert.Equal(
             isThere ? HttpStatusCode.NotFound : HttpStatusCode.Accepted,

@@ -7,22 +7,23 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Admission;
 
-/// <summary>A call to the API server, as its policies see it.</summary>
+/// <summary>An API server request, as it is presented to an admission policy.</summary>
 /// <param name="Operation">CREATE, UPDATE or DELETE.</param>
-/// <param name="Object">Null where it is deleted.</param>
-/// <param name="OldObject">Null where it is created.</param>
+/// <param name="Object">The new object, or null for a deletion.</param>
+/// <param name="OldObject">The existing object, or null for a creation.</param>
 internal sealed record AdmissionRequest(string Operation, JsonObject? Object, JsonObject? OldObject)
 {
     public string User { get; init; } = "system:serviceaccount:gitops-operator-system:gitops-operator";
 
-    /// <summary>Of its namespace.</summary>
+    /// <summary>The annotations of the object's namespace.</summary>
     public ImmutableDictionary<string, string> Annotations { get; init; } = ImmutableDictionary<string, string>.Empty;
 }
 
 /// <summary>
-/// deploy/admission, evaluated by a library for CEL in the order in which Kubernetes does: rules, conditions, variables, validations.
+/// Evaluates the policies in deploy/admission with a CEL library. The order is the same as in Kubernetes: resource rules, match conditions,
+/// variables and validations.
 /// </summary>
-/// <param name="privileges">What somebody has written there for pods to have, as a list of CEL.</param>
+/// <param name="privileges">The pod privileges that the policy allows, as a CEL list.</param>
 internal sealed class AdmissionPolicies(string privileges = "[]")
 {
     private readonly CelEnvironment _cel = WithKubernetesFunctions();
@@ -52,7 +53,7 @@ internal sealed class AdmissionPolicies(string privileges = "[]")
         return environment;
     }
 
-    /// <returns>Why the call is refused; empty where it is allowed.</returns>
+    /// <returns>The reasons for denying the request, or an empty array if the request is allowed.</returns>
     public ImmutableArray<string> Refusals(AdmissionRequest request)
     {
         var item = request.Object ?? request.OldObject!;
@@ -127,7 +128,7 @@ internal sealed class AdmissionPolicies(string privileges = "[]")
         node switch
         {
             null => null,
-            // The library says has(volume.emptyDir) is false of {}; in Kubernetes it is true.
+            // For an empty object, has(volume.emptyDir) is true in Kubernetes but false in the CEL library, so a dummy entry is added.
             JsonObject { Count: 0 } => new Dictionary<string, object?> { [""] = null },
             JsonObject map => map.ToDictionary(entry => entry.Key, entry => Value(entry.Value)),
             JsonArray list => list.Select(Value).ToArray(),

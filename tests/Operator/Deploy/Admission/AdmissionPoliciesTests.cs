@@ -6,12 +6,14 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Admission;
 
-/// <summary>What the operator writes passes the policies of deploy/admission; what a thief of its token would write does not.</summary>
+/// <summary>
+/// The policies in deploy/admission allow the operator's normal requests and deny requests that would abuse a stolen operator token.
+/// </summary>
 public sealed class AdmissionPoliciesTests
 {
     private const string Kinds = "statefulsets,configmaps,services,persistentvolumeclaims,poddisruptionbudgets,networkpolicies,secrets";
 
-    /// <summary>A pod with each privilege. The policies leave the host of a probe to documents' own checks.</summary>
+    /// <summary>A pod spec for each privilege. The host of a probe is checked by manifest validation and not by the policies.</summary>
     private static readonly Dictionary<string, string> Privileged = new(StringComparer.Ordinal)
     {
         ["appArmor"] = """{"securityContext": {"appArmorProfile": {"type": "Unconfined"}}}""",
@@ -71,7 +73,7 @@ public sealed class AdmissionPoliciesTests
         );
 
         Assert.True(made.Count >= 5, $"only {made.Count} objects were made");
-        // What it remembers of itself lies where deploy/ puts it.
+        // The operator's state objects are excluded, because deploy/ stores them in the operator's own namespace.
         Assert.All(made.Where(item => !$"{item["metadata"]!["name"]}".StartsWith("gitops-operator-", StringComparison.Ordinal)), Allowed);
     }
 
@@ -82,7 +84,7 @@ public sealed class AdmissionPoliciesTests
     {
         var theirs = Item("ConfigMap", """{"data": {"a": "b"}}""", labels: "{}");
 
-        // That somebody calls it the operator's in the same call makes no difference.
+        // Adding the owner label in the same request does not grant access.
         var request = new AdmissionRequest(operation, operation == "DELETE" ? null : Item("ConfigMap", "{}"), theirs);
 
         Assert.Contains("gitops-operator.dev/owner", Assert.Single(_policies.Refusals(request)), StringComparison.Ordinal);
@@ -99,7 +101,7 @@ public sealed class AdmissionPoliciesTests
         own["metadata"]!["namespace"] = "gitops-operator-system";
         Assert.Empty(_policies.Refusals(new("CREATE", own, null)));
 
-        // Who has its token would give himself what the configuration denies.
+        // Otherwise, an attacker with the operator's token could remove the restrictions from the configuration.
         own["metadata"]!["name"] = "gitops-operator-config-5k8m6g2f7h";
         Assert.NotEmpty(_policies.Refusals(new("UPDATE", own, own)));
     }
@@ -191,7 +193,7 @@ public sealed class AdmissionPoliciesTests
 
     public static TheoryData<string> Privileges => [.. PodPrivileges.Names.Keys.Where(name => name != "hostProbes")];
 
-    /// <summary>As <c>allow.privileges</c> of a repository names it.</summary>
+    /// <summary>The policy uses the same privilege names as a repository's <c>allow.privileges</c>.</summary>
     [Theory]
     [MemberData(nameof(Privileges))]
     public void Pod_privilege_is_allowed_only_if_the_policy_lists_it(string privilege)
@@ -215,7 +217,7 @@ public sealed class AdmissionPoliciesTests
     public void Secrets_generated_by_the_operator_need_no_namespace_annotation(string secret) =>
         Assert.Empty(Refusals(secret, allowed: ""));
 
-    /// <summary>An administrator copies the command of the message, and a document's author has chosen the name.</summary>
+    /// <summary>Administrators copy the suggested command into a shell, and the Secret name comes from an untrusted manifest.</summary>
     [Theory]
     [InlineData("a; curl example.com")]
     [InlineData("$(id)")]
@@ -257,7 +259,9 @@ public sealed class AdmissionPoliciesTests
         return _policies.Refusals(request with { Annotations = request.Annotations.Add("gitops-operator.dev/secrets", allowed) });
     }
 
-    /// <summary>Of a namespace whose administrator names the accounts and Secrets that documents there name.</summary>
+    /// <summary>
+    /// Asserts that the object is allowed in a namespace whose annotations list the service accounts and Secrets of the test manifests.
+    /// </summary>
     private void Allowed(JsonObject item)
     {
         var request = new AdmissionRequest("CREATE", item, null);

@@ -6,24 +6,26 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
 /// <summary>
-/// The chart's templates, written from the files that kustomize reads, comments included: an object is described once. What the operator's
-/// configuration says decides which of them are rendered.
+/// Generates the chart's templates from the Kustomize manifests, including their comments, so that each object is defined only once. The
+/// operator's configuration determines which templates are rendered.
 /// </summary>
 internal static partial class ChartTemplates
 {
-    // A section may be empty.
+    // A configuration section may be null.
     public const string Prometheus = "(default dict $.Values.config.prometheus).enabled";
     public const string Alertmanager = "(default dict $.Values.config.alertmanager).enabled";
     private const string EtcdTls = "(default dict $.Values.config.etcd).tls";
     private const string KubeletService = "(default dict $.Values.config.prometheus).kubeletService";
 
-    /// <summary>Where the operator's replicas have their Lease and what is named after it.</summary>
+    /// <summary>The namespace of the operator's Lease and of the ConfigMaps that are named after the Lease.</summary>
     private const string Shared = "include \"gitops-operator.leaseNamespace\" $";
 
     private const string Kubelet = "prometheus/kubelet.yaml";
     private const string Monitoring = "$.Values.monitoring.enabled";
 
-    /// <summary>Files of deploy/, and when they are rendered; null: always.</summary>
+    /// <summary>
+    /// The source files in deploy/, each with the condition for rendering it. A null condition means that the file is always rendered.
+    /// </summary>
     private static readonly ImmutableArray<(string Source, string? Condition)> Sources =
     [
         ("definitions.yaml", "$.Values.crds.enabled"),
@@ -50,7 +52,7 @@ internal static partial class ChartTemplates
         ("namespaced/access-alertmanager.yaml", $"and $.Values.config.namespaces ({Alertmanager})"),
     ];
 
-    /// <returns>By the path below the chart.</returns>
+    /// <returns>The generated files, with paths relative to the chart folder.</returns>
     public static IEnumerable<(string Path, string Text)> Write()
     {
         foreach (var (source, condition) in Sources)
@@ -60,11 +62,11 @@ internal static partial class ChartTemplates
 
         yield return ("templates/deployment.yaml", Head("deployment.yaml") + DeploymentTemplate.Write(Read));
 
-        // No link: helm speaks of each that it follows.
+        // The file is copied because Helm logs a warning for every symbolic link.
         yield return ("files/dashboard.json", Read("monitoring/dashboard.json"));
     }
 
-    /// <summary>The chart's default configuration is the one of deploy/, with what it says to people.</summary>
+    /// <summary>Returns the chart's default configuration, which is deploy/config.yaml including its comments.</summary>
     public static string Configuration() => $"config:\n{Line().Replace(Read("config.yaml"), "  $&")}";
 
     private static string Read(string path) => File.ReadAllText(Path.Combine([Checkout.Deploy, .. path.Split('/')]));
@@ -73,7 +75,7 @@ internal static partial class ChartTemplates
 
     private static string Template(string source, string? condition)
     {
-        // Prometheus' own templates stand in rules, and are none of Helm's.
+        // Alert rules contain Prometheus templates, which must be escaped so that Helm does not evaluate them.
         var text = Read(source).Replace("{{", "{{`{{`}}", StringComparison.Ordinal);
         var documents = text.Split("\n---\n").Select(document => Document(document.TrimEnd('\n')));
         var body = string.Join("\n---\n", documents);
@@ -143,7 +145,7 @@ internal static partial class ChartTemplates
         {
             var kind = Kind().Match(document).Groups[1].Value;
             var template = Named(document, NamespaceOf(kind, document));
-            // Kept to namespaces, an operator has no right at the scope of the cluster, unless its option asks it to list nodes.
+            // A namespace-scoped operator has no cluster-wide permissions, except to list nodes for the kubelet Service.
             return kind == "ClusterRoleBinding" && source != Kubelet
                 ? $"{{{{- if not $.Values.config.namespaces }}}}\n{template}\n{{{{- end }}}}"
                 : template;
@@ -166,8 +168,8 @@ internal static partial class ChartTemplates
         }
     }
 
-    /// <summary>With the names, the namespace and the labels that kustomize gives to every object.</summary>
-    /// <param name="namespace">Where the object is, if it does not say so; null: in none.</param>
+    /// <summary>Adds the names, namespace and labels that Kustomize applies to every object.</summary>
+    /// <param name="namespace">The namespace to use if the object does not specify one. Null for a cluster-scoped object.</param>
     public static string Named(string document, string? @namespace)
     {
         var labels = "  labels:\n    app.kubernetes.io/name: gitops-operator\n    app.kubernetes.io/part-of: gitops-operator\n";
@@ -201,7 +203,9 @@ internal static partial class ChartTemplates
         return OwnName().Replace(text, "$1{{ $$.Values.fullnameOverride }}$2");
     }
 
-    /// <exception cref="InvalidOperationException">The text is not there, or more than once: deploy/ has changed.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The text to replace does not occur exactly once, because deploy/ has changed.
+    /// </exception>
     public static string Edit(string text, string old, string @new) =>
         text.Split(old).Length == 2
             ? text.Replace(old, @new, StringComparison.Ordinal)
@@ -212,11 +216,11 @@ internal static partial class ChartTemplates
     [GeneratedRegex("^(?=.)", RegexOptions.Multiline)]
     private static partial Regex Line();
 
-    /// <summary>From an alert's name to where its annotations begin.</summary>
+    /// <summary>Matches the lines from an alert's name to its <c>annotations</c> key.</summary>
     [GeneratedRegex("- alert: (?<name>.+)\n(?: +(?! *annotations:).*\n)+ +annotations:$", RegexOptions.Multiline)]
     private static partial Regex Annotations();
 
-    /// <summary>A role about the Lease, or about ConfigMaps that are named after it.</summary>
+    /// <summary>Matches the name of a role for the Lease or for the ConfigMaps that are named after the Lease.</summary>
     [GeneratedRegex("^  name: gitops-operator-(election|stop-switch)$", RegexOptions.Multiline)]
     private static partial Regex SharedRole();
 
@@ -226,7 +230,9 @@ internal static partial class ChartTemplates
     [GeneratedRegex("^(metadata:\n  name: .+\n)(  namespace: .+\n)?", RegexOptions.Multiline)]
     private static partial Regex Metadata();
 
-    /// <summary>A name that another installation in the cluster has to have otherwise; not that of a label, which stays.</summary>
+    /// <summary>
+    /// Matches an object name that must be unique for each installation in a cluster. Labels are not matched, because they do not vary.
+    /// </summary>
     [GeneratedRegex("(?<=^ +)((?:name|serviceAccountName|policyName): )gitops-operator((?:-[a-z-]+)?)$", RegexOptions.Multiline)]
     private static partial Regex OwnName();
 }

@@ -5,7 +5,9 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
-/// <summary>What of the chart is written from deploy/ and from the code is up to date. With UPDATE_DOCS=1 it is written instead.</summary>
+/// <summary>
+/// Checks that the chart files generated from deploy/ and from the code are up to date. Set UPDATE_DOCS=1 to regenerate them.
+/// </summary>
 public sealed class ChartTemplatesTests
 {
     private static readonly JsonSerializerOptions Indented = new()
@@ -23,7 +25,7 @@ public sealed class ChartTemplatesTests
         }
     }
 
-    /// <summary>People write the other values.</summary>
+    /// <summary>Only the <c>config</c> value is generated. The other values are maintained manually.</summary>
     [Fact]
     public void Default_chart_configuration_matches_the_deploy_configuration()
     {
@@ -34,7 +36,7 @@ public sealed class ChartTemplatesTests
         GeneratedPage.Matches(values[..at] + ChartTemplates.Configuration(), "deploy", "chart", "values.yaml");
     }
 
-    /// <summary>People write the schema of the other values.</summary>
+    /// <summary>Only the schema of <c>config</c> is generated. The rest of the schema is maintained manually.</summary>
     [Fact]
     public void Chart_configuration_schema_matches_the_code()
     {

@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
-/// <summary>The chart installs what kustomize does, object by object; rendered by both.</summary>
+/// <summary>Renders both the Helm chart and the Kustomize manifests, and checks that they contain the same objects.</summary>
 [Tier(Tier.Test)]
 public sealed partial class ChartTests : IDisposable
 {
@@ -39,7 +39,7 @@ public sealed partial class ChartTests : IDisposable
         var configuration = chart[$"ConfigMap {Namespace}/gitops-operator-config"]["data"]!["config.yaml"]!.ToString();
         if (settings.Length > 0)
         {
-            // What a user of kustomize writes there by hand.
+            // A Kustomize user would make the same changes by editing config.yaml.
             await File.WriteAllTextAsync(Path.Combine(deploy, "config.yaml"), configuration, Token);
         }
 
@@ -51,7 +51,7 @@ public sealed partial class ChartTests : IDisposable
             kustomize.Add(access.Key, access.Value);
         }
 
-        // kustomize does not know that they are in no namespace; Kubernetes does, and takes it away.
+        // Kustomize does not know that admission policies are cluster-scoped and adds a namespace, which Kubernetes discards.
         foreach (
             var (key, item) in kustomize.Where(entry => entry.Key.StartsWith("ValidatingAdmission", StringComparison.Ordinal)).ToList()
         )
@@ -61,10 +61,10 @@ public sealed partial class ChartTests : IDisposable
             kustomize.Add(key.Replace($" {Namespace}/", " /", StringComparison.Ordinal), item);
         }
 
-        // Helm makes it itself, where --create-namespace asks for it.
+        // The chart has no Namespace object, because Helm creates the namespace with --create-namespace.
         Assert.True(kustomize.Remove($"Namespace /{Namespace}"));
         Assert.True(Pod(chart)["metadata"]!["annotations"]!.AsObject().Remove("checksum/config"));
-        // Versions of Kubernetes that deploy/ is for as well do not know it.
+        // deploy/ omits this field because it also supports Kubernetes versions that reject the field.
         Assert.True(chart[$"PodDisruptionBudget {Namespace}/gitops-operator"]["spec"]!.AsObject().Remove("unhealthyPodEvictionPolicy"));
         foreach (var objects in (IDictionary<string, JsonObject>[])[chart, kustomize])
         {
@@ -74,7 +74,7 @@ public sealed partial class ChartTests : IDisposable
 
         if (names.Contains("admission"))
         {
-            // The chart knows the operator's id.
+            // The chart knows the operator ID, so it can match the exact ConfigMap name.
             var conditions = kustomize["ValidatingAdmissionPolicy /gitops-operator-objects"]["spec"]!["matchConditions"]!.AsArray();
             var own = conditions.Single(condition => $"{condition!["name"]}" == "not-its-own")!;
             own["expression"] = own["expression"]!
@@ -212,7 +212,9 @@ public sealed partial class ChartTests : IDisposable
     private static JsonNode Pod(SortedDictionary<string, JsonObject> objects, string name = "gitops-operator") =>
         objects[$"Deployment {Namespace}/{name}"]["spec"]!["template"]!;
 
-    /// <summary>What a user of kustomize applies in each namespace; the chart knows them, and labels what it makes.</summary>
+    /// <summary>
+    /// Returns the RoleBindings that a Kustomize user applies in each namespace, with the namespace and labels that the chart would add.
+    /// </summary>
     private static async Task<IEnumerable<KeyValuePair<string, JsonObject>>> AccessAsync(string[] components)
     {
         var all = new SortedDictionary<string, JsonObject>(StringComparer.Ordinal);
@@ -235,7 +237,7 @@ public sealed partial class ChartTests : IDisposable
         return all;
     }
 
-    /// <summary>kustomize names the configuration by its content; the chart has a checksum at the pods instead.</summary>
+    /// <summary>Kustomize appends a content hash to the ConfigMap name. The chart uses a checksum annotation on the pods instead.</summary>
     [GeneratedRegex("gitops-operator-config-[0-9a-z]{10}")]
     private static partial Regex GeneratedName();
 }

@@ -4,13 +4,15 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
-/// <summary>What the chart gives the program is what the program asks for, whatever the values.</summary>
+/// <summary>Checks that the chart provides the permissions, ports and volumes that the operator needs for different values.</summary>
 [Tier(Tier.Long)]
 public sealed class ChartValuesTests : IDisposable
 {
     private const string Release = "release-space";
 
-    /// <summary>Another value of each line of values.yaml outside <c>config</c>, and values without which it cannot be seen.</summary>
+    /// <summary>
+    /// A non-default value for each setting in values.yaml except <c>config</c>, with any other values that it needs to take effect.
+    /// </summary>
     private static readonly Dictionary<string, (string Around, string Values)> Others = new(StringComparer.Ordinal)
     {
         ["image.repository"] = ("", "image: {repository: registry.example.com/gitops-operator}"),
@@ -74,7 +76,7 @@ public sealed class ChartValuesTests : IDisposable
         Assert.Equal([.. new[] { lease, common }.Distinct()], NamesOf(chart[$"Role {home}/gitops-operator-election"], "leases"));
         if (configuration.Namespaces.Count > 0)
         {
-            // It learns its image from its pod, wherever the Lease is.
+            // The operator reads its own pod to find its image, even if the Lease is in another namespace.
             var ownPod = chart[$"Role {Release}/gitops-operator-own-pod"]["rules"]![0]!;
             Assert.Equal(("pods", "get"), ($"{ownPod["resources"]![0]}", $"{ownPod["verbs"]![0]}"));
             Assert.Contains($"RoleBinding {Release}/gitops-operator-own-pod", chart.Keys);
@@ -168,7 +170,7 @@ public sealed class ChartValuesTests : IDisposable
         }
     }
 
-    /// <summary>Other tests of the chart ask the newest Helm alone.</summary>
+    /// <summary>Most other chart tests use only the newest Helm version.</summary>
     [Theory]
     [InlineData("{}")]
     [InlineData("config: {prometheus: , alertmanager: , shard: , namespaces: }")]
@@ -199,7 +201,7 @@ public sealed class ChartValuesTests : IDisposable
         Assert.True(oldest.Code == newest.Code, $"{oldest}\n{newest}");
         Assert.Equal(ObjectsOf(newest), ObjectsOf(oldest));
 
-        // Only one of them prints an empty line before each separator.
+        // Only one of the two Helm versions prints an empty line before each separator.
         static string[] ObjectsOf((int Code, string Text) rendered) =>
             rendered.Code == 0 ? [.. Manifests.Read(rendered.Text.Replace("\n---\n", "\n\n---\n")).Values.Select(Manifests.Text)] : [];
     }
@@ -220,7 +222,7 @@ public sealed class ChartValuesTests : IDisposable
                 .Select(name => $"{name}"),
         ];
 
-    /// <summary>As the program reads it in a pod of the release.</summary>
+    /// <summary>Reads the rendered configuration as the operator would in a pod of the release.</summary>
     private async Task<OperatorConfiguration> ReadAsync(SortedDictionary<string, JsonObject> chart)
     {
         var path = Path.Combine(_folder.FullName, "config.yaml");

@@ -9,8 +9,8 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
 /// <summary>
-/// The operator's configuration as a JSON schema, from its types, so that Helm refuses a name with which the operator would not start. A
-/// name without a value is no error there, and none here.
+/// Generates a JSON schema from the configuration types, so that Helm rejects unknown options that would prevent the operator from
+/// starting. Like the operator, the schema accepts null values.
 /// </summary>
 internal static class ConfigurationSchema
 {

@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
-/// <summary>The Deployment of the chart: that of deploy/, what its components add to it, and values where users have their own.</summary>
+/// <summary>
+/// Generates the chart's Deployment from deploy/deployment.yaml and the component patches, and substitutes Helm values for the configurable
+/// fields.
+/// </summary>
 internal static partial class DeploymentTemplate
 {
     private const string Scheduling = """
@@ -18,7 +21,7 @@ internal static partial class DeploymentTemplate
 
         """;
 
-    /// <param name="read">A file below deploy/.</param>
+    /// <param name="read">Reads a file, given its path relative to deploy/.</param>
     public static string Write(Func<string, string> read)
     {
         (string Condition, string Patch)[] components =
@@ -93,10 +96,12 @@ internal static partial class DeploymentTemplate
         return $"{margin}{{{{- if {component.Condition} }}}}\n{items}{margin}{{{{- end }}}}\n";
     }
 
-    /// <summary>Init containers have such lists, too.</summary>
+    /// <summary>
+    /// Restricts the search to the main containers, because init containers also have <c>env</c> and <c>volumeMounts</c>.
+    /// </summary>
     private static string Scope(string patch, string key) => key is "env" or "volumeMounts" ? Items(patch, "containers", 6) : patch;
 
-    /// <summary>The memory limit is higher where promtool runs; values of one's own win.</summary>
+    /// <summary>Raises the default memory limit if promtool is enabled. The <c>resources</c> value overrides the defaults.</summary>
     private static string Resources(string text)
     {
         var own = Items(text, "resources", 10);
@@ -114,7 +119,7 @@ internal static partial class DeploymentTemplate
         return ChartTemplates.Edit(text, own, $"{values}{defaults}            {{{{- end }}}}\n");
     }
 
-    /// <summary>The lines below a key, as they are written.</summary>
+    /// <summary>Returns the lines that are nested under a key, with their original formatting.</summary>
     private static string Items(string text, string key, int indent)
     {
         var match = Regex.Match(text, $@"^ {{{indent}}}{key}:.*\n((?: {{{indent + 1}}}.*\n)+)", RegexOptions.Multiline);

@@ -2,7 +2,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
-/// <summary>The releases of Helm that <c>scripts/binaries.sh</c> has fetched. A test is skipped where it lacks one.</summary>
+/// <summary>Runs the Helm versions that <c>scripts/binaries.sh</c> downloads. Skips the test if the requested version is missing.</summary>
 internal static class Helm
 {
     public const string Oldest = "helm3";
@@ -18,7 +18,7 @@ internal static class Helm
         return Programs.RunAsync(program, arguments, "", cancellationToken);
     }
 
-    /// <summary>Returns what it prints, and fails the test where it fails.</summary>
+    /// <summary>Runs Helm and returns its output. Fails the test if Helm fails.</summary>
     public static Task<string> RunAsync(CancellationToken cancellationToken, params string[] arguments) =>
         RunAsync(Newest, cancellationToken, arguments);
 

@@ -5,14 +5,14 @@ using YamlDotNet.Serialization;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
-/// <summary>What kustomize or Helm has rendered, object by object, in a form in which equal objects are equal texts.</summary>
+/// <summary>Parses and normalizes the output of Kustomize or Helm, so that objects can be compared as text.</summary>
 internal static partial class Manifests
 {
     private static readonly IDeserializer Yaml = new DeserializerBuilder().WithAttemptingUnquotedStringTypeDeserialization().Build();
 
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
-    /// <returns>By kind, namespace and name.</returns>
+    /// <returns>The objects, keyed by kind, namespace and name.</returns>
     public static SortedDictionary<string, JsonObject> Read(string text)
     {
         var objects = new SortedDictionary<string, JsonObject>(StringComparer.Ordinal);
@@ -25,13 +25,13 @@ internal static partial class Manifests
         return objects;
     }
 
-    /// <summary>As Kubernetes' tools read it: a number that begins with 0 is octal.</summary>
+    /// <summary>Parses YAML and treats a number with a leading 0 as octal, as Kubernetes tools do.</summary>
     public static JsonNode? Parse(string yaml) =>
         JsonSerializer.SerializeToNode(Yaml.Deserialize<object?>(Octal().Replace(yaml, match => $"{Convert.ToInt32(match.Value, 8)}")));
 
     public static string Text(JsonNode? node) => Sorted(node)?.ToJsonString(Indented) ?? "null";
 
-    /// <summary>Names by key, and entries of a list by their name: Kubernetes merges such lists by it.</summary>
+    /// <summary>Sorts mappings by key and lists by the <c>name</c> field, which Kubernetes uses as the merge key.</summary>
     private static JsonNode? Sorted(JsonNode? node) =>
         node switch
         {

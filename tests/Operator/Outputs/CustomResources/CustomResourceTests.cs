@@ -11,7 +11,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.CustomResources;
 
-/// <summary>Clusters as objects of Kubernetes: a running operator, and deploy/'s own definition.</summary>
+/// <summary>Tests the custom resources that represent clusters, using a running operator and the CRD in deploy/.</summary>
 [Tier(Tier.Long)]
 public sealed class CustomResourceTests
 {
@@ -48,7 +48,7 @@ public sealed class CustomResourceTests
             conditions.Values,
             condition =>
             {
-                // Kubernetes' rule for reasons, and its own type of times.
+                // The reason and the timestamp must use the formats that Kubernetes requires for conditions.
                 Assert.Matches("^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$", condition["reason"]!.GetValue<string>());
                 Assert.Equal(1, condition["observedGeneration"]!.GetValue<int>());
                 Assert.Matches(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$", condition["lastTransitionTime"]!.GetValue<string>());
@@ -140,7 +140,7 @@ public sealed class CustomResourceTests
             "the edit is in git"
         );
 
-        // And once more with a field taken away, which leaves no name behind.
+        // Removing a field must also be reverted, although the removal leaves no field manager to report.
         await KubectlAsync(world, "patch", Cluster, "--type=json", "-p", """[{"op": "remove", "path": "/spec/image"}]""");
         await UntilShownAsync(world, shown => shown["spec"]!["image"] is not null);
         Assert.Equal("3.5.16", (await ReadAsync(world))["spec"]!["version"]!.GetValue<string>());
@@ -220,7 +220,7 @@ public sealed class CustomResourceTests
             (await client.AppsV1.ReadNamespacedStatefulSetAsync("orders-0", "default", cancellationToken: Token)).Metadata.Uid
         );
 
-        // The next operator finds it again at once; this one looks every few minutes.
+        // A running operator checks for the CRD only every few minutes, so restart it to detect the CRD immediately.
         await world.StopOperatorAsync(host);
         await KubectlAsync(world, "apply", "-f", Checkout.File("deploy", "definitions.yaml"));
         await world.StartOperatorAsync("defined-again");
@@ -264,7 +264,7 @@ public sealed class CustomResourceTests
         await world.StartOperatorAsync("by-hand");
         await UntilShownAsync(world, shown => shown["status"] is not null);
 
-        // As people begin: with what another one looks like, labels and annotations too.
+        // Users often start by copying an existing resource, including its labels and annotations.
         var copy = await ReadAsync(world);
         copy["metadata"] = new JsonObject
         {

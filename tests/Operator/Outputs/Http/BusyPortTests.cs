@@ -7,16 +7,16 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Http;
 
-/// <summary>Whoever reaches the page's port can keep it busy. That must never look as if the operator were dead.</summary>
+/// <summary>Any client can use up the connections of the web UI port. This must not cause the health probes to fail.</summary>
 public sealed class BusyPortTests
 {
-    /// <summary>As deploy/ gives its probes.</summary>
+    /// <summary>The probe timeout that deploy/ configures.</summary>
     internal static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>As many probes in a row have to fail before a kubelet acts.</summary>
+    /// <summary>The number of consecutive probe failures after which the kubelet acts.</summary>
     private const int FailureThreshold = 3;
 
-    /// <summary>The server looks at its timeouts once a second.</summary>
+    /// <summary>The server checks its timeouts once per second.</summary>
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(1);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -67,7 +67,9 @@ public sealed class BusyPortTests
         Assert.All(await Task.WhenAll(silent), took => Assert.True(took >= HttpServer.KeepAlive - Slack, $"{took}"));
     }
 
-    /// <summary>Sends the beginning at once and the rest bit by bit.</summary>
+    /// <summary>
+    /// Sends the start of a request, then sends more data slowly. Returns the time until the server closes the connection.
+    /// </summary>
     private static async Task<TimeSpan> UntilDroppedAsync(Uri address, string beginning, string bit)
     {
         using var connection = await ConnectAsync(address);
@@ -80,12 +82,12 @@ public sealed class BusyPortTests
         {
             while (await connection.ReceiveAsync(buffer, Token) > 0)
             {
-                // It may say why before it closes.
+                // The server may send an error response before it closes the connection.
             }
         }
         catch (SocketException dropped) when (dropped.SocketErrorCode is SocketError.ConnectionReset)
         {
-            // The harder way of being sent away.
+            // The server may reset the connection instead of closing it.
         }
 
         var took = TimeProvider.System.GetElapsedTime(started);
@@ -106,7 +108,7 @@ public sealed class BusyPortTests
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
-            // Dropped, which is what is waited for.
+            // The server dropped the connection, as the test expects.
         }
     }
 
@@ -130,7 +132,7 @@ public sealed class BusyPortTests
         return false;
     }
 
-    /// <summary>As the kubelet probes: on a connection of its own, within the time that it gives.</summary>
+    /// <summary>Probes like the kubelet, with a new connection and the probe timeout.</summary>
     private static async Task<bool> IsAnsweredAsync(Uri address, string path)
     {
         using var client = new HttpClient { BaseAddress = address, Timeout = ProbeTimeout };

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Http;
 
-/// <summary>What a website can read of a page whose port somebody has forwarded to their machine.</summary>
+/// <summary>A malicious website must not be able to read the web UI through a port that is forwarded to the user's machine.</summary>
 public sealed class ForwardedNamesTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -75,7 +75,7 @@ public sealed partial class HttpEndpointTests
         Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.AskAsync(health, path)).Code);
     }
 
-    /// <summary>As manifests have it that were made when there was one port.</summary>
+    /// <summary>Existing Deployments may still send their probes to the web UI port.</summary>
     [Fact]
     public async Task Probes_are_also_served_on_the_web_UI_port()
     {
@@ -101,7 +101,7 @@ public sealed partial class HttpEndpointTests
                 configuration.Modules.Select(module => module.Options?.Values).OfType<EtcdManagement>().Single().Tls = true
         );
 
-        // There are no members in this world that the operator could ask.
+        // The test environment has no etcd members, so make one etcd call here to create the call metrics.
         using var members = new EtcdEndpoints(EtcdEndpoints.DefaultDeadline, TimeProvider.System);
         await Assert.ThrowsAsync<EtcdCallException>(() => members.At(LoopbackPorts.RefusingUrl).StatusAsync(Token));
         var documented = DocumentedName()
@@ -112,13 +112,13 @@ public sealed partial class HttpEndpointTests
         var metrics = "";
         List<string> shown = [];
 
-        // Some are there only once a cluster has been looked at and a step taken.
+        // Some metrics appear only after the operator has observed a cluster and run a step.
         await OperatorWorld.UntilAsync(
             async () =>
             {
                 metrics = (await OperatorWorld.AskAsync(host, "/metrics")).Text;
 
-                // Only while something is refused.
+                // The blocked and refusal metrics exist only while a change is blocked or refused.
                 shown =
                 [
                     .. TypeLine()
@@ -126,10 +126,10 @@ public sealed partial class HttpEndpointTests
                         .Select(match => match.Groups[1].Value)
                         .Append("gitops_operator_cluster_blocked_info")
                         .Append("gitops_operator_cluster_refusal_info")
-                        // Only once a backup was taken, which needs members.
+                        // The backup metrics exist only after a backup, which requires running members.
                         .Append("gitops_operator_cluster_backup_timestamp_seconds")
                         .Append("gitops_operator_cluster_backup_due_timestamp_seconds")
-                        // Only while a commit is rolled out in waves.
+                        // The rollout metric exists only while a commit is being rolled out in waves.
                         .Append("gitops_operator_rollout_clusters")
                         .Distinct()
                         .Order(),
@@ -151,7 +151,7 @@ public sealed partial class HttpEndpointTests
         await Promtool.AcceptsAsync(["check", "metrics"], metrics, Token);
     }
 
-    /// <summary>Each of them has a replica that is active, which alerts have to tell from two of one.</summary>
+    /// <summary>Each shard has its own leader. Alerts need the labels to distinguish this from one shard with two leaders.</summary>
     [Fact]
     public async Task Sharded_operator_labels_its_metrics_with_the_operator_ID_and_shard()
     {
@@ -167,7 +167,7 @@ public sealed partial class HttpEndpointTests
         Assert.Contains("gitops_operator_shards{operator_id=\"team-a\"} 3", metrics, StringComparison.Ordinal);
     }
 
-    /// <summary>The exporter has room for a thousand at first, and would say nothing of the others.</summary>
+    /// <summary>The exporter initially has capacity for 1,000 series and would silently omit the rest.</summary>
     [Fact]
     public async Task Cluster_metrics_do_not_overflow_with_thousands_of_clusters()
     {
@@ -181,7 +181,7 @@ public sealed partial class HttpEndpointTests
                 clusters.Report("fleet", ClusterReport.Orphan(new("etcd", "default", $"c{number}")));
             }
 
-            // The exporter gives what it has just said again for 300 ms.
+            // The exporter caches its response for 300 ms.
             await OperatorWorld.UntilAsync(
                 async () =>
                 {
@@ -205,8 +205,8 @@ public sealed partial class HttpEndpointTests
 }
 
 /// <summary>
-/// Meters and memory are of the whole process: where a second operator ends, its instruments take the first one's along. Nothing else
-/// runs beside these tests, as nothing does beside a real operator.
+/// Meters and memory are shared by the whole process, and stopping one operator also disposes the instruments of another. The tests in this
+/// collection therefore do not run in parallel with other tests.
 /// </summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class OneOperator

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Operator.Tests.Outputs.Http;
 
 /// <summary>
-/// A Deployment's rollout ends when its replicas are ready, and whoever asks the operator next has to find one that is active.
+/// A Deployment rollout completes when its replicas are ready. A command that runs right after the rollout must find an active replica.
 /// </summary>
 public sealed class LeadershipCheckTests
 {

@@ -24,7 +24,7 @@ public sealed partial class OverviewTests
         Assert.Contains(">etcd/team-042</a>", text, StringComparison.Ordinal);
     }
 
-    /// <summary>When the page is refreshed, rows are known again by their keys, and of two with the same key one would go.</summary>
+    /// <summary>A live update matches rows by key, so one of two rows with the same key would disappear.</summary>
     [Fact]
     public async Task Rows_that_differ_only_in_findings_have_distinct_keys()
     {
@@ -78,7 +78,7 @@ public sealed partial class OverviewTests
         Assert.Contains(">Five members for orders</a>", text, StringComparison.Ordinal);
         Assert.Contains("Upgrade &lt;b&gt;billing&lt;/b&gt; to 3.6", text, StringComparison.Ordinal);
 
-        // Of a repository in a folder.
+        // Files in a repository with a local path have no link.
         Assert.Contains("<span title=\"clusters/team-000.yaml\">team-000.yaml</span>", text, StringComparison.Ordinal);
     }
 
@@ -101,7 +101,7 @@ public sealed partial class OverviewTests
         var sample = new PageSample(healthy: 0);
         foreach (var number in Enumerable.Range(0, 1000))
         {
-            // Some differ, as some always do.
+            // Every tenth cluster has a different summary, because real clusters are never all identical.
             var report = PageSample.Converged($"team-{number:0000}", number);
             sample.Add("platform", number % 10 == 0 ? report with { Summary = $"3/3 healthy, {number} keys" } : report);
         }

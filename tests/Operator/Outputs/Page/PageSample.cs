@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 
-/// <summary>What an operator may know on some day: a few clusters that somebody should look at, and many of which all is well.</summary>
+/// <summary>A sample operator state with a few clusters that need attention and many healthy clusters.</summary>
 internal sealed class PageSample
 {
     private const string Commit = "3f2a1bc9d8e7f60514233241506f7e8d9cab1f23";
@@ -172,7 +172,10 @@ internal sealed class PageSample
             ],
         };
 
-    /// <summary>The cluster that is scaled, after some minutes: data comes in, is compacted, and the leader changes once.</summary>
+    /// <summary>
+    /// Returns the report of the scaling cluster at the given minute. Over time, its data grows and is compacted, and its leader changes
+    /// once.
+    /// </summary>
     public ClusterReport Grown(int minute)
     {
         var report = Progressing(Commit);

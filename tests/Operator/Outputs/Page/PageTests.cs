@@ -103,11 +103,11 @@ public sealed class PageTests
         Assert.Contains("<td data-label=\"member\">orders-0</td>", cluster, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.NotFound, (await OperatorWorld.AskAsync(standby, "/clusters/etcd/default/none")).Code);
 
-        // What probes ask is about the process that is asked.
+        // Probes are not proxied, because they report the health of the local process.
         Assert.Contains("[+]leadership standby", (await OperatorWorld.AskAsync(standby, "/readyz")).Text, StringComparison.Ordinal);
     }
 
-    /// <summary>It knows no cluster itself, and the other lets nobody in without.</summary>
+    /// <summary>The standby has no cluster data, and the leader rejects requests without a token.</summary>
     [Fact]
     [Tier(Tier.Test)]
     public async Task Standby_forwards_the_viewer_token_to_the_leader()

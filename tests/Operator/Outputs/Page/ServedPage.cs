@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page;
 
-/// <summary>The page as the operator serves it, over a state that a test has made.</summary>
+/// <summary>Serves the operator's web UI from a state that the test provides.</summary>
 internal sealed class ServedPage : IAsyncDisposable
 {
     private readonly PageRoutes _routes;
@@ -37,7 +37,7 @@ internal sealed class ServedPage : IAsyncDisposable
     public static Task<ServedPage> StartWithAsync(IClusterDomain domain, PageSample sample, params ImmutableArray<Viewer> viewers) =>
         StartAsync(domain, sample, viewers, poll: null);
 
-    /// <param name="poll">Answers the request to poll the repositories.</param>
+    /// <param name="poll">The handler for requests to poll the repositories.</param>
     public static Task<ServedPage> StartPollingAsync(PageSample sample, Func<HttpRequest, IResult> poll) =>
         StartAsync(new RecordingDomain(), sample, [], poll);
 

@@ -8,14 +8,14 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 
-/// <summary>What people and machines read of drift. To accept new wording: UPDATE_GOLDEN=1, and review the diff.</summary>
+/// <summary>Tests the drift reports in all formats. To accept new wording, run with UPDATE_GOLDEN=1 and review the diff.</summary>
 public sealed class DriftFilesTests
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");
     private static readonly ClusterKey Calm = new("etcd", "default", "calm");
     private static readonly DateTimeOffset Noon = new(2026, 1, 2, 12, 0, 0, TimeSpan.Zero);
 
-    /// <summary>One of each kind, with what somebody hostile would write into a label.</summary>
+    /// <summary>One entry for each drift class. One entry contains a malicious label value.</summary>
     private static readonly ImmutableArray<DriftEntry> Drifts =
     [
         new(
@@ -116,7 +116,7 @@ public sealed class DriftFilesTests
         var first = seen.Apply(Report(Orders, later)).Drifts;
         Assert.Equal([Noon, Noon, Noon, Noon.AddDays(1)], first.Select(entry => entry.FirstSeen));
 
-        // Another value is another difference, and one that was gone begins again.
+        // The first-seen time is reset if the live value changes, or if a resolved difference reappears.
         var moved = later.SetItem(0, later[0] with { Fact = later[0].Fact with { Live = "2" } });
         Assert.Equal(Noon.AddDays(1), seen.Apply(Report(Orders, moved)).Drifts[0].FirstSeen);
         Assert.Equal(Noon.AddDays(1), seen.Apply(Report(Orders, later)).Drifts[0].FirstSeen);
@@ -141,7 +141,7 @@ public sealed class DriftFilesTests
         Assert.Equal(Drifts.AsEnumerable(), seen.Apply(Report(Orders, Drifts)).Drifts);
     }
 
-    /// <summary>What the branch has of drift.</summary>
+    /// <summary>Returns the drift files of the status branch.</summary>
     private static ImmutableSortedDictionary<string, string> Files(params ClusterReport[] reports) =>
         StatusTree
             .Files(

@@ -6,7 +6,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 
-/// <summary>What is written of a cluster's life is read again; what somebody else put there says nothing.</summary>
+/// <summary>
+/// The operator reads a cluster's incarnation back from its status file, and ignores files that lack the expected fields.
+/// </summary>
 public sealed class RecordedStatusReaderTests
 {
     private static readonly ClusterKey Orders = new("etcd", "etcd", "orders");
@@ -40,7 +42,7 @@ public sealed class RecordedStatusReaderTests
             RecordedStatusReader.ReadStatuses(new Dictionary<string, string> { ["status/etcd/orders.yaml"] = content }).ByCluster
         );
 
-    /// <summary>A file of an older version does not say it.</summary>
+    /// <summary>Files from older operator versions do not contain the next member name.</summary>
     [Theory]
     [InlineData("orders-5")]
     [InlineData(null)]

@@ -13,7 +13,7 @@ using Branch = GitOpsOperator.Sync.Git.Status.StatusBranch;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 
-/// <summary>From what is known of many clusters to commits of a real repository.</summary>
+/// <summary>Writes the reports of many clusters to the status branch of a real repository.</summary>
 [Tier(Tier.Long)]
 public sealed class StatusBranchWriterTests : IDisposable
 {
@@ -99,7 +99,7 @@ public sealed class StatusBranchWriterTests : IDisposable
         Assert.Contains("another Kubernetes cluster (ID kubernetes-1)", state.NotWritten[Repository], StringComparison.Ordinal);
         Assert.NotNull(branch.Conflict);
 
-        // The way out that is named.
+        // Delete the branch, as the error message recommends.
         _git.Git(_git.Work, "push", "--quiet", "origin", "--delete", "gitops-status/default");
         await writer.WriteAsync(Token);
         Assert.Empty(state.NotWritten);
@@ -138,7 +138,7 @@ public sealed class StatusBranchWriterTests : IDisposable
         Assert.Equal(["status/README.md", "status/default/c07.yaml"], Changed());
     }
 
-    /// <summary>The operator ends when a writer does, so none may, whatever it meets.</summary>
+    /// <summary>The operator exits if a writer stops, so a writer must survive every error.</summary>
     [Fact]
     public async Task Writer_survives_a_disk_error_and_recovers()
     {
@@ -272,7 +272,7 @@ public sealed class StatusBranchWriterTests : IDisposable
             }
         );
 
-    /// <summary>What is kept is the very object that was rendered before.</summary>
+    /// <summary>Returns the clusters that were rendered again. Unchanged clusters keep the same object instance.</summary>
     private IEnumerable<ClusterKey> RenderedSince(IReadOnlyCollection<RenderedCluster> before) =>
         _tree.Clusters.Where(cluster => !before.Any(known => ReferenceEquals(known, cluster))).Select(cluster => cluster.Report.Cluster);
 

@@ -8,7 +8,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 
-/// <summary>Each cluster has files of its own, whatever it is called.</summary>
+/// <summary>Each cluster has its own status files, even if cluster names collide.</summary>
 public sealed class StatusTreeTests
 {
     private const string Repository = "platform";
@@ -51,7 +51,7 @@ public sealed class StatusTreeTests
         Assert.Equal([Etcd, Prometheus], new[] { Etcd, Prometheus }.Select(cluster => known.ReportOf(cluster)?.Cluster));
     }
 
-    /// <summary>A file may be the only thing that knows of a cluster that is lost.</summary>
+    /// <summary>A status file may be the only record of a lost cluster.</summary>
     [Fact]
     public void Files_from_a_previous_process_stay_until_the_cluster_is_observed_or_released()
     {
@@ -65,7 +65,7 @@ public sealed class StatusTreeTests
         known.Manage(Repository, Etcd);
         Assert.Equal(earlier, tree.Files(new(Repository, null, null, [])));
 
-        // The repository was read as a whole, and defines one of them.
+        // The repository has now been read completely, and defines only one of the two clusters.
         known.Settle(Repository, released: [], orphans: []);
         var files = tree.Files(new(Repository, null, null, []));
         Assert.Equal(
@@ -130,7 +130,7 @@ public sealed class StatusTreeTests
         );
     }
 
-    /// <summary>Has news of a cluster, and returns the files of all.</summary>
+    /// <summary>Reports a cluster's status and returns the status files of all clusters.</summary>
     private ImmutableSortedDictionary<string, string> Written(ClusterKey cluster)
     {
         _state.Clusters.Manage(Repository, cluster);

@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page.Browsing;
 
-/// <summary>A real browser without a window, spoken to by the DevTools protocol.</summary>
+/// <summary>Controls a headless browser through the DevTools protocol.</summary>
 internal sealed class Browser : IAsyncDisposable
 {
     private readonly Process _process;
@@ -17,14 +17,14 @@ internal sealed class Browser : IAsyncDisposable
 
     private Browser(Process process, DirectoryInfo profile) => (_process, _profile) = (process, profile);
 
-    /// <summary>What <c>scripts/browser.sh</c> has fetched.</summary>
+    /// <summary>The folder to which <c>scripts/browser.sh</c> downloads the browser.</summary>
     public static string Folder => Checkout.File(".cache", "browser");
 
     private static string Program => Path.Combine(Folder, "chromium");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Skips the test, with a reason, where there is none.</summary>
+    /// <summary>Starts the browser, or skips the test if the browser is not installed.</summary>
     public static async Task<Browser> StartAsync()
     {
         Assert.SkipUnless(
@@ -37,7 +37,7 @@ internal sealed class Browser : IAsyncDisposable
             {
                 ArgumentList =
                 {
-                    // The pages are our own, and a sandbox in a container, or of root, does not start.
+                    // Chromium's sandbox does not start in a container or as root. The tests load only the operator's own pages.
                     "--no-sandbox",
                     "--disable-gpu",
                     "--disable-background-networking",
@@ -61,7 +61,7 @@ internal sealed class Browser : IAsyncDisposable
                 line = await process.StandardError.ReadLineAsync(Token) ?? throw new IOException("the browser ended before it listened");
             } while (!line.StartsWith("DevTools listening on ", StringComparison.Ordinal));
 
-            // Whoever does not read what it writes stops it some day.
+            // Keep reading standard error, because the browser blocks when the pipe is full.
             _ = process.StandardError.ReadToEndAsync(CancellationToken.None);
             using var client = new HttpClient();
             var address = new Uri(line["DevTools listening on ".Length..]);
@@ -77,7 +77,7 @@ internal sealed class Browser : IAsyncDisposable
         }
     }
 
-    /// <param name="width">In CSS pixels.</param>
+    /// <param name="width">The viewport width in CSS pixels.</param>
     public async Task ShowAsync(Uri page, int width, int height, bool dark)
     {
         await SendAsync(
@@ -101,7 +101,7 @@ internal sealed class Browser : IAsyncDisposable
         await UntilAsync($"location.href === {JsonSerializer.Serialize(page.ToString())} && document.readyState === 'complete'");
     }
 
-    /// <summary>What a script comes to in the page, also where it has to be waited for.</summary>
+    /// <summary>Evaluates a script in the page and returns its result. Awaits the result if it is a promise.</summary>
     public async Task<JsonNode?> EvaluateAsync(string script)
     {
         var answer = await SendAsync(
@@ -121,7 +121,7 @@ internal sealed class Browser : IAsyncDisposable
     public Task UntilAsync(string condition) =>
         Running.OperatorWorld.UntilAsync(async () => (bool?)await EvaluateAsync($"!!({condition})") == true, condition);
 
-    /// <summary>The whole page, also what is below the window.</summary>
+    /// <summary>Captures the whole page, including the content below the viewport.</summary>
     public async Task ScreenshotAsync(string path)
     {
         var answer = await SendAsync("Page.captureScreenshot", new() { ["captureBeyondViewport"] = true });

@@ -3,7 +3,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page.Browsing;
 
-/// <summary>The page as people have it before them. With <c>UPDATE_DOCS=1</c> the pictures of docs/ are taken anew.</summary>
+/// <summary>Tests the web UI in a real browser. Set <c>UPDATE_DOCS=1</c> to regenerate the screenshots in docs/.</summary>
 [Tier(Tier.Long)]
 public sealed class BrowserTests
 {
