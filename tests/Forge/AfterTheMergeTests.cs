@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>The comment that held the plan tells what became of it.</summary>
+/// <summary>After a merge, the operator updates the plan comment with the progress and result of the rollout.</summary>
 [Tier(Tier.Long)]
 public sealed partial class AfterTheMergeTests
 {
@@ -46,7 +46,7 @@ public sealed partial class AfterTheMergeTests
         repository.Forge.Requests.Clear();
         await repository.PassAsync();
 
-        // What is open, and what is queued; nothing of the one that is done.
+        // The operator lists only the open pull requests and the merge queue. It no longer requests the finished pull request.
         Assert.Equal(2, repository.Forge.Requests.Count);
         Assert.DoesNotContain(repository.Forge.Requests, request => request.Contains("/7", StringComparison.Ordinal));
     }
@@ -205,7 +205,7 @@ public sealed partial class AfterTheMergeTests
         Assert.Contains("| etcd/orders | in progress |", repository.Comment(7), StringComparison.Ordinal);
     }
 
-    /// <summary>Its report names the commit before the merge, since that is what it follows.</summary>
+    /// <summary>A waiting cluster still uses the commit before the merge, so its report contains that commit.</summary>
     [GitHubFact]
     public async Task Cluster_waiting_for_its_wave_is_reported_as_waiting()
     {
@@ -220,7 +220,7 @@ public sealed partial class AfterTheMergeTests
         Assert.DoesNotContain("not yet observed", repository.Comment(7), StringComparison.Ordinal);
     }
 
-    /// <summary>Its Prometheus is converged either way.</summary>
+    /// <summary>The Prometheus is converged whether it loads or skips the rule, so its phase is not enough.</summary>
     [GitHubFact]
     public async Task Merged_PrometheusRule_is_done_only_when_it_is_active()
     {
@@ -263,7 +263,7 @@ public sealed partial class AfterTheMergeTests
         Assert.StartsWith("**Done: 1 cluster updated**", repository.Comment(7), StringComparison.Ordinal);
     }
 
-    /// <summary>Nothing of it is followed, whatever the good documents beside it do.</summary>
+    /// <summary>An invalid manifest is never applied, even if the valid manifests in the same commit have converged.</summary>
     [GitHubFact]
     public async Task Invalid_manifest_is_reported_until_a_later_commit_fixes_it()
     {
@@ -284,7 +284,7 @@ public sealed partial class AfterTheMergeTests
         Assert.StartsWith("**Done: 1 cluster updated**", repository.Comment(7), StringComparison.Ordinal);
     }
 
-    /// <summary>The review has named the window, so nothing is worse than it was.</summary>
+    /// <summary>The review already mentioned the maintenance window, so the wait is expected.</summary>
     [GitHubFact]
     public async Task Waiting_for_a_maintenance_window_is_not_reported_as_riskier()
     {
@@ -366,8 +366,8 @@ public sealed partial class AfterTheMergeTests
         return repository;
     }
 
-    /// <summary>The clusters follow this revision from now on.</summary>
-    /// <returns>The commit that last changed the document.</returns>
+    /// <summary>Makes the clusters use the given revision.</summary>
+    /// <returns>The commit that last changed the manifest.</returns>
     private static string Follow(ReviewedRepository repository, string revision)
     {
         repository.Clusters.Followed = revision;
@@ -401,7 +401,7 @@ public sealed partial class AfterTheMergeTests
             Head().Replace(repository.Comment(7).Replace(commit[..8], "COMMIT", StringComparison.Ordinal), "(at HEAD)")
         );
 
-    // The reviewed head has another id at each run.
+    // The ID of the reviewed commit differs in each test run.
     [System.Text.RegularExpressions.GeneratedRegex(@"\(at [0-9a-f]{8}\)")]
     private static partial System.Text.RegularExpressions.Regex Head();
 }

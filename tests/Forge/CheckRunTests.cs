@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>As a GitHub App the operator says its verdict by a check run, with findings on their lines.</summary>
+/// <summary>As a GitHub App, the operator reports its verdict in a check run, and attaches each finding to its source line.</summary>
 [Tier(Tier.Long)]
 public sealed class CheckRunTests : IDisposable
 {

@@ -4,7 +4,10 @@ using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>Proposals after which clusters would be managed by nobody, or would not follow: neither "nothing to do" nor "safe".</summary>
+/// <summary>
+/// Tests pull requests that would leave clusters unmanaged or would not be applied. The verdict must not describe them as safe or as having
+/// no effect.
+/// </summary>
 [Tier(Tier.Test)]
 public sealed class ClusterRemovalAndLimitTests
 {

@@ -6,7 +6,7 @@ using Markdig.Syntax;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>The comments that were found right, as forges render them: CommonMark with tables.</summary>
+/// <summary>Renders the golden comments as Git providers do, using CommonMark with tables.</summary>
 public sealed partial class CommentRenderingTests
 {
     private static readonly string Folder = Checkout.File("tests", "Forge", "golden-comments");
@@ -33,7 +33,7 @@ public sealed partial class CommentRenderingTests
         );
     }
 
-    /// <summary>On a phone about 40 letters are side by side; a wider table is one that is moved about.</summary>
+    /// <summary>A phone screen fits about 40 characters on a line. A wider table requires horizontal scrolling.</summary>
     [Theory]
     [MemberData(nameof(Comments))]
     public void Tables_outside_collapsed_sections_fit_on_a_phone_screen(string comment)

@@ -5,8 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>Two requests that are under way at the same time: each is told what its own response said, whatever the other one
-/// meets.</summary>
+/// <summary>Tests that each of two concurrent requests gets the result of its own response.</summary>
 public sealed class ConcurrentRequestTests : IDisposable
 {
     private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch.AddYears(56);
@@ -55,7 +54,7 @@ public sealed class ConcurrentRequestTests : IDisposable
         Assert.Contains("rate limit", asked.Message, StringComparison.Ordinal);
         Assert.Contains("rejected the token", denied.Message, StringComparison.Ordinal);
 
-        // The next one meets the pause that ends later, whichever came first.
+        // The next request must wait for the longer delay, regardless of the order of the two responses.
         var next = await Assert.ThrowsAsync<ForgeException>(() => SendAsync("c"));
         Assert.Equal((ForgeErrorKind.RateLimited, Now.AddMinutes(2)), (next.Kind, next.RetryAt));
     }
@@ -74,7 +73,7 @@ public sealed class ConcurrentRequestTests : IDisposable
             Assert.Equal(Now.AddSeconds(5), (await Assert.ThrowsAsync<ForgeException>(() => failed)).RetryAt);
         }
 
-        // The one after it is the second, and waits longer.
+        // The next failure counts as the second one, so its delay is longer.
         _time.Advance(TimeSpan.FromSeconds(5));
         var later = SendAsync("c");
         _forge.Answer("/c", new(HttpStatusCode.BadGateway));
@@ -114,7 +113,7 @@ public sealed class ConcurrentRequestTests : IDisposable
         return await response.Content.ReadAsStringAsync(Token);
     }
 
-    /// <summary>Answers when it is told to, and not before.</summary>
+    /// <summary>A fake Git provider that holds each request until the test supplies a response.</summary>
     private sealed class HeldForge : HttpMessageHandler
     {
         private readonly Lock _lock = new();

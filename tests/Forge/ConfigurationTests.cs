@@ -3,7 +3,7 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>What the configuration may say of pull requests.</summary>
+/// <summary>Tests the configuration options for pull requests.</summary>
 public sealed class ConfigurationTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("configuration-");

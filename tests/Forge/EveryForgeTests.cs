@@ -3,9 +3,7 @@ using GitOpsOperator.TestKit.Forges;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>
-/// What a pull request gets is the same on forges that have little in common but that; GitHub's other tests say it for GitHub.
-/// </summary>
+/// <summary>Tests that pull request reviews behave identically on Gitea and GitLab. Other test classes cover GitHub.</summary>
 [Tier(Tier.Long)]
 public sealed class EveryForgeTests
 {
@@ -29,7 +27,7 @@ public sealed class EveryForgeTests
         await repository.PassAsync();
         Assert.Equal(written.Where(write => !write.Contains("statuses", StringComparison.Ordinal)), CommentsAfter(repository));
 
-        // Pushed over.
+        // Force-push a new commit.
         var second = repository.Propose(7, files: (File, ReviewedRepository.Document(7)));
         await repository.PassAsync();
         Assert.Contains("3 → 7", repository.Comment(7), StringComparison.Ordinal);
@@ -118,7 +116,10 @@ public sealed class EveryForgeTests
         Assert.Equal(Enumerable.Range(1, 23), open.Into("main").Select(pull => pull.Number));
     }
 
-    /// <summary>Before it are pages of which none can be used, as when their forks were deleted, and those into another branch.</summary>
+    /// <summary>
+    /// The earlier pages contain only pull requests that target another branch. Some pages have no usable entries, which happens when forks
+    /// are deleted.
+    /// </summary>
     [Theory]
     [MemberData(nameof(Forges))]
     public async Task Newest_of_more_than_a_thousand_pull_requests_is_reviewed(string kind)

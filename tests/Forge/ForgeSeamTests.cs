@@ -5,7 +5,9 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>A further forge is a folder and a line: nothing else in the program knows any of them.</summary>
+/// <summary>
+/// Adding a Git provider must require only a new folder and one registration line. No other code may depend on a specific provider.
+/// </summary>
 public sealed partial class ForgeSeamTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("seam-");
@@ -94,7 +96,7 @@ public sealed partial class ForgeSeamTests : IDisposable
         );
     }
 
-    /// <summary>Without comments and texts, in which a forge may well be spoken of.</summary>
+    /// <summary>Removes comments and string literals, which are allowed to mention Git providers.</summary>
     private static string Code(string source) => TextOrComment().Replace(source, "");
 
     [GeneratedRegex("""//[^\n]*|"(\\.|[^"\\\n])*"|\$?"{3}.*?"{3}""", RegexOptions.Singleline)]
@@ -103,7 +105,7 @@ public sealed partial class ForgeSeamTests : IDisposable
     [GeneratedRegex("GitHub|Octokit|GitLab|Gitea|Forgejo", RegexOptions.IgnoreCase)]
     private static partial Regex ForgeName();
 
-    /// <summary>As of a forge that has groups in groups, and no apps.</summary>
+    /// <summary>A fake Git provider that has nested groups and does not support apps.</summary>
     private sealed class NestingKind : IForgeKind
     {
         public string Name => "nesting";

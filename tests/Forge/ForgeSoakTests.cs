@@ -5,8 +5,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>
-/// An hour by a turned clock: people open, move, edit, close and reopen pull requests, and the forge fails at random, also after it has
-/// carried out what was asked. At the end each open pull request has its one comment, on its last commit.
+/// Simulates an hour in which users open, update, edit, close and reopen pull requests. The Git provider fails at random, sometimes after
+/// it has processed a request. At the end, each open pull request must have exactly one comment, which covers its latest commit.
 /// </summary>
 [Tier(Tier.Long)]
 public sealed class ForgeSoakTests(ITestOutputHelper output)

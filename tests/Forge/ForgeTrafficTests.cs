@@ -5,7 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>What is asked of a forge, and what is not, when it or people do what one would rather not have.</summary>
+/// <summary>Tests which requests the operator sends when the Git provider fails or users interfere.</summary>
 [Tier(Tier.Long)]
 public sealed class ForgeTrafficTests
 {
@@ -23,7 +23,7 @@ public sealed class ForgeTrafficTests
 
         Assert.All(repository.Forge.Requests, request => Assert.EndsWith(" 304", request, StringComparison.Ordinal));
 
-        // Of the pull requests and of the merge queue, by each pass.
+        // Each of the two passes lists the pull requests and the merge queue.
         Assert.Equal(4, repository.Forge.Requests.Count);
     }
 
@@ -206,7 +206,7 @@ public sealed class ForgeTrafficTests
             time.Advance(TimeSpan.FromSeconds(5));
         }
 
-        // 5, 10, 20 … 320 s, then every 10 minutes.
+        // The retry delay doubles from 5 to 320 seconds, and then remains at 10 minutes.
         Assert.InRange(repository.Forge.Requests.Count, 8, 14);
         await SpeaksAsync(repository, time, TimeSpan.FromMinutes(10));
     }
@@ -236,8 +236,7 @@ public sealed class ForgeTrafficTests
 
         await repository.PassAsync();
 
-        // What the forge said arrives, with the mark where the token was; that the token is nowhere is checked at the end of every test,
-        // too.
+        // The log contains the provider's message with the token redacted. Every test also checks for a leaked token during cleanup.
         Assert.Contains($"Token {Redaction.Mark} may not do this", repository.Log, StringComparison.Ordinal);
         Assert.DoesNotContain(GitHubStandIn.Token, repository.Log, StringComparison.Ordinal);
     }
@@ -295,7 +294,7 @@ public sealed class ForgeTrafficTests
         return repository;
     }
 
-    /// <summary>One request, and then none for that long.</summary>
+    /// <summary>Runs one pass, and asserts that the operator sends no further requests for the given time.</summary>
     private static async Task SilentAsync(ReviewedRepository repository, FakeTimeProvider time, TimeSpan span)
     {
         await repository.PassAsync();

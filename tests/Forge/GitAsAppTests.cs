@@ -12,7 +12,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>A repository that has no other credentials than the GitHub App that reviews it.</summary>
+/// <summary>Tests a repository whose only Git credentials come from the GitHub App that reviews it.</summary>
 [Tier(Tier.Test)]
 public sealed class GitAsAppTests : IAsyncLifetime
 {

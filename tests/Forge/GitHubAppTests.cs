@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>Speaking as an installation of a GitHub App.</summary>
+/// <summary>Tests authentication as a GitHub App installation.</summary>
 [Tier(Tier.Test)]
 public sealed class GitHubAppTests
 {

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>Long lists, and what repositories with one token have in common.</summary>
+/// <summary>Tests long lists, and the rate limits of repositories that share a token.</summary>
 public sealed class GitHubLimitsTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("limits-");
@@ -85,7 +85,7 @@ public sealed class GitHubLimitsTests : IDisposable
             Open("first", key.ExportRSAPrivateKeyPem(), isApp: true).ListOpenAsync("main", Token)
         );
 
-        // Asking for a token is a write, and writes keep their distance.
+        // A token request counts as a write, so wait for the minimum interval between writes.
         _time.Advance(TimeSpan.FromSeconds(5));
         await Assert.ThrowsAsync<ForgeException>(() =>
             Open("second", key.ExportRSAPrivateKeyPem(), isApp: true).ListOpenAsync("main", Token)
@@ -138,7 +138,7 @@ public sealed class GitHubLimitsTests : IDisposable
         return new(options, _time, _server);
     }
 
-    /// <summary>Lists pull requests with the fields that are read, and takes comments.</summary>
+    /// <summary>A fake GitHub server that accepts comments and lists pull requests with only the fields that the operator reads.</summary>
     private sealed class ListingServer : HttpMessageHandler
     {
         private int _counted;
@@ -147,7 +147,7 @@ public sealed class GitHubLimitsTests : IDisposable
 
         public (HttpStatusCode Status, string Message)? Refusal { get; set; }
 
-        /// <summary>Requests that GitHub counts against the limit of a token.</summary>
+        /// <summary>The number of requests that GitHub would count against the token's rate limit.</summary>
         public int Counted => _counted;
 
         public (string? Branch, string Version) Last { get; private set; }

@@ -76,7 +76,7 @@ public sealed class GitLabTests
         Assert.Equal(text + "/approve", (await adapter.ReadCommentAsync(7, comment.Id, Token))!.Body);
         Assert.EndsWith($"/lab/acme/infra/clusters/-/merge_requests/7#note_{comment.Id}", comment.Url, StringComparison.Ordinal);
 
-        // The stand-in finds what GitLab would carry out.
+        // The fake server records a fault for each quick action that GitLab would execute.
         Assert.Empty(forge.Faults);
     }
 
@@ -122,7 +122,7 @@ public sealed class GitLabTests
             await File.WriteAllTextAsync(file, certificate.ExportCertificatePem(), Token);
             Assert.Single((await Open(forge, forge.Api, file).ListOpenAsync("main", Token)).Into("main"));
 
-            // A name that the certificate is not for.
+            // Use a host name that the certificate does not cover.
             var named = new UriBuilder(forge.Api) { Host = "localhost" }.Uri;
             await Assert.ThrowsAsync<ForgeException>(() => Open(forge, named, file).ListOpenAsync("main", Token));
         }
@@ -134,7 +134,7 @@ public sealed class GitLabTests
 
     private static async Task<bool> SetAsync(GitLabStandIn forge, CommitStatus status)
     {
-        // Anew each time: nothing may depend on what is remembered.
+        // Open a new adapter for each call, so that the result cannot depend on cached state.
         var pull = new PullRequest(7, PullRequestState.Open, Commit, "main", "alice", false, null, false);
         return await Open(forge, forge.Api).SetStatusAsync(pull, status, Token);
     }

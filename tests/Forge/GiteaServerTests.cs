@@ -3,7 +3,7 @@ using GitOpsOperator.TestKit.Forges;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>The other tests speak to stand-ins, which are as right as whoever wrote them; these speak to a real Gitea.</summary>
+/// <summary>Runs against a real Gitea server, because the fake servers in the other tests could contain mistakes.</summary>
 [Tier(Tier.Test)]
 public sealed class GiteaServerTests
 {
@@ -20,7 +20,7 @@ public sealed class GiteaServerTests
         await repository.PassAsync();
         Assert.Contains("3 → 5", repository.Comment(1), StringComparison.Ordinal);
 
-        // Nothing new, also after a restart.
+        // The operator must not rewrite an unchanged comment, even after a restart.
         var written = gitea.CommentWritten(1);
         await repository.PassAsync();
         repository.Forget();

@@ -15,7 +15,7 @@ public sealed class GiteaTests
         await using var repository = await ReviewedRepository.StartAsync(forge);
         repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
 
-        // The answers are checked as they are given; the repository fails the test at its end where one is not as described.
+        // The fake server validates each response against the specification. Disposing the repository fails the test on any mismatch.
         await repository.PassAsync();
         repository.Propose(7, files: (File, ReviewedRepository.Document(7)));
         await repository.PassAsync();

@@ -3,10 +3,12 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>Comments as they were read and found right, in golden-comments/.</summary>
+/// <summary>Compares pull request comments with the golden files in <c>golden-comments/</c>.</summary>
 internal static partial class GoldenComments
 {
-    /// <summary>Compares to the letter; UPDATE_GOLDEN=1 writes the file.</summary>
+    /// <summary>
+    /// Asserts that the comment matches the golden file exactly. If <c>UPDATE_GOLDEN=1</c> is set, the file is rewritten first.
+    /// </summary>
     public static void Matches(string file, string comment)
     {
         var actual = Time().Replace(Head().Replace(comment, "/blob/HEAD/"), "as of NOW");
@@ -20,7 +22,10 @@ internal static partial class GoldenComments
         Assert.Equal(File.ReadAllText(path), actual);
     }
 
-    /// <summary>In links into the repository: another one with each run, cut where the comment's own was replaced.</summary>
+    /// <summary>
+    /// Matches the commit ID in repository links, which differs in each test run. The start of the ID may already have been replaced with
+    /// <c>HEAD</c>.
+    /// </summary>
     [GeneratedRegex("/blob/(?:HEAD)?[0-9a-f]+/", RegexOptions.CultureInvariant)]
     private static partial Regex Head();
 

@@ -3,7 +3,9 @@ using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>The target branch changes more clusters than the limit allows, so that they all stay at an earlier revision.</summary>
+/// <summary>
+/// Tests reviews while the target branch changes more clusters than the limit allows. All clusters then remain at an earlier revision.
+/// </summary>
 [Tier(Tier.Test)]
 public sealed partial class HeldBranchTests
 {
@@ -44,7 +46,7 @@ public sealed partial class HeldBranchTests
     private static (string Path, string? Content) Cluster(string name, int size) =>
         ($"clusters/{name}.yaml", ReviewedRepository.Document(size, name));
 
-    /// <returns>What the commit status says.</returns>
+    /// <returns>The description of the commit status.</returns>
     private static async Task<string> ReviewAsync(ReviewedRepository repository, int number, params (string Path, string? Content)[] files)
     {
         var head = repository.Propose(number, files: files);

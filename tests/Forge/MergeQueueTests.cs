@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>What waits in GitHub's merge queue is merged only once each required status is there, on the queue's own commit.</summary>
+/// <summary>GitHub merges a queued pull request only after every required status is set on the merge queue's own commit.</summary>
 [Tier(Tier.Long)]
 public sealed class MergeQueueTests
 {
@@ -104,7 +104,7 @@ public sealed class MergeQueueTests
         );
     }
 
-    /// <summary>As GitHub does: a branch with what the target would become.</summary>
+    /// <summary>Simulates GitHub's merge queue by creating a branch that contains the result of the merge.</summary>
     private static string Queue(ReviewedRepository repository, int number, params (string Path, string? Content)[] files)
     {
         var git = repository.Git;

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>One pull request that the forge will not have commented on is a matter of its own; the others are reviewed.</summary>
+/// <summary>If the Git provider rejects a comment on one pull request, the operator must still review the other pull requests.</summary>
 [Tier(Tier.Long)]
 public sealed class PullRequestIsolationTests
 {
@@ -43,12 +43,12 @@ public sealed class PullRequestIsolationTests
 
         await PassesAsync(repository, 120);
 
-        // Within an hour: after 30 s, 1, 2, 4, 8 and 16 minutes.
+        // Within an hour, the operator retries after 30 seconds and then after 1, 2, 4, 8 and 16 minutes.
         Assert.InRange(Attempts(repository), 5, 8);
         Assert.Single(repository.Forge.CommentsBy(GitHubStandIn.Login, 8));
         Assert.Contains(told, repository.Log, StringComparison.Ordinal);
 
-        // A push is looked at without waiting.
+        // A new push is reviewed without waiting for the backoff.
         repository.Forge.Before = _ => null;
         repository.Propose(7, files: (ReviewedRepository.File, ReviewedRepository.Document(7)));
         await repository.PassAsync();
@@ -103,7 +103,7 @@ public sealed class PullRequestIsolationTests
         Assert.Equal(WithoutTime(right), WithoutTime(repository.Comment(7)));
         Assert.DoesNotContain("Approved", repository.Comment(8), StringComparison.Ordinal);
 
-        // Written again, it says when live state was seen last.
+        // The restored comment has a newer observation time, so ignore that time.
         static string WithoutTime(string text) => Regex.Replace(text, @"as of \d{4}-\d\d-\d\d \d\d:\d\d UTC", "");
     }
 

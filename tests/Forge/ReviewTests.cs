@@ -8,8 +8,9 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>What a pull request gets: one comment and one commit status. To accept new wording: UPDATE_GOLDEN=1, and review the
-/// diff.</summary>
+/// <summary>
+/// Tests the comment and commit status of a reviewed pull request. To accept new wording, set <c>UPDATE_GOLDEN=1</c> and review the diff.
+/// </summary>
 [Tier(Tier.Long)]
 public sealed partial class ReviewTests
 {
@@ -127,7 +128,7 @@ public sealed partial class ReviewTests
         Golden(repository, 7, head, "drift-found.md");
     }
 
-    /// <summary>The cluster has no report, as after a restart or where another shard has it.</summary>
+    /// <summary>The cluster has no report in this test. That happens after a restart, or if another shard manages the cluster.</summary>
     [GitHubFact]
     public async Task Resource_already_skipped_on_the_target_branch_does_not_fail_the_review()
     {
@@ -281,7 +282,7 @@ public sealed partial class ReviewTests
 
         await repository.PassAsync();
 
-        // The branch lacks the other cluster, the merge does not: it is not taken for one that goes.
+        // The other cluster is missing from the branch but exists in the merge result, so it must not be reported as removed.
         Assert.DoesNotContain("etcd/other", repository.Comment(7), StringComparison.Ordinal);
         Assert.Contains("1 of 2 clusters", repository.Comment(7), StringComparison.Ordinal);
     }
@@ -495,7 +496,7 @@ public sealed partial class ReviewTests
     private static void Golden(ReviewedRepository repository, int number, string head, string file) =>
         GoldenComments.Matches(file, repository.Comment(number).Replace(head[..8], "HEAD", StringComparison.Ordinal));
 
-    /// <summary>Links of ours, into the repository.</summary>
+    /// <summary>Matches the repository links that the operator generates.</summary>
     [GeneratedRegex(@"\]\(https://github\.com/acme/clusters/blob/[0-9a-f]{40}/[^)\s]*\)", RegexOptions.CultureInvariant)]
     private static partial Regex Links();
 }

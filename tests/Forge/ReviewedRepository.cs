@@ -17,7 +17,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>A repository with one cluster of three members, a stand-in of its forge, and a pass that reviews its pull requests.</summary>
+/// <summary>A test repository with one three-member cluster, a fake Git provider and a pass that reviews pull requests.</summary>
 internal sealed class ReviewedRepository : IAsyncDisposable
 {
     private readonly string _tokenFile;
@@ -56,35 +56,39 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     private string Url => StandIn.Remote?.Read ?? Git.FileUrl;
 
-    /// <summary>Where the forge is GitHub, as it is unless a test says otherwise.</summary>
+    /// <summary>The fake GitHub server. This property is available only if the test uses GitHub, which is the default.</summary>
     public GitHubStandIn Forge => (GitHubStandIn)StandIn;
 
     public TimeProvider Time { get; }
 
-    /// <summary>Speak as this App from the next <see cref="Forget"/> on.</summary>
+    /// <summary>The GitHub App to authenticate as. A change takes effect at the next call to <see cref="Forget"/>.</summary>
     public ForgeAppOptions? App { get; set; }
 
-    /// <summary>What the repository does about drift, from the next <see cref="Forget"/> on.</summary>
+    /// <summary>The repository's drift mode. A change takes effect at the next call to <see cref="Forget"/>.</summary>
     public DriftMode Mode { get; set; }
 
-    /// <summary>The memory that reviews have, from the next <see cref="Forget"/> on. Null for any amount.</summary>
+    /// <summary>
+    /// The memory budget for reviews, or null for no limit. A change takes effect at the next call to <see cref="Forget"/>.
+    /// </summary>
     public ProposalMemory? Memory { get; set; }
 
     public SceneClusters Clusters { get; } = new();
 
-    /// <summary>What its comments promise.</summary>
+    /// <summary>The plans that the operator has published in comments.</summary>
     public ReviewedPlans ReviewedPlans { get; } = new();
 
     public PullRequestPass Pass { get; private set; }
 
     public GitMirror Mirror => _mirror;
 
-    /// <summary>What the status branch says of another Kubernetes cluster.</summary>
+    /// <summary>
+    /// The error to report if an operator in another Kubernetes cluster uses the same operator ID, or null if there is no conflict.
+    /// </summary>
     public SyncError? Conflict { get; set; }
 
     public string TokenFile => _tokenFile;
 
-    /// <summary>Clusters that one commit may change; 0: any number.</summary>
+    /// <summary>The maximum number of clusters that one commit may change, or 0 for no limit.</summary>
     public int Limit
     {
         get;
@@ -95,7 +99,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
         }
     }
 
-    /// <summary>In which order clusters follow a commit.</summary>
+    /// <summary>The order in which a commit is rolled out to clusters.</summary>
     public Waves Waves
     {
         get;
@@ -110,7 +114,9 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     private string[] Trusted { get; }
 
-    /// <param name="time">Null for one that stands still: comments say what time it is, and tests compare them.</param>
+    /// <param name="time">
+    /// The clock, or null for a stopped clock. Comments contain the current time, so a stopped clock keeps them comparable.
+    /// </param>
     public static async Task<ReviewedRepository> StartAsync(TimeProvider? time = null, params string[] trusted) =>
         await StartAsync(await GitHubStandIn.StartAsync(), time, trusted);
 
@@ -121,9 +127,9 @@ internal sealed class ReviewedRepository : IAsyncDisposable
         return repository;
     }
 
-    /// <summary>Speaks as a GitHub App, and has a pull request 7 that adds two members.</summary>
-    /// <param name="known">The key that GitHub has of the App.</param>
-    /// <param name="used">The one that the operator has.</param>
+    /// <summary>Creates a repository that is reviewed as a GitHub App, and opens pull request 7, which adds two members.</summary>
+    /// <param name="known">The App key that is registered with GitHub.</param>
+    /// <param name="used">The App key that the operator uses.</param>
     public static async Task<ReviewedRepository> StartAsAppAsync(RSA known, RSA used, TimeProvider time)
     {
         var repository = await StartAsync(time);
@@ -158,7 +164,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
             {more}
             """;
 
-    /// <summary>As after a restart: nothing is remembered.</summary>
+    /// <summary>Simulates an operator restart by discarding the in-memory review state.</summary>
     public void Forget() => Pass = NewPass();
 
     public async Task FollowAsync()
@@ -168,7 +174,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     public Task PassAsync() => Pass.PassAsync(TestContext.Current.CancellationToken);
 
-    /// <summary>Commits on a branch of its own and opens, or moves, a pull request with it.</summary>
+    /// <summary>Commits the files to a new branch, and opens or updates a pull request with that commit.</summary>
     public string Propose(int number, string author = "alice", bool fork = false, params (string Path, string? Content)[] files)
     {
         Git.Git(Git.Work, "checkout", "--quiet", "-B", $"pull-{number}-{++_proposals}", "main");
@@ -179,7 +185,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
         return head;
     }
 
-    /// <summary>Merges what was proposed last, as a forge would.</summary>
+    /// <summary>Merges the most recent pull request commit, and fetches the merge into the mirror.</summary>
     public async Task<string> MergeAsync(int number)
     {
         var commit = MergeUnnoticed(number);
@@ -187,7 +193,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
         return commit;
     }
 
-    /// <summary>Merges it, and the operator has not fetched the commit yet.</summary>
+    /// <summary>Merges the pull request without fetching the merge into the mirror.</summary>
     public string MergeUnnoticed(int number)
     {
         Git.Git(Git.Work, "merge", "--quiet", "--no-ff", "-m", $"Merge pull request #{number}", $"pull-{number}-{_proposals}");
@@ -197,7 +203,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
         return commit;
     }
 
-    /// <summary>The operator's one comment, without its hidden line.</summary>
+    /// <summary>Returns the operator's only comment, without the hidden marker line.</summary>
     public string Comment(int number)
     {
         var body = Assert.Single(StandIn.OwnComments(number));
@@ -215,7 +221,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
         Assert.All(comments, comment => Assert.DoesNotContain(StandIn.AcceptedToken, comment, StringComparison.Ordinal));
     }
 
-    /// <summary>The adapter, as the pass has one.</summary>
+    /// <summary>Creates a Git provider adapter with the same options that the review pass uses.</summary>
     public IForge NewForge() =>
         ForgeFactory.Open(
             new()

@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit.GitHub;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>The real program, as a CI job runs it.</summary>
+/// <summary>Runs the <c>plan</c> command in a separate process, as a CI job does.</summary>
 [Tier(Tier.Long)]
 public sealed partial class RevisionPlanTests
 {
@@ -70,7 +70,7 @@ public sealed partial class RevisionPlanTests
         Assert.Equal(("orders", "unmanaged"), ((string?)plan["cluster"]!["name"], (string?)plan["verdict"]));
     }
 
-    /// <summary>The configuration of a CI job does not say that Prometheus is managed.</summary>
+    /// <summary>The command must show the diff even though the CI job's configuration does not enable Prometheus.</summary>
     [GitHubFact]
     public async Task Prometheus_manifest_diff_is_shown_as_text_and_JSON()
     {
@@ -90,7 +90,7 @@ public sealed partial class RevisionPlanTests
         );
     }
 
-    /// <summary>Text that is read away from the forge has none.</summary>
+    /// <summary>Matches Markdown links, which the command's output does not contain.</summary>
     [GeneratedRegex(@"\[([^\]]*)\]\(http[^)]*\)", RegexOptions.CultureInvariant)]
     private static partial Regex Links();
 

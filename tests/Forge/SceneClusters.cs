@@ -16,11 +16,10 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>Clusters of the planner's own model: what is planned for them is what the planner would do, and what they report is set by the
-/// test.</summary>
+/// <summary>Simulates clusters with the planner's model. Plans come from the real planner, and the test sets the reports.</summary>
 internal sealed class SceneClusters : ILiveClusters
 {
-    /// <summary>Time stands still: what is walked does not depend on how busy the machine is.</summary>
+    /// <summary>The fault checks use a stopped clock, so that the states they explore do not depend on the machine's load.</summary>
     private readonly FaultChecks _faults = new(new FakeTimeProvider());
 
     public Dictionary<ClusterKey, EtcdLive> Live { get; } = [];
@@ -40,7 +39,7 @@ internal sealed class SceneClusters : ILiveClusters
 
     public int Plans { get; private set; }
 
-    /// <summary>Where the document last planned came from.</summary>
+    /// <summary>The source of the most recently planned manifest.</summary>
     public DocumentSource? Source { get; private set; }
 
     public Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
@@ -60,18 +59,18 @@ internal sealed class SceneClusters : ILiveClusters
         CancellationToken cancellationToken
     ) => Task.FromResult(Drift);
 
-    /// <summary>Clusters that another repository has, each with what is said of that.</summary>
+    /// <summary>The clusters that belong to another repository, each with the message that explains the conflict.</summary>
     public Dictionary<ClusterKey, string> Others { get; } = [];
 
     public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
         Others.Where(other => clusters.Contains(other.Key)).ToDictionary();
 
-    /// <summary>Clusters that another shard changes.</summary>
+    /// <summary>The clusters that another shard manages.</summary>
     public HashSet<ClusterKey> OfOtherShards { get; } = [];
 
     public bool BelongsToAnotherShard(ClusterKey cluster) => OfOtherShards.Contains(cluster);
 
-    /// <summary>The parts with a fault that a cluster would go on without if it followed the document.</summary>
+    /// <summary>Returns the invalid selected resources that a cluster would skip if the manifest were applied.</summary>
     public Func<ClusterDocument, ImmutableArray<SkippedResource>> LeftOut { get; set; } = _ => [];
 
     public ClusterReport? Report(ClusterKey cluster) => Reports.GetValueOrDefault(cluster);

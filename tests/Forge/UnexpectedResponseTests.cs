@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
-/// <summary>What servers and the proxies before them answer instead of what was asked for, on forges other than GitHub.</summary>
+/// <summary>Tests unexpected responses from Gitea, GitLab and the proxies in front of them.</summary>
 [Tier(Tier.Long)]
 public sealed class UnexpectedResponseTests
 {

@@ -17,7 +17,7 @@ using Progress = GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Recon
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>The reconcile loop of a cluster that is a number.</summary>
+/// <summary>Tests the reconcile loop with a fake cluster whose state is a single number.</summary>
 public sealed class ClusterLoopTests
 {
     private static readonly TimeSpan Never = TimeSpan.FromHours(1);
@@ -188,7 +188,7 @@ public sealed class ClusterLoopTests
         Assert.False(torn);
     }
 
-    /// <summary>A commit that removes the cluster and an operator that is to stop would wait, too.</summary>
+    /// <summary>Otherwise, a long operation would delay both the removal of the cluster and the operator's shutdown.</summary>
     [Fact]
     public async Task Cancellation_interrupts_the_wait_for_a_long_server_side_operation()
     {
@@ -232,7 +232,7 @@ public sealed class ClusterLoopTests
         Assert.Equal([new(World, true, false), new(World, true, false), new(World, true, false)], _admission.Asked);
     }
 
-    /// <summary>Its window may open in days.</summary>
+    /// <summary>The maintenance window for the disruptive step might be days away.</summary>
     [Fact]
     public async Task Non_disruptive_step_runs_while_a_disruptive_step_is_held()
     {
@@ -289,7 +289,7 @@ public sealed class ClusterLoopTests
         Assert.Equal(1, _admission.Rests);
     }
 
-    /// <summary>After a commit to thousands of clusters, what was seen before is too old to act on.</summary>
+    /// <summary>If a commit changes thousands of clusters, an observation can become outdated while its step is queued.</summary>
     [Fact]
     public async Task Queued_step_is_decided_again_on_fresh_state_when_it_gets_a_slot()
     {
@@ -312,7 +312,7 @@ public sealed class ClusterLoopTests
         await ExpectAsync("y: 5+1", "9 ok");
     }
 
-    /// <summary>A server that loads for minutes is one team's, and the turns are everybody's.</summary>
+    /// <summary>All teams share the slots, so a server that takes minutes to reload must not delay other teams.</summary>
     [Fact]
     public async Task Slow_step_releases_its_concurrency_slot_once()
     {
@@ -325,7 +325,7 @@ public sealed class ClusterLoopTests
         time.Advance(StepConcurrencyLimiter.Longest);
         (await next).Dispose();
 
-        // It frees its turn once.
+        // The slot was already released by the timeout, so disposing it must not release a second slot.
         slow.Dispose();
         using var third = await turns.TakeAsync(Token);
         Assert.False(turns.TakeAsync(Token).IsCompleted);
@@ -339,7 +339,7 @@ public sealed class ClusterLoopTests
         loop.Desire("x");
         await ExpectAsync("1 ok");
 
-        // By then a loop that listens has long looked again: its breath is a millisecond.
+        // The loop's minimum delay is one millisecond, so a loop that woke up would observe again well within 100 ms.
         _admission.Changes.Notify();
         await Task.Delay(TimeSpan.FromMilliseconds(100), Token);
         Assert.Equal(1, looks);
@@ -354,7 +354,7 @@ public sealed class ClusterLoopTests
         await using var loop = Start(
             (_, _) =>
             {
-                // As releases do: a cluster that fails gives its turn away, which is news for those who wait for one.
+                // A failing cluster releases its slot, which notifies all waiting clusters. Simulate that notification.
                 _admission.Changes.Notify();
                 return ++looks < 3 ? Task.FromException<int>(new InvalidOperationException($"look {looks}")) : Task.FromResult(7);
             },
@@ -391,7 +391,9 @@ public sealed class ClusterLoopTests
         await ExpectAsync("failed: look 1", "failed: look 2", "7 ok");
     }
 
-    /// <summary>A call that times out must not leave a change half-way, when the maintenance window may be over.</summary>
+    /// <summary>
+    /// A single timeout must not release the slot. The change could otherwise remain half finished after the maintenance window closes.
+    /// </summary>
     [Theory, InlineData(1, 0), InlineData(2, 0), InlineData(3, 1), InlineData(5, 3)]
     public async Task Cluster_releases_its_slot_only_after_prolonged_failure(int failures, int releases)
     {
@@ -422,7 +424,7 @@ public sealed class ClusterLoopTests
         Assert.Equal(releases, released);
     }
 
-    /// <summary>Else the clusters that an admission policy keeps from changing would keep all others from it, too.</summary>
+    /// <summary>Otherwise, clusters that an admission policy blocks would keep their slots and block all other clusters.</summary>
     [Fact]
     public async Task Cluster_releases_its_slot_when_a_write_is_forbidden()
     {
@@ -511,7 +513,7 @@ public sealed class ClusterLoopTests
         Assert.Contains(text, loop.Plan()!.Text, StringComparison.Ordinal);
     }
 
-    /// <summary>After a restart of the operator the record beside the cluster is all there is.</summary>
+    /// <summary>After an operator restart, the last accepted state is available only from the record in Kubernetes.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -531,14 +533,14 @@ public sealed class ClusterLoopTests
         Assert.True(loop.Keep(Unusable));
         await Eventually.TrueAsync(() => reports.SequenceEqual([("7", "unusable")]), () => string.Join(", ", reports), Token);
 
-        // The same error again is no news, and the document that was there before is one.
+        // Repeating the same error must not cause a report, but restoring the previous manifest must.
         Assert.True(loop.Keep(Unusable));
         Assert.True(loop.Desire("7"));
         await Eventually.TrueAsync(() => reports.Last() == ("7", null), () => string.Join(", ", reports), Token);
         Assert.Equal(2, reports.Count);
     }
 
-    /// <summary>The next process may know the cluster from nowhere else.</summary>
+    /// <summary>The status may be the only record of the cluster that the next operator process can read.</summary>
     [Fact]
     public async Task Cluster_known_only_from_its_status_keeps_its_identity()
     {
@@ -613,7 +615,7 @@ public sealed class ClusterLoopTests
         await ExpectAsync("failed: step NumberStep timed out after 0 s");
     }
 
-    /// <summary>Such as the defragmentation of a large database.</summary>
+    /// <summary>Some steps, such as the defragmentation of a large database, need more time than the default limit.</summary>
     [Fact]
     public async Task Step_time_limit_overrides_the_default()
     {
@@ -707,7 +709,7 @@ public sealed class ClusterLoopTests
 
         public Denied? Held { get; set; }
 
-        /// <summary>As a maintenance window does.</summary>
+        /// <summary>Whether only disruptive steps are held, as they are outside a maintenance window.</summary>
         public bool HoldsDisruptiveAlone { get; set; }
 
         public IEnumerable<StepRequest> Asked => _asked;
@@ -737,7 +739,7 @@ public sealed class ClusterLoopTests
 
         public Loop(ReconcileTiming timing, Func<DomainServices, NumberDomain> open, Action<ClusterReport> reported)
         {
-            // Nothing runs the cache, so no server is asked.
+            // The cache is never started, so no request is sent to this host.
             _connection = ApiConnection.Open(new() { Host = "http://kubernetes.invalid" }, Never, TimeProvider.System);
             var cache = new KubernetesCache(_connection, new("test"), new(), TimeProvider.System, NullLoggerFactory.Instance);
             _domain = open(
@@ -756,13 +758,13 @@ public sealed class ClusterLoopTests
             _running = _control.RunAsync(_stop.Token);
         }
 
-        /// <param name="newer">Why a newer document is not in force yet.</param>
-        /// <param name="known">What the last status in git says.</param>
+        /// <param name="newer">The reason why a newer manifest is not active yet.</param>
+        /// <param name="known">The last status that was recorded in Git.</param>
         public bool Desire(string wanted, Blocker? newer = null, RecordedClusterStatus? known = null) =>
             _control.Desire(NumberDomain.Document(wanted), new("", "c0ffee") { Held = newer, Known = known });
 
-        /// <param name="why">Why the newest document cannot be used.</param>
-        /// <param name="known">What the last status in git says.</param>
+        /// <param name="why">The reason why the newest manifest cannot be used.</param>
+        /// <param name="known">The last status that was recorded in Git.</param>
         public bool Keep(Blocker why, RecordedClusterStatus? known = null) =>
             _control.KeepAccepted(new("", "c0ffee") { Held = why, Known = known });
 
@@ -772,10 +774,10 @@ public sealed class ClusterLoopTests
 
         public Task<PlanView> PlanAsync(string wanted) => _domain.PlanAsync(NumberDomain.Document(wanted), new("", "c0ffee"), Token);
 
-        /// <summary>Compares a document with the cluster, as <c>diff</c> does.</summary>
+        /// <summary>Compares a manifest with the cluster, as the <c>diff</c> command does.</summary>
         public async Task CompareAsync(string wanted) => await _domain.DriftsAsync(NumberDomain.Document(wanted), new("", "c0ffee"), Token);
 
-        /// <summary>Reports a change of the cluster, as a watch does.</summary>
+        /// <summary>Simulates a watch event for the cluster.</summary>
         public void Change() => _domain.Change();
 
         public async ValueTask DisposeAsync()

@@ -4,12 +4,12 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>What the status continues from the report that an earlier process has written.</summary>
+/// <summary>Tests how the status resumes from a report that a previous operator process wrote.</summary>
 public sealed class ClusterStatusTests
 {
     private static readonly ClusterKey Cluster = new("test", "default", "orders");
 
-    /// <summary>The member may be down because the earlier process was about to restart it.</summary>
+    /// <summary>If a change was in progress, the member may be down because the previous operator process restarted it.</summary>
     [Theory]
     [InlineData(ClusterPhase.Converged, true)]
     [InlineData(ClusterPhase.Progressing, false)]

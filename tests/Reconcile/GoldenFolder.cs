@@ -1,12 +1,13 @@
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>Where golden files stand in the checkout. The compiler's own idea of a source path is of no use: deterministic builds rewrite
-/// it.</summary>
+/// <summary>
+/// Locates golden files in the checkout. The compiler's source paths cannot be used, because deterministic builds rewrite them.
+/// </summary>
 internal static class GoldenFolder
 {
     public static bool Updating => Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1";
 
-    /// <param name="path">Below <c>tests/</c>.</param>
+    /// <param name="path">A path relative to <c>tests/</c>.</param>
     public static string At(string path)
     {
         for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)

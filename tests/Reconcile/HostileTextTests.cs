@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>What pods, their servers and tools say, as somebody wrote it who wants to keep the operator busy.</summary>
+/// <summary>Tests output from pods, servers and tools that is crafted to slow down the operator.</summary>
 [Tier(Tier.Long)]
 public sealed class HostileTextTests
 {

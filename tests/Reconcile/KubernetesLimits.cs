@@ -3,16 +3,19 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>What an API server refuses of a rendered object, or takes and then makes no pod of, as far as names and sizes go.</summary>
+/// <summary>
+/// Checks rendered objects against the name and size limits of Kubernetes. If an object exceeds a limit, the API server rejects it or its
+/// pods cannot be created.
+/// </summary>
 internal static partial class KubernetesLimits
 {
     private const int MaxDataBytes = 1 << 20;
     private const int MaxAnnotationBytes = 256 << 10;
 
-    /// <summary>A pod bears the set's name with a hash in a label.</summary>
+    /// <summary>The maximum length of a StatefulSet name. Each pod has a label that contains this name and a hash.</summary>
     private const int MaxSetName = 52;
 
-    /// <returns>Null where nothing is wrong.</returns>
+    /// <returns>The first violation, or null if the object is valid.</returns>
     public static string? FaultOf(V1StatefulSet set) =>
         Faults(set).Concat(Faults(set.Metadata)).Concat(Faults(set.Spec.Template.Metadata)).FirstOrDefault();
 

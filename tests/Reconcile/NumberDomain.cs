@@ -11,13 +11,15 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>A domain whose only cluster is a number. Each test says how it is observed, decided on and changed.</summary>
+/// <summary>
+/// A fake domain with one cluster, whose state is a number. Each test supplies the functions that observe, plan and change the cluster.
+/// </summary>
 internal sealed class NumberDomain(DomainServices services)
     : ClusterDomain<NumberDesired, NumberLive, NumberStep>(services, new KubernetesView(services.Cache))
 {
     public static readonly ClusterKey Cluster = new("test", "default", "world");
 
-    /// <summary>A document that cannot be read, so that the one before it stays in force.</summary>
+    /// <summary>An unreadable manifest, which leaves the previous manifest active.</summary>
     public const string Unreadable = "?";
 
     public required Func<string, CancellationToken, Task<int>> Observe { get; init; }
@@ -26,25 +28,25 @@ internal sealed class NumberDomain(DomainServices services)
 
     public required Func<string, CancellationToken, Task<StepOutcome>> Execute { get; init; }
 
-    /// <summary>What is done while the next step waits.</summary>
+    /// <summary>Returns the decision to use while the next step is held.</summary>
     public Func<int, Decision<NumberStep>?> Meanwhile { get; init; } = _ => null;
 
     public Func<int, TimeSpan?> Due { get; init; } = _ => null;
 
-    /// <summary>What stands beside the cluster of the document that was accepted last. Null if nothing does.</summary>
+    /// <summary>The last accepted manifest as recorded in Kubernetes, or null if no record exists.</summary>
     public string? Recorded { get; init; }
 
-    /// <summary>What the policy makes of the number while the document is a recalled one.</summary>
+    /// <summary>Applies the repository's policy to the observed number while the manifest comes from <c>Recorded</c>.</summary>
     public Func<int, int> Mark { get; init; } = number => number;
 
-    /// <summary>Reads a document.</summary>
+    /// <summary>Parses a manifest.</summary>
     public Func<string, string> Read { get; init; } = wanted => wanted;
 
     public override string Domain => Cluster.Domain;
 
     public static ClusterDocument Document(string wanted) => new NumberDocument(wanted);
 
-    /// <summary>What a report says of the last pass: the step, the error, or what is waited for.</summary>
+    /// <summary>Returns the result of the last reconcile pass from a report: the step, the error or the reason for waiting.</summary>
     public static string Told(ClusterReport report) =>
         report.Blocker?.Kind == ReconcileBlockers.PassFailed ? $"failed: {report.Blocker.Reason}" : report.Summary;
 

@@ -3,7 +3,9 @@ using GitOpsOperator.Reconcile.Tests.Proofs;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>Short recordings, given as <c>change | decision | planned steps</c>, one pass a line.</summary>
+/// <summary>
+/// Each test case is a short recording with one reconcile pass on each line, in the format <c>change | decision | planned steps</c>.
+/// </summary>
 public sealed class PlanAdherenceTests
 {
     [Theory]

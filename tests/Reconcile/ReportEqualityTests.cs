@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>A cluster is looked at every few seconds; only what is said otherwise than before is written anywhere.</summary>
+/// <summary>The operator observes each cluster every few seconds, so it writes a report only if the report has changed.</summary>
 public sealed class ReportEqualityTests
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
@@ -80,7 +80,7 @@ public sealed class ReportEqualityTests
         Assert.All(others, other => Assert.False(report.EqualsIgnoringFigures(other)));
     }
 
-    /// <summary>With one item in each list, and each made anew.</summary>
+    /// <summary>Creates a report with an item in every list. Each call allocates new lists.</summary>
     private static ClusterReport Report() =>
         new()
         {

@@ -4,7 +4,10 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>A report says since when each thing is as it is, and what only changes by itself is no news.</summary>
+/// <summary>
+/// Tests the timestamps that record when each state began. Volatile details, such as counters in a message, must not reset these
+/// timestamps.
+/// </summary>
 public sealed class ReportTimesTests
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
@@ -89,7 +92,7 @@ public sealed class ReportTimesTests
         Assert.Equal("a-1", At(110, down, At(100, down, well)).LastIncident!.Member);
     }
 
-    /// <summary>Such as one whose disk becomes slow before its process ends.</summary>
+    /// <summary>For example, a member's disk can become slow before its process exits.</summary>
     [Fact]
     public void Incident_starts_when_an_unhealthy_member_becomes_unresponsive()
     {

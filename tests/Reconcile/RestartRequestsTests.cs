@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>A request restarts the pods that were there when it was made, and no other.</summary>
+/// <summary>A restart request applies only to pods that existed at the time of the request.</summary>
 public sealed class RestartRequestsTests
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-/// <summary>A plan says how long its steps take where such steps were carried out lately, and says nothing else.</summary>
+/// <summary>A plan shows estimated durations only if similar steps have run recently.</summary>
 public sealed class StepTimesTests
 {
     private static readonly ClusterKey Orders = new("toy", "default", "orders");

@@ -3,13 +3,13 @@ using GitOpsOperator.Sandbox.Tests;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
-// The sandbox under test starts its own program again inside the namespaces, and in a test run that program is this one.
+// The sandbox starts its own executable again inside the Linux namespaces. During a test run, that executable is this test program.
 if (args is [SandboxCommand.NodeArgument, ..])
 {
     return await SandboxCommand.RunNodeAsync(args, CancellationToken.None);
 }
 
-// As xunit's generated entry point does it: the first for `dotnet test`, the second for the executable run by hand.
+// This matches xunit's generated entry point. The first branch handles `dotnet test`, and the second handles a direct run.
 return args.Any(argument => argument is "--server" or "--internal-msbuild-node")
     ? await TestPlatformTestFramework.RunAsync(args, SelfRegisteredExtensions.AddSelfRegisteredExtensions)
     : await ConsoleRunner.Run(args);

@@ -2,10 +2,12 @@ using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>Configurations that people write in a program's own words keep their meaning when they are written again.</summary>
+/// <summary>Tests that a program's native configuration keeps its meaning when it is parsed and written again.</summary>
 public sealed class ConfigParserTests
 {
-    /// <summary>https://yaml.org/type/merge.html: a mapping's own keys win wherever the inherited ones stand.</summary>
+    /// <summary>
+    /// Explicit keys override merged keys, regardless of the position of the merge key (https://yaml.org/type/merge.html).
+    /// </summary>
     [Theory]
     [InlineData("{<<: *base, channel: own}", "channel: own\nurl: u")]
     [InlineData("{channel: own, <<: *base}", "channel: own\nurl: u")]
@@ -60,7 +62,7 @@ public sealed class ConfigParserTests
         Assert.Throws<InvalidDataException>(() => ConfigParser.Parse(bomb));
     }
 
-    /// <summary>A full stack ends the process, and nothing can catch that.</summary>
+    /// <summary>A stack overflow cannot be caught and terminates the process.</summary>
     [Theory]
     [InlineData("[")]
     [InlineData("{a: ")]
@@ -72,7 +74,7 @@ public sealed class ConfigParserTests
             StringComparison.Ordinal
         );
 
-    /// <summary>YamlDotNet's scanner trips over some broken texts instead of complaining.</summary>
+    /// <summary>For some malformed input, YamlDotNet's scanner throws an internal exception instead of reporting a syntax error.</summary>
     [Fact]
     public void Block_key_in_an_unclosed_bracket_is_rejected() =>
         Assert.Throws<InvalidDataException>(() => ConfigParser.Parse("a: [\n? b\n: c\n- d: [\ne"));

@@ -5,16 +5,16 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>The kinds of the domains, for tests of what is the same for all.</summary>
+/// <summary>The manifest kinds of all domains, for tests of shared behavior.</summary>
 internal static class DocumentKinds
 {
     public static readonly ImmutableArray<DocumentKind> Etcd = [new EtcdClusterKind()];
 
     public static readonly ImmutableArray<DocumentKind> All = [.. Etcd, .. MonitoringKind.All];
 
-    /// <summary>With those of other operators, as a repository's configuration may ask for them.</summary>
+    /// <summary>All kinds, including the kinds of other operators that a repository's configuration can enable.</summary>
     public static readonly ImmutableArray<DocumentKind> AllAndOthers = [.. All, .. new EtcdModule().KindsOfOthers];
 
-    /// <summary>Every rule that a document can break.</summary>
+    /// <summary>All validation rules for manifests.</summary>
     public static IEnumerable<Rule> Rules => DocumentRules.All.Concat(All.SelectMany(kind => kind.Rules));
 }

@@ -72,11 +72,11 @@ public sealed class DocumentReaderTests
         Assert.True(Documents.Read(broken).IsWithdrawn(orders));
         Assert.False(Documents.Read(broken).IsWithdrawn(stock));
 
-        // Nobody knows whose document this was.
+        // The invalid manifest cannot be identified, so it might belong to the missing cluster.
         Assert.False(Documents.Read(Documents.Minimal("stock") + "---\n}").IsWithdrawn(orders));
         Assert.False(Documents.Read(Documents.Minimal("Stock")).IsWithdrawn(orders));
 
-        // A warning leaves nothing open.
+        // A warning does not prevent the cluster from being treated as removed.
         Assert.True(Documents.Read("a: 1").IsWithdrawn(orders));
     }
 
@@ -96,7 +96,7 @@ public sealed class DocumentReaderTests
         reader.Read([a, Documents.File("b.yaml", Redis("c"))]);
         Assert.Equal(3, kind.Reads);
 
-        // The same bytes elsewhere have other locations.
+        // A moved file must be parsed again, because its source locations have changed.
         Assert.Equal("moved.yaml", reader.Read([a with { Path = "moved.yaml" }]).Documents.Single().Location.Path);
         Assert.Equal(4, kind.Reads);
     }

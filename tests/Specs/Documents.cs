@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>Documents to begin from, and files made of them.</summary>
+/// <summary>Sample manifests, and helpers that turn manifests into source files.</summary>
 internal static class Documents
 {
     public const string Valid = """
@@ -32,7 +32,7 @@ internal static class Documents
           suspend: false
         """;
 
-    /// <summary>As short as one can be without a warning.</summary>
+    /// <summary>Returns the shortest manifest that causes no warning.</summary>
     public static string Minimal(string name) =>
         $"""
             apiVersion: gitops-operator.dev/v1alpha1
@@ -64,7 +64,7 @@ internal static class Documents
 
     public static DesiredState Read(params SourceFile[] files) => new DocumentReader(DocumentKinds.All).Read(files);
 
-    /// <summary>The spec of a document that must be valid, with one line of its spec replaced.</summary>
+    /// <summary>Returns the spec of a manifest, and asserts that the manifest is valid.</summary>
     public static EtcdSpec SpecOf(string text)
     {
         var state = Read(text);

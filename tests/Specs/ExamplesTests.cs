@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>What a newcomer copies must be right.</summary>
+/// <summary>Validates the examples, because new users copy them.</summary>
 public sealed class ExamplesTests
 {
     [Fact]

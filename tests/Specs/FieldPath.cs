@@ -5,10 +5,12 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>A field and how one comes to it from <c>spec</c>.</summary>
+/// <summary>A field, together with its path from <c>spec</c>.</summary>
 internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinition> Steps)
 {
-    /// <summary>Of a condition upon labels, which is refused without.</summary>
+    /// <summary>
+    /// The field of a label selector requirement that lists the values to compare. The requirement is invalid without this field.
+    /// </summary>
     private const string Compared = "values";
 
     public static IEnumerable<FieldPath> Of(FieldTable table, string type) => Below(table, [], type);
@@ -35,7 +37,9 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
 
     private FieldDefinition Last => Steps[^1];
 
-    /// <summary>It lies in a structure of Kubernetes' own, and is refused without others of that.</summary>
+    /// <summary>
+    /// Returns whether the field belongs to a Kubernetes type and was rejected because it needs other fields of that type.
+    /// </summary>
     public bool IsRefusedAlone(IEnumerable<Finding> findings) =>
         Steps.Any(step => Inner(step.Type) is { } structure && FieldTable.Kubernetes.Has(structure))
         && findings.Any(finding =>
@@ -43,11 +47,13 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
             && (finding.Rule == DocumentRules.FieldValue.Id || finding.Rule == DocumentRules.MissingField.Id)
         );
 
-    /// <summary>Values of which each is another; null stands for none.</summary>
+    /// <summary>Returns distinct sample values for the field. Null means that the field is omitted.</summary>
     public IEnumerable<JsonNode?> Values() => Last.IsRequired || Last.Name == Compared ? Several(Last) : Several(Last).Prepend(null);
 
-    /// <summary>Values that the table has no word about: operators that compare with a list, and the namespace that everything here lies
-    /// in.</summary>
+    /// <summary>
+    /// Returns sample values. Selector operators and namespaces need special values that the field table does not describe. The operator
+    /// must accept a list, and the namespace must match the test manifests.
+    /// </summary>
     private IEnumerable<JsonNode?> Several(FieldDefinition field) =>
         field switch
         {
@@ -110,7 +116,9 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
         }
     }
 
-    /// <summary>Adds what Kubernetes refuses a pod without: an image for each container, and the volumes that they mount.</summary>
+    /// <summary>
+    /// Adds the fields that Kubernetes requires in a pod: an image for each container, and the volumes that the containers mount.
+    /// </summary>
     public static void CompletePod(JsonObject spec)
     {
         foreach (var list in (string[])["containers", "initContainers"])

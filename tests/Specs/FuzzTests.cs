@@ -2,7 +2,10 @@ using System.Text;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>Random damage to valid documents: the reader never throws, stays in bounds and keeps its word about subjects.</summary>
+/// <summary>
+/// Corrupts valid manifests at random. The reader must not throw, report a location outside the file, or accept a manifest for which it
+/// reported an error.
+/// </summary>
 [Tier(Tier.Test)]
 public sealed class FuzzTests
 {
@@ -53,7 +56,7 @@ public sealed class FuzzTests
         "\U0001F418",
     ];
 
-    /// <summary>As short as the others, with what is read in ways of its own.</summary>
+    /// <summary>Short manifests of other operators, with the fields that need special parsing.</summary>
     private const string OfOthers = """
         apiVersion: etcd.database.coreos.com/v1beta2
         kind: EtcdCluster
@@ -129,7 +132,7 @@ public sealed class FuzzTests
             refused += state.Findings.Length;
         }
 
-        // Otherwise the damage was too little or too much to show anything.
+        // Counts outside these ranges mean that the corruption was too light or too heavy for a useful test.
         Assert.InRange(taken, 0.4 * rounds, 1.8 * rounds);
         Assert.InRange(refused, 0.4 * rounds, 20 * rounds);
     }

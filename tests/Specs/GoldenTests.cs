@@ -3,9 +3,9 @@ using System.Text;
 namespace GitOpsOperator.Specs.Tests;
 
 /// <summary>
-/// Each folder of <c>golden</c> is one mistake (or none): <c>input.yaml</c>, and <c>expected.txt</c> with what the reader says of it.
-/// Those that begin with <c>from-</c> are of other operators, and read as if the configuration asked for it. <c>UPDATE_GOLDEN=1</c>
-/// rewrites the expectations; the difference is for review.
+/// Each folder in <c>golden</c> is one test case, with a manifest in <c>input.yaml</c> and the reader's output in <c>expected.txt</c>.
+/// Cases whose names start with <c>from-</c> are read with the kinds of other operators enabled. Set <c>UPDATE_GOLDEN=1</c> to rewrite the
+/// expected output, and then review the diff.
 /// </summary>
 public sealed class GoldenTests
 {
@@ -33,8 +33,9 @@ public sealed class GoldenTests
     [Fact]
     public async Task Every_rule_has_a_golden_case_or_a_listed_exemption()
     {
-        // These need bytes, numbers or a policy that a golden file cannot hold; LimitsTests, EncodingTests, PolicyTests,
-        // PodPrivilegeTests and EtcdSpecSizeTests have them. No document is known that has a reader fail; DocumentReaderTests has one.
+        // These rules need binary content, large inputs or a policy, which a golden case cannot provide. LimitsTests, EncodingTests,
+        // PolicyTests, PodPrivilegeTests and EtcdSpecSizeTests cover them. No known manifest triggers reader-failed, so DocumentReaderTests
+        // simulates that failure.
         string[] elsewhere =
         [
             "too-many-files",

@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>Documents, configurations, templates and values that somebody wrote to keep the reader busy, or to end the operator.</summary>
+/// <summary>Tests manifests, configurations, templates and values that are crafted to slow down or crash the operator.</summary>
 [Tier(Tier.Test)]
 public sealed class HostileTextTests
 {
@@ -79,7 +79,9 @@ public sealed class HostileTextTests
 
     public static TheoryData<string> OfValues => [.. ReadersOfValues.Keys];
 
-    /// <summary>A megabyte is the most that a file may have; some readers find each of its places.</summary>
+    /// <summary>
+    /// A file can be as large as one megabyte, and some readers compute a source location for every position in the file.
+    /// </summary>
     [Theory]
     [Tier(Tier.Long)]
     [MemberData(nameof(OfDocuments))]

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>Whoever can push can write anything: each of these costs the reader next to nothing and is told in one line.</summary>
+/// <summary>
+/// Any user with push access can commit arbitrary content. The reader must reject excessive input cheaply and with a one-line error.
+/// </summary>
 public sealed class LimitsTests
 {
     private static readonly ReadingLimits Small = new()
@@ -63,7 +65,7 @@ public sealed class LimitsTests
         Assert.Single(state.Documents);
     }
 
-    /// <summary>Where each place is compared with all that follows, these take hours.</summary>
+    /// <summary>An algorithm with quadratic complexity would take hours on these inputs.</summary>
     [Theory]
     [InlineData("size: \"{0}\"", "{%")]
     [InlineData("size: \"{0}\"", "<%")]
@@ -140,7 +142,9 @@ public sealed class LimitsTests
         Assert.Single(state.Documents);
     }
 
-    /// <summary>Each is a megabyte made to be slow: deep, wide, unclosed, all keys, all anchors, all markers.</summary>
+    /// <summary>
+    /// Each input is one megabyte of YAML that is crafted to be slow, such as deep nesting, unclosed brackets or repeated anchors.
+    /// </summary>
     [Theory]
     [Tier(Tier.Test)]
     [InlineData("[")]

@@ -1,6 +1,8 @@
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>What runners of CI carry out is written in their documentation, "Workflow commands" and "Logging commands".</summary>
+/// <summary>
+/// CI runners execute commands that appear in the log. Their manuals describe the syntax under "Workflow commands" and "Logging commands".
+/// </summary>
 public sealed class LogLineTests
 {
     [Theory]

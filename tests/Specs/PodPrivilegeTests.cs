@@ -3,8 +3,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Specs.Tests;
 
 /// <summary>
-/// The controls of Pod Security's baseline, one by one, each in a document of either kind: refused unless the repository may, told where
-/// nobody has said, and what the baseline lets pass is not mentioned.
+/// Tests each control of the baseline Pod Security Standard in etcd and Prometheus manifests. A violation is an error unless the
+/// repository's policy allows it. If the policy does not specify privileges, the violation is a warning. Settings that the standard allows
+/// cause no finding.
 /// </summary>
 public sealed class PodPrivilegeTests
 {
@@ -107,7 +108,10 @@ public sealed class PodPrivilegeTests
         }
     }
 
-    /// <summary>Members of etcd have no field for the node's network.</summary>
+    /// <summary>
+    /// Returns a Prometheus and an etcd manifest with the given fields. The etcd manifest is omitted for <c>hostNetwork</c>, which it does
+    /// not support.
+    /// </summary>
     private static IEnumerable<(string Text, string Path)> Documents(string fields)
     {
         yield return (

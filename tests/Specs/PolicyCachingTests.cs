@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>Of ten thousand files a commit changes one: only that is held against what the repository may decide on.</summary>
+/// <summary>If a commit changes one of ten thousand files, only that file must be checked against the repository's policy.</summary>
 public sealed class PolicyCachingTests
 {
     [Fact]

@@ -1,6 +1,8 @@
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>What a repository is not allowed to decide on is a finding, and its cluster has no document: it stays as it last was.</summary>
+/// <summary>
+/// A manifest that violates the repository's policy is rejected with a finding. Its cluster keeps the last accepted state.
+/// </summary>
 public sealed class PolicyTests
 {
     [Theory]
@@ -132,7 +134,7 @@ public sealed class PolicyTests
         Evaluate(new() { Images = ["quay.io/prometheus", "evil.example/miner"] }, true, "image-not-allowed", path, "", text);
     }
 
-    /// <summary>Container runtimes take a first part with a capital for a host.</summary>
+    /// <summary>Container runtimes treat the first segment of an image name as a host if it contains an uppercase letter.</summary>
     [Theory]
     [InlineData("docker.io", false)]
     [InlineData("MyRegistry", true)]

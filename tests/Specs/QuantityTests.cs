@@ -3,8 +3,10 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>As https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ and the page on resource units have
-/// it.</summary>
+/// <summary>
+/// The cases follow https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ and the Kubernetes documentation of
+/// resource units.
+/// </summary>
 public sealed class QuantityTests
 {
     [Theory]

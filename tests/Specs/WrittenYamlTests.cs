@@ -1,6 +1,8 @@
 namespace GitOpsOperator.Specs.Tests;
 
-/// <summary>YAML as people and tools write it is read as kubectl reads it, or refused with its cause.</summary>
+/// <summary>
+/// Tests YAML quirks that users and tools produce. The reader must either parse them as kubectl does, or reject them and report the cause.
+/// </summary>
 public sealed class WrittenYamlTests
 {
     private const string Prometheus = """
@@ -67,7 +69,7 @@ public sealed class WrittenYamlTests
         Assert.Equal(time, Assert.Single(state.Documents).Fields["spec.externalLabels.site"]);
     }
 
-    /// <param name="becomes">With <c>_</c> for the no-break space.</param>
+    /// <param name="becomes">The replacement text, in which <c>_</c> represents a no-break space.</param>
     [Theory]
     [InlineData("kind: ", "kind:_", 2)]
     [InlineData("kind: Prometheus", "kind: Prometheus_", 2)]

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>A mirror is only a copy: whatever happens to its files is put right by itself, and what was accepted still counts.</summary>
+/// <summary>A mirror is only a copy, so the operator must rebuild it after any corruption and keep the accepted revision.</summary>
 [Tier(Tier.Long)]
 public sealed class CorruptMirrorTests : IDisposable
 {
@@ -51,7 +51,7 @@ public sealed class CorruptMirrorTests : IDisposable
         _repository.Dispose();
     }
 
-    /// <summary>While the operator runs, and with the files that another process of it left.</summary>
+    /// <summary>Covers both a mirror that is in use and a mirror that a previous operator process left behind.</summary>
     [Theory]
     [MemberData(nameof(Damages))]
     public async Task Corrupt_mirror_is_rebuilt_automatically(string damage)
@@ -161,7 +161,9 @@ public sealed class CorruptMirrorTests : IDisposable
         Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));
     }
 
-    /// <summary>Words that libgit2 said on a volume that was full: another copy would not fit either, and this one is good.</summary>
+    /// <summary>
+    /// libgit2 reported these messages on a full volume. The mirror is intact in that case, and a rebuilt copy would not fit.
+    /// </summary>
     [Theory]
     [InlineData("cannot extend packfile '/state/mirror/objects/pack/pack_git2_1': No space left on device")]
     [InlineData("failed to initialize repository with template 'description': No space left on device")]
@@ -193,7 +195,9 @@ public sealed class CorruptMirrorTests : IDisposable
         Assert.Equal(TimeSpan.FromMinutes(2), pause.Left);
     }
 
-    /// <summary>Where only reading shows the damage, the poll after that puts it right.</summary>
+    /// <summary>
+    /// Polls and reads the revision. If the corruption appears only during the read, a second poll must repair the mirror.
+    /// </summary>
     private static async Task FollowAsync(GitMirror mirror, string revision)
     {
         var poll = await mirror.PollAsync(Token);

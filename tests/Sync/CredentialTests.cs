@@ -15,7 +15,7 @@ namespace GitOpsOperator.Sync.Tests;
 
 public sealed class CredentialTests : IDisposable
 {
-    /// <summary>With characters that look different once escaped.</summary>
+    /// <summary>A token with characters that change when they are escaped.</summary>
     private const string Canary = "canary+Tok/en=4711";
 
     private readonly TestRepository _repository = new();
@@ -61,7 +61,7 @@ public sealed class CredentialTests : IDisposable
         Expect.Is<StatusWriteResult.Written>(await branch.WriteAsync(Status(), Token));
     }
 
-    /// <summary>A public repository without a token can be followed, and its status cannot be written.</summary>
+    /// <summary>Without a token, the operator can fetch a public repository but cannot push its status.</summary>
     [Fact]
     public async Task Rejected_push_does_not_block_fetching_and_is_not_retried_immediately()
     {
@@ -135,14 +135,14 @@ public sealed class CredentialTests : IDisposable
         var basic = Convert.ToBase64String(Encoding.UTF8.GetBytes($"git:{Canary}"));
         var messages = new List<string>();
 
-        // A server that repeats whatever it was sent, in a reason, a header and a body.
+        // This server echoes the token in the reason phrase, a header and the body.
         await using var echo = new StubServer(
             StubServer.Answer(
                 $"HTTP/1.1 400 {Canary} {basic}\r\nX: {Canary}\r\nContent-Type: text/plain\r\nContent-Length: "
                     + $"{Canary.Length}\r\n\r\n{Canary}"
             )
         );
-        // One that redirects to a URL with it inside.
+        // This server redirects to a URL that contains the token.
         await using var redirecting = new StubServer(
             StubServer.Answer(
                 "HTTP/1.1 302 Found\r\nLocation: "
@@ -169,14 +169,14 @@ public sealed class CredentialTests : IDisposable
             messages.Add(Error(await poll).ToString());
         }
 
-        // A child that dies with it on its lips.
+        // This Git process prints the token and then fails.
         var babbling = new GitNetwork(TimeProvider.System, _repository.Program("cat \"$GIT_CONFIG_GLOBAL\" >&2; exit 1"));
         using (var mirror = GitMirror.Open(_repository.Folder("mirror"), Options(Url(good), TokenFile), babbling))
         {
             messages.Add(Error(await mirror.PollAsync(Token)).ToString());
         }
 
-        // And what lies on disk afterwards.
+        // Also check the files that remain on disk.
         messages.AddRange(
             Directory
                 .EnumerateFiles(_repository.Folder("mirror"), "*", SearchOption.AllDirectories)
@@ -243,7 +243,7 @@ public sealed class CredentialTests : IDisposable
         Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));
     }
 
-    /// <summary>Servers lock accounts and addresses after some failures.</summary>
+    /// <summary>Servers lock out accounts and IP addresses after repeated authentication failures.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Rejected_token_is_retried_only_after_a_delay_or_a_token_change()
@@ -276,7 +276,7 @@ public sealed class CredentialTests : IDisposable
         }
     }
 
-    /// <summary>Whoever is on the way can read what is sent over plain http.</summary>
+    /// <summary>An attacker on the network can read a token that is sent over plain HTTP.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Same_host_redirect_to_HTTPS_is_followed_and_the_token_is_sent_only_there()
@@ -318,7 +318,7 @@ public sealed class CredentialTests : IDisposable
         Assert.DoesNotContain(heads, head => head.Contains("Authorization", StringComparison.OrdinalIgnoreCase));
     }
 
-    /// <summary>A limit on calls holds for whoever calls, and a server that names no time wants a minute.</summary>
+    /// <summary>Rate limits apply to each token. If the server specifies no retry time, the operator waits one minute.</summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Rate_limit_pauses_all_repositories_that_share_the_token()

@@ -31,14 +31,14 @@ public sealed class GitHttpServerTests : IDisposable
             _repository.Git(clone, "commit", "--quiet", "--allow-empty", "-m", $"commit {commit}");
         }
 
-        // Larger than http.postBuffer, so git sends it in chunks of no announced length.
+        // The file is larger than http.postBuffer, so Git uses chunked transfer encoding.
         File.WriteAllBytes(Path.Combine(clone, "large"), Noise(3_000_000));
         _repository.Git(clone, "add", "--all");
         _repository.Git(clone, "commit", "--quiet", "-m", "large");
         _repository.Git(clone, "push", "--quiet", "origin", "HEAD:main");
         Assert.Equal(_repository.Git(clone, "rev-parse", "HEAD"), _repository.Git(_repository.Bare, "rev-parse", "main"));
 
-        // With many commits to name, git compresses the body of the request.
+        // Git compresses the request body if it has to list many commits.
         _repository.Git(_repository.Bare, "commit-tree", "-m", "x", "HEAD^{tree}");
         _repository.Git(
             _repository.Bare,
@@ -98,7 +98,7 @@ public sealed class GitHttpServerTests : IDisposable
         Assert.Equal("200", await StatusAsync(server, "/repo.git/info/refs?service=git-upload-pack"));
     }
 
-    /// <summary>By hand: every client of higher level puts such a path in order before it sends it.</summary>
+    /// <summary>Sends the request over a raw socket, because HTTP clients normalize the path before they send it.</summary>
     private static async Task<string> StatusAsync(GitHttpServer server, string target)
     {
         using var client = new TcpClient();

@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>Which program is started as git, with what of the machine around it, and what its words mean.</summary>
+/// <summary>Tests how the operator locates the Git executable, isolates it from the host and classifies its errors.</summary>
 public sealed class GitProgramTests : IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -39,7 +39,7 @@ public sealed class GitProgramTests : IDisposable
         Assert.Contains("2.25 is too old. Install Git 2.32", error.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>curl would send the login that a .netrc in the home folder has for the host.</summary>
+    /// <summary>Otherwise, curl would send credentials from a <c>.netrc</c> file in the user's home directory.</summary>
     [Fact]
     public async Task Git_runs_with_the_mirror_as_its_home_directory()
     {
@@ -50,7 +50,7 @@ public sealed class GitProgramTests : IDisposable
         Assert.Equal(_repository.Folder("mirror"), await File.ReadAllTextAsync(home, Token));
     }
 
-    /// <summary>As root, a process could also raise them.</summary>
+    /// <summary>A process that runs as root could accidentally raise an existing limit.</summary>
     [Fact]
     public async Task Process_limits_disable_core_dumps_and_keep_lower_existing_limits()
     {

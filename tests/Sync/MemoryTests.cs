@@ -9,7 +9,9 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>A few kilobytes of a pack can stand for gigabytes; unpacking them ends at the limit, with words that name it.</summary>
+/// <summary>
+/// A pack of a few kilobytes can expand to gigabytes. Unpacking must stop at the memory limit, and the error must name that limit.
+/// </summary>
 public sealed class MemoryTests : IDisposable
 {
     private const int Block = 64 * 1024;
@@ -63,15 +65,15 @@ public sealed class MemoryTests : IDisposable
             StringComparison.Ordinal
         );
 
-#pragma warning disable CA5350 // git names objects by it.
-    /// <summary>A commit on main with a file of 400 MB, as a delta of 6 kB against one of 64 kB.</summary>
+#pragma warning disable CA5350 // Git uses SHA-1 for object IDs.
+    /// <summary>Adds a commit to main with a 400 MB file, which is stored as a 6 kB delta against a 64 kB file.</summary>
     private void PushBomb(string parent)
     {
         var block = new byte[Block];
         var header = System.Text.Encoding.ASCII.GetBytes($"blob {Block}\0");
         var id = SHA1.HashData([.. header, .. block]);
 
-        // Each byte 0x80 copies 64 kB from the start of the base (gitformat-pack, "instruction to copy from base object").
+        // Each 0x80 byte copies 64 kB from the start of the base object. See "Instruction to copy from base object" in gitformat-pack.
         byte[] delta = [.. Size(Block), .. Size((long)Block * Blocks), .. Enumerable.Repeat((byte)0x80, Blocks)];
         var entries = new byte[12];
         "PACK"u8.CopyTo(entries);

@@ -100,7 +100,7 @@ public sealed class NetworkFaultTests : IDisposable
         File.WriteAllText(older, "");
         var second = _repository.Commit("two", ("a.yaml", "a: 2\n"));
 
-        // The first call learns that single refs cannot be asked for.
+        // The first poll detects that the server no longer supports requests for individual refs.
         await mirror.PollAsync(Token);
         await mirror.PollAsync(Token);
 
@@ -111,7 +111,7 @@ public sealed class NetworkFaultTests : IDisposable
         new()
         {
             { $"{LoopbackPorts.RefusingUrl}/repo.git", SyncErrorKind.Unreachable },
-            // Longer than a label may be, so that the system knows without asking a name server.
+            // The host name exceeds the length limit for a DNS label, so the lookup fails without a DNS query.
             { $"http://{new string('a', 64)}/repo.git", SyncErrorKind.Unreachable },
             { "/nowhere/repo.git", SyncErrorKind.NotFound },
         };
@@ -192,7 +192,7 @@ public sealed class NetworkFaultTests : IDisposable
             time.Advance(TimeSpan.FromSeconds(5));
         }
 
-        // After 5, 10, 20 … 320 s, then every 10 minutes.
+        // The retry delay doubles from 5 to 320 seconds, and then remains at 10 minutes.
         Assert.InRange(server.Connections, 7, 10);
     }
 

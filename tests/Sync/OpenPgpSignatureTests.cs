@@ -10,7 +10,7 @@ using Org.BouncyCastle.Bcpg.OpenPgp;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>As <see cref="SignatureTests"/>, where GnuPG signs.</summary>
+/// <summary>The equivalent of <see cref="SignatureTests"/> for commits that are signed with GnuPG.</summary>
 [Tier(Tier.Long)]
 public sealed class OpenPgpSignatureTests : IDisposable
 {
@@ -42,7 +42,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
     {
         if (Directory.Exists(Home))
         {
-            // It would stay behind for some time.
+            // Otherwise, gpg-agent keeps running after the test.
             Run("gpgconf", "--homedir", Home, "--kill", "gpg-agent");
         }
 
@@ -59,7 +59,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
         var ours = Generate("ours", algorithm);
         var subkey = AddSubkey(ours, algorithm, "never");
 
-        // Two blocks, one after the other.
+        // The key file contains two consecutive armored blocks.
         await File.WriteAllTextAsync(
             Keys,
             Gpg("--export", "--armor", Generate("third", algorithm)) + Gpg("--export", "--armor", ours),
@@ -94,7 +94,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
         Signed("one", ours);
         var revocation = await File.ReadAllTextAsync(Path.Combine(Home, "openpgp-revocs.d", $"{ours}.rev"), Token);
 
-        // GnuPG keeps it so that nobody imports it by accident.
+        // GnuPG prefixes the revocation certificate with a colon to prevent an accidental import.
         var file = _repository.Folder("revocation");
         await File.WriteAllTextAsync(file, revocation.Replace(":-----BEGIN", "-----BEGIN", StringComparison.Ordinal), Token);
         Gpg("--import", file);
@@ -104,7 +104,9 @@ public sealed class OpenPgpSignatureTests : IDisposable
         await RefusedAsync(mirror, _repository.Git(_repository.Work, "rev-parse", "HEAD"), "has been revoked");
     }
 
-    /// <summary>Also where the commit was made while it counted: whoever has an old key could say so.</summary>
+    /// <summary>
+    /// The commit is rejected even if it is dated before the expiry, because the holder of an expired key could backdate a commit.
+    /// </summary>
     [Fact]
     public async Task Signature_by_an_expired_key_is_rejected_until_the_key_is_extended()
     {
@@ -120,7 +122,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
         using var later = Open();
         await RefusedAsync(later, commit, $"{ours[^16..]} expired on ");
 
-        // Its new export is added to the old one.
+        // Append the extended key to the file, which still contains the expired version.
         Gpg("--quick-set-expire", ours, "30d");
         await File.AppendAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
         Expect.Is<PollResult.Unchanged>(await later.PollAsync(Token));
@@ -136,7 +138,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
         Gpg("--quick-revoke-uid", ours, "ours@example.org");
         Gpg("--quick-set-expire", ours, "never");
 
-        // The signature that the revoked name had stays in an export.
+        // The export still contains the self-signature of the revoked user ID.
         await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
         _time.Advance(TimeSpan.FromDays(3));
         using var mirror = Open();
@@ -173,7 +175,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
         Assert.Equal(three, Expect.Is<PollResult.Unchanged>(await later.PollAsync(Token)).Revision);
     }
 
-    /// <summary>GnuPG itself signs nothing by such a key.</summary>
+    /// <summary>GnuPG refuses to sign with such a subkey, so the test creates the signature with Bouncy Castle.</summary>
     [Fact]
     public async Task Subkey_without_the_signing_capability_is_rejected()
     {
@@ -204,7 +206,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
         await RefusedAsync(mirror, commit, $"{subkey[^16..]} is a subkey without the signing capability");
     }
 
-    /// <summary>Whoever can add to a key that is published adds a subkey of his own.</summary>
+    /// <summary>An attacker who can modify a published key could add their own subkey.</summary>
     [Fact]
     public async Task Subkey_not_signed_by_its_primary_key_is_rejected()
     {
@@ -281,19 +283,19 @@ public sealed class OpenPgpSignatureTests : IDisposable
 
     private void Config(string option, string value) => _repository.Git(_repository.Work, "config", option, value);
 
-    /// <summary>Has the branch be at this commit.</summary>
+    /// <summary>Force-pushes the branch to the given commit.</summary>
     private void Point(string commit) =>
         _repository.Git(_repository.Work, "push", "--quiet", "--force", "origin", $"{commit}:refs/heads/main");
 
-    /// <param name="life">As GnuPG takes it, such as <c>2d</c>.</param>
-    /// <returns>Its fingerprint.</returns>
+    /// <param name="life">The key's lifetime in GnuPG syntax, such as <c>2d</c>.</param>
+    /// <returns>The fingerprint of the new key.</returns>
     private string Generate(string name, string algorithm, string life = "never")
     {
         Gpg("--quick-generate-key", $"{name}@example.org", algorithm, "sign", life);
         return Fingerprints($"{name}@example.org").First();
     }
 
-    /// <returns>Its fingerprint.</returns>
+    /// <returns>The fingerprint of the new subkey.</returns>
     private string AddSubkey(string key, string algorithm, string life, string usage = "sign")
     {
         Gpg("--quick-add-key", key, algorithm, usage, life);

@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>By itself, since a collection that other tests bring about would close what this looks for.</summary>
+/// <summary>Runs in isolation, because a garbage collection caused by another test would close any leaked pipes.</summary>
 [Collection(nameof(PipeTests))]
 [CollectionDefinition(nameof(PipeTests), DisableParallelization = true)]
 public sealed class PipeTests : IDisposable
@@ -27,7 +27,7 @@ public sealed class PipeTests : IDisposable
         );
         Expect.Is<PollResult.Failed>(await mirror.PollAsync(Token));
 
-        // Room for all that the calls allocate, so that no collection is needed.
+        // Reserve enough memory for all calls, so that no garbage collection runs.
         Assert.SkipUnless(GC.TryStartNoGCRegion(64 * 1024 * 1024), "the runtime cannot do without collections here");
         var pipes = Pipes();
         for (var call = 0; call < Calls; call++)

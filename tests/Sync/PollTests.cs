@@ -83,7 +83,7 @@ public sealed class PollTests : IDisposable
         Assert.Contains("only SHA-1 is supported", error.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Also of a server that knows only the first protocol, which names all of them.</summary>
+    /// <summary>Also covers a server without Git protocol version 2, which always advertises all refs.</summary>
     [Theory]
     [InlineData("exec git \"$@\"", 2)]
     [InlineData("unset GIT_PROTOCOL; exec git \"$@\"", 2000)]

@@ -3,16 +3,16 @@ using System.Net.Sockets;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>The way to a git server, for a <see cref="StubServer"/>: slow, or broken off in the middle of an answer.</summary>
+/// <summary>A proxy to a Git server for use with <see cref="StubServer"/>. It can slow down or truncate responses.</summary>
 internal sealed class PoorLine(Uri server)
 {
-    /// <summary>Bytes of answers that one connection brings before it ends.</summary>
+    /// <summary>The number of response bytes that each connection forwards before it stops.</summary>
     public long Length { get; set; } = long.MaxValue;
 
-    /// <summary>At its end nothing more comes, and it stays open.</summary>
+    /// <summary>Whether the connection remains open after it stops forwarding data.</summary>
     public bool StaysOpen { get; set; }
 
-    /// <summary>Between two pieces of an answer.</summary>
+    /// <summary>The delay between two chunks of a response.</summary>
     public TimeSpan Pause { get; set; }
 
     public async Task CarryAsync(NetworkStream client, CancellationToken cancellationToken)

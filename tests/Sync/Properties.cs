@@ -2,5 +2,5 @@ using System.Runtime.Versioning;
 
 [assembly: SupportedOSPlatform("linux")]
 
-// Git over http and ssh are processes: so is nearly every test here.
+// Git runs as a child process for HTTP and SSH, so almost every test in this project starts a process.
 [assembly: Tier(Tier.Test)]

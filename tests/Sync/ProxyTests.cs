@@ -13,7 +13,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>One decision for git and forges: which proxy leads to a URL.</summary>
+/// <summary>Tests proxy selection, which is the same for Git and for the Git provider's API.</summary>
 public sealed class ProxyTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -97,7 +97,7 @@ public sealed class ProxyTests
         );
         using var client = new HttpClient(handler);
 
-        // The certificate is for git's host, so it goes no further than that.
+        // The request reaches the proxy and then fails, because the certificate is for the Git host.
         await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(new Uri("https://forge.example/"), Token));
         Assert.Contains("forge.example", proxy.Asked, StringComparison.Ordinal);
 
@@ -122,7 +122,7 @@ public sealed class ProxyTests
         return request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
     }
 
-    /// <summary>Passes every connection that CONNECT asks for on to one server, whatever host is named.</summary>
+    /// <summary>A proxy that forwards every CONNECT request to one server, regardless of the requested host.</summary>
     private sealed class Proxy : IAsyncDisposable
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -140,7 +140,7 @@ public sealed class ProxyTests
 
         public string Url => $"http://{_listener.LocalEndpoint}";
 
-        /// <summary>First lines of all connections.</summary>
+        /// <summary>The request line of each connection.</summary>
         public string Asked
         {
             get
@@ -200,7 +200,7 @@ public sealed class ProxyTests
                 }
                 catch (Exception e) when (e is OperationCanceledException or IOException)
                 {
-                    // The test is over, or one side has ended.
+                    // The test has ended, or one side closed the connection.
                 }
             }
         }

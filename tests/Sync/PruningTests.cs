@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>What a mirror takes on disk is what is followed and proposed now, whatever was proposed before.</summary>
+/// <summary>A mirror's disk usage must depend only on the tracked branch and the open pull requests.</summary>
 [Tier(Tier.Long)]
 public sealed class PruningTests : IDisposable
 {
@@ -57,7 +57,7 @@ public sealed class PruningTests : IDisposable
     [Fact]
     public async Task Mirror_size_limit_blocks_pull_request_fetches_but_not_the_tracked_branch()
     {
-        // Over http: git's local transport counts each byte twice.
+        // Use HTTP, because each byte is counted twice with Git's local transport.
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         _repository.Commit("main", ("a.yaml", "1"));
         using var mirror = GitMirror.Open(
@@ -105,7 +105,7 @@ public sealed class PruningTests : IDisposable
         Assert.Empty(Directory.EnumerateFiles(_repository.Folder("mirror"), "tmp_pack_*", SearchOption.AllDirectories));
     }
 
-    /// <summary>A pull request with a file of ten megabytes that cannot be compressed.</summary>
+    /// <summary>Creates a pull request that adds 10 MB of incompressible data.</summary>
     private string Propose(int number)
     {
         var noise = new byte[10 * Megabyte];

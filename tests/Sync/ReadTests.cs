@@ -194,7 +194,9 @@ public sealed class ReadTests : IDisposable
         Expect.Is<RevisionFiles.TooLarge>(await ReadAsync(""));
     }
 
-    /// <summary>Few are looked up one by one; of many, commits are compared as wholes.</summary>
+    /// <summary>
+    /// The mirror looks up a few files individually, but compares whole commits if there are many files. The test covers both cases.
+    /// </summary>
     [Theory]
     [Tier(Tier.Long)]
     [InlineData(6)]

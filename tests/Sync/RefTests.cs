@@ -86,7 +86,7 @@ public sealed class RefTests : IDisposable
             Git("push", "--quiet", "--force", "origin", "main");
         }
 
-        // Also by a process that starts later, and with the option set.
+        // The rewrite is still rejected after a restart. It is accepted only if the option allows rewrites.
         using (var mirror = Open("main"))
         {
             Assert.Equal(SyncErrorKind.Rewritten, Expect.Is<PollResult.Failed>(await mirror.PollAsync(Token)).Error.Kind);
@@ -128,7 +128,7 @@ public sealed class RefTests : IDisposable
         Assert.Equal(new PollResult.Unchanged(first), await again.PollAsync(Token));
     }
 
-    /// <summary>As in a new pod: Kubernetes knows the revision, and the folder is empty.</summary>
+    /// <summary>Simulates a new pod, in which the mirror is empty and the accepted revision comes from Kubernetes.</summary>
     [Fact]
     [Tier(Tier.Test)]
     public async Task Previously_accepted_commit_is_fetched_into_an_empty_mirror()

@@ -8,7 +8,7 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>What is followed where commits have to be signed; git and ssh sign.</summary>
+/// <summary>Tests which revisions the mirror accepts if signatures are required. Git signs the commits with SSH keys.</summary>
 [Tier(Tier.Long)]
 public sealed class SignatureTests : IDisposable
 {
@@ -36,7 +36,7 @@ public sealed class SignatureTests : IDisposable
         await SignAsync("theirs", isNamed: false);
         await RefusedAsync(mirror, Commit("three"), "signing key (ED25519 key SHA256:", good);
 
-        // Whoever signs the tip has seen what is below it.
+        // A trusted signature on the tip also vouches for all earlier commits.
         await SignAsync("new", isNamed: true);
         var next = Commit("four");
         Assert.Equal(next, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
@@ -103,7 +103,7 @@ public sealed class SignatureTests : IDisposable
             Assert.Equal(commit, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
         }
 
-        // The server is gone, and the tag is still there.
+        // The mirror must verify its stored tag while the server is unavailable.
         Directory.Move(_repository.Bare, _repository.Bare + ".away");
         using var later = Open(reference: "refs/tags/v1");
         Expect.Is<PollResult.Failed>(await later.PollAsync(Token));
@@ -121,7 +121,7 @@ public sealed class SignatureTests : IDisposable
         await SignAsync("theirs", isNamed: false);
         Tag("v3", "--sign", "Signed by somebody");
 
-        // Whoever may push cannot make an old tag the new one.
+        // A user with push access must not be able to reuse an old signed tag under a new name.
         _repository.Git(_repository.Work, "push", "--quiet", "origin", "refs/tags/v1:refs/tags/v4");
         foreach (
             var (tag, reason) in (KeyValuePair<string, string>[])
@@ -137,7 +137,7 @@ public sealed class SignatureTests : IDisposable
         }
     }
 
-    /// <summary>What is signed is every byte of it.</summary>
+    /// <summary>The signature covers every byte of the tag, so the payload must match exactly.</summary>
     [Theory]
     [InlineData("-03:30"), InlineData("05:45"), InlineData("00:00")]
     public void Signed_tag_payload_matches_the_bytes_stored_by_Git(string zone)
@@ -158,7 +158,7 @@ public sealed class SignatureTests : IDisposable
         Assert.Equal(_repository.Git(_repository.Work, "cat-file", "tag", "v1"), (signature.Signed + signature.Text).TrimEnd());
     }
 
-    /// <summary>What was followed before anybody asked for signatures is no better for it.</summary>
+    /// <summary>A revision that was accepted before verification was enabled must not be trusted automatically.</summary>
     [Fact]
     public async Task Accepted_revision_is_verified_again_after_a_restart()
     {
@@ -180,7 +180,7 @@ public sealed class SignatureTests : IDisposable
             Expect.Is<PollResult.Advanced>(await after.PollAsync(Token));
         }
 
-        // The server is gone, and what was accepted is good.
+        // The mirror must verify the accepted revision while the server is unavailable.
         Directory.Move(_repository.Bare, _repository.Bare + ".away");
         using var later = Open();
         Assert.Null(later.Revision);
@@ -188,7 +188,7 @@ public sealed class SignatureTests : IDisposable
         Assert.Equal(good, later.Revision);
     }
 
-    /// <summary>As Kubernetes remembers it when the folder went with its pod.</summary>
+    /// <summary>Simulates a replaced pod, in which the mirror is empty and the accepted revision comes from Kubernetes.</summary>
     [Fact]
     public async Task Empty_mirror_restores_the_accepted_revision_while_the_tip_is_unsigned()
     {
@@ -235,8 +235,8 @@ public sealed class SignatureTests : IDisposable
 
     private string Commit(string text) => _repository.Commit(text, ("a.yaml", $"a: {text}\n"));
 
-    /// <summary>Has git sign with a key from now on.</summary>
-    /// <param name="isNamed">Whether the operator is told of it.</param>
+    /// <summary>Configures Git to sign later commits with the named key.</summary>
+    /// <param name="isNamed">Whether to add the key to the operator's trusted keys.</param>
     private async Task SignAsync(string name, bool isNamed)
     {
         var key = _repository.Folder(name);

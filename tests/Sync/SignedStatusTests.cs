@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>Status commits for a server that takes only signed ones; git itself judges the signatures.</summary>
+/// <summary>Pushes status commits to a server that accepts only signed commits. The server verifies the signatures with Git.</summary>
 public sealed class SignedStatusTests : IDisposable
 {
     private const string Branch = "gitops-status/default";
@@ -97,7 +97,10 @@ public sealed class SignedStatusTests : IDisposable
             Path.Combine(Directory.CreateDirectory(Path.Combine(_repository.Bare, "hooks")).FullName, "pre-receive")
         );
 
-    /// <summary>Leaves the private key alone in its folder, as a Secret has it, and has the server know it.</summary>
+    /// <summary>
+    /// Creates a key and registers it with the server. The public key file is deleted, because a mounted Secret contains only the private
+    /// key.
+    /// </summary>
     private async Task NewKeyAsync()
     {
         File.Delete(Key);

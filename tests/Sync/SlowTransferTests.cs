@@ -7,7 +7,9 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>The option <c>timeout</c> is for a server that says nothing, and not for one that has much to say.</summary>
+/// <summary>
+/// The <c>timeout</c> option limits the time without any data. It must not abort a long transfer that is making progress.
+/// </summary>
 [Tier(Tier.Long)]
 public sealed class SlowTransferTests : IDisposable
 {
@@ -77,9 +79,10 @@ public sealed class SlowTransferTests : IDisposable
     }
 
     /// <param name="step">
-    /// By which the clock goes on with each arrival: less than half the timeout of 30 s, since one may be counted while the clock moves.
+    /// The amount by which the clock advances whenever data arrives. It must be less than half the 30-second timeout, because data can
+    /// arrive while the clock advances.
     /// </param>
-    /// <param name="goesOn">It does so without one, too, once there was one.</param>
+    /// <param name="goesOn">Whether the clock keeps advancing without new data, after the first data has arrived.</param>
     private async Task<(PollResult Result, TimeSpan Took)> TimeAsync(
         Task<PollResult> poll,
         GitNetwork network,

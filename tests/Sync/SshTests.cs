@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>git over ssh, with a real sshd.</summary>
+/// <summary>Tests Git over SSH against a real sshd.</summary>
 [Tier(Tier.Long)]
 public sealed class SshTests : IDisposable
 {
@@ -35,7 +35,7 @@ public sealed class SshTests : IDisposable
         Expect.Is<StatusWriteResult.Written>(await branch.WriteAsync(Status(), Token));
     }
 
-    /// <summary>Azure DevOps gives such URLs where projects have names with spaces, and reads them itself.</summary>
+    /// <summary>Azure DevOps uses such URLs for project names that contain spaces, and decodes them on the server.</summary>
     [Fact]
     public async Task Encoded_space_in_a_path_reaches_the_server_unchanged()
     {
@@ -71,7 +71,7 @@ public sealed class SshTests : IDisposable
         Assert.Contains("Permission denied (publickey", error.Message, StringComparison.Ordinal);
         Assert.Contains(server.Key, error.Message, StringComparison.Ordinal);
 
-        // As a Secret's volume does it: another file takes the name.
+        // Replace the key file by renaming, as a Secret volume does.
         File.Move(rotated, server.Key, overwrite: true);
         _repository.Commit("two", ("a.yaml", "a: 2\n"));
         Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));

@@ -70,7 +70,7 @@ public sealed class StatusBranchTests : IDisposable
         using var branch = Open("status", Url(server));
         Expect.Is<StatusWriteResult.Written>(await branch.WriteAsync(Status(("status/a.yaml", "1")), Token));
 
-        // Whoever compares again has to read the tree, and would fetch another copy.
+        // Delete the local tree object. Another comparison would then fail to read the tree and would fetch the branch again.
         var tree = Bare("rev-parse", $"{Branch}^{{tree}}");
         File.Delete(Path.Combine(_repository.Folder("status"), "objects", tree[..2], tree[2..]));
         var before = server.Requests;
@@ -114,7 +114,9 @@ public sealed class StatusBranchTests : IDisposable
         await Assert.ThrowsAsync<IOException>(() => Open("gone", _repository.FileUrl + "-gone").ReadAsync("drift", Token));
     }
 
-    /// <summary>One file may be on the branch many times: fetching it costs nothing, and reading it could take all memory.</summary>
+    /// <summary>
+    /// A branch can reference the same blob many times. Such a branch is cheap to fetch, but reading it could exhaust the memory.
+    /// </summary>
     [Fact]
     public async Task Reading_an_oversized_branch_stops_at_the_size_limit()
     {
@@ -128,7 +130,9 @@ public sealed class StatusBranchTests : IDisposable
         Assert.Equal(64, (await branch.ReadAsync("status", Token)).Count);
     }
 
-    /// <summary>Links are no files, so that no limit of files would end the walk through a million million of them.</summary>
+    /// <summary>
+    /// The tree contains a trillion symbolic links. Links do not count as files, so the file limit would not stop the traversal.
+    /// </summary>
     [Fact]
     public async Task Reading_a_tree_bomb_stops_early()
     {
@@ -313,7 +317,7 @@ public sealed class StatusBranchTests : IDisposable
         Assert.StartsWith($"one  Source-Commit: forged\n\nSource-Commit: {Source}\n", commit.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Files come, change and go at random, also such that a folder takes the place of a file.</summary>
+    /// <summary>Adds, changes and deletes files at random. In some rounds, a directory replaces a file.</summary>
     [Fact]
     public void Incremental_commit_equals_a_full_rebuild()
     {

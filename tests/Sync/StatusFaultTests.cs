@@ -6,7 +6,10 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>Whatever happens to the status branch or its copy, the status is written in the end; only results tell of it.</summary>
+/// <summary>
+/// The status must eventually be written after any corruption of the status branch or its local copy. Failures are returned as results
+/// instead of exceptions.
+/// </summary>
 [Tier(Tier.Long)]
 public sealed class StatusFaultTests : IDisposable
 {
@@ -67,7 +70,8 @@ public sealed class StatusFaultTests : IDisposable
         Assert.Null(written.Replaced);
         Assert.Equal("2", _repository.Git(_repository.Bare, "rev-list", "--count", Branch));
 
-        // Again at once, as on a disk that fails: no other copy is fetched yet, and still the branch is not to blame.
+        // Corrupt the copy again immediately, as a failing disk would. The rebuild is delayed, so the write fails. The remote branch must
+        // not be replaced.
         foreach (
             var file in Directory.EnumerateFiles(Path.Combine(_repository.Folder("status"), "objects"), "*", SearchOption.AllDirectories)
         )
@@ -133,7 +137,7 @@ public sealed class StatusFaultTests : IDisposable
         Expect.Is<StatusWriteResult.Written>(await branch.WriteAsync(Status("1"), Token));
     }
 
-    /// <summary>Commits an entry that no honest git client writes on top of the branch.</summary>
+    /// <summary>Adds a commit to the branch with a tree entry that a normal Git client would never write.</summary>
     private string Push(string name, string folder)
     {
         var blob = _repository.GitWithInput(_repository.Bare, "x", "hash-object", "-w", "--stdin");

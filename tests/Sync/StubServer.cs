@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>A server that accepts every connection and then does only what the test says.</summary>
+/// <summary>A TCP server that accepts every connection and passes it to a handler from the test.</summary>
 internal sealed class StubServer : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -24,7 +24,9 @@ internal sealed class StubServer : IAsyncDisposable
     public static Task StaySilentAsync(NetworkStream stream, CancellationToken cancellationToken) =>
         Task.Delay(Timeout.Infinite, cancellationToken);
 
-    /// <summary>A good head, and then a byte of a listing every 100 ms: no single read ever takes long.</summary>
+    /// <summary>
+    /// Sends valid headers, and then one byte of the ref advertisement every 100 ms. No individual read takes long enough to time out.
+    /// </summary>
     public static async Task TrickleAsync(NetworkStream stream, CancellationToken cancellationToken)
     {
         await stream.WriteAsync(
@@ -83,7 +85,7 @@ internal sealed class StubServer : IAsyncDisposable
             }
             catch (Exception e) when (e is OperationCanceledException or IOException)
             {
-                // The test is over, or the client was killed: both are what these tests do.
+                // The test has ended, or the client was killed. Both are expected in these tests.
             }
         }
     }

@@ -8,7 +8,10 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
-/// <summary>A check before the commit sees what the operator sees after it, and nothing passes it by its name.</summary>
+/// <summary>
+/// Validation before a commit must read the same files that the operator reads after the commit. No file may escape validation because of
+/// its name.
+/// </summary>
 [Tier(Tier.Test)]
 public sealed class WorkingFolderTests : IDisposable
 {
@@ -83,7 +86,7 @@ public sealed class WorkingFolderTests : IDisposable
         Assert.Empty(committed.Findings);
         AssertSame(committed, local);
 
-        // Also where only a folder below is followed.
+        // The ignore rules also apply if the operator reads only a subdirectory.
         var below = (RevisionFiles.Read)(await OpenAsync("base"));
         Assert.Equal(["base/kept.yaml"], below.Files.Select(file => file.Path));
     }

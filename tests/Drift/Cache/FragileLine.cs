@@ -3,19 +3,17 @@ using System.Net;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 
-/// <summary>A way to an API server on which whatever can go wrong with a list or a watch does, at random, until it is mended.</summary>
+/// <summary>Injects random faults into list and watch requests to an API server until <c>Mend</c> is called.</summary>
 internal sealed class FragileLine(Random random) : DelegatingHandler
 {
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<string, int> _faults = [];
     private volatile bool _mended;
 
-    /// <summary>How often each fault was met.</summary>
+    /// <summary>The number of times that each fault occurred.</summary>
     public IReadOnlyDictionary<string, int> Faults => _faults;
 
-    /// <summary>
-    /// From now on requests are answered as the server answers them; streams that are open keep the fault they were given.
-    /// </summary>
+    /// <summary>Stops injecting faults into new requests. Streams that are already open keep their faults.</summary>
     public void Mend() => _mended = true;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -88,7 +86,7 @@ internal enum StreamEnd
     Stalls,
 }
 
-/// <summary>A body of which only so many bytes come, be that the middle of a line or not.</summary>
+/// <summary>A response body that fails after a given number of bytes, possibly in the middle of a line.</summary>
 internal sealed class FragileStream(Stream inner, int bytes, StreamEnd end, Action<string> met) : Stream
 {
     private int _left = bytes;

@@ -67,7 +67,7 @@ public sealed class KubernetesCacheTests
             );
         }
 
-        // Whoever waits for an object may see it before the last subscriber is told.
+        // WaitAsync can return before the cache has notified all subscribers.
         await Eventually.TrueAsync(() => seen.Count >= 5, () => $"{seen.Count} of 5 changes were told", Token);
         Assert.Equal(5, seen.Count);
         Assert.All(seen, of => Assert.Equal("ours", of));
@@ -197,7 +197,7 @@ public sealed class KubernetesCacheTests
         }
     }
 
-    /// <summary>Keeps the bodies of all answers but those of watches.</summary>
+    /// <summary>Records the body of every response, except for watch responses.</summary>
     private sealed class AnswerRecorder : DelegatingHandler
     {
         public ConcurrentQueue<string> Answers { get; } = [];

@@ -36,7 +36,7 @@ public sealed class MissingKindTests
         using var stop = new CancellationTokenSource();
         var running = Idle.Run(() => reflector.RunAsync(stop.Token));
 
-        // As a real server says it: no Status object, plain text.
+        // A real API server returns plain text here instead of a Status object.
         await (await api.NextListAsync()).AnswerAsync("404 page not found\n", HttpStatusCode.NotFound);
         await reflector.Synced.WaitAsync(Token);
         Assert.False(reflector.Served);
@@ -54,7 +54,7 @@ public sealed class MissingKindTests
         var watch = await api.NextWatchAsync();
         Assert.Equal("10", watch.Query["resourceVersion"]);
 
-        // A server that starts has not read its definitions yet, and that costs nobody what is known.
+        // An API server that is starting has not loaded its CRDs yet, so the cache must keep its objects after a single 404.
         await watch.SendAsync("ERROR", """{"kind":"Status","code":410,"reason":"Expired","message":"too old"}""");
         watch.End();
         await (await api.NextListAsync()).AnswerAsync("404 page not found\n", HttpStatusCode.NotFound);
@@ -81,7 +81,7 @@ public sealed class MissingKindTests
         var log = new KeptLog<KubernetesCache>();
         var reflectors = new ReflectorFactory(connection.Reader, connection.Liveness, MaxAge, TimeProvider.System, log);
 
-        // Each namespace is watched by itself, and a kind that nobody needs for a while is given up and watched anew.
+        // A kind can have many reflectors. Each namespace has its own, and an unused reflector is stopped and later recreated.
         foreach (var isThere in (bool[])[false, false, true, false, false])
         {
             var reflector = reflectors.Create<V1PodDisruptionBudget>(

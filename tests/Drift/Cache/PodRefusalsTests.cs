@@ -27,7 +27,7 @@ public sealed class PodRefusalsTests
     public Task Rejection_reason_is_null_without_events(HttpStatusCode code) =>
         SaysAsync("""{"kind": "EventList", "apiVersion": "v1", "metadata": {}, "items": []}""", code, null);
 
-    /// <summary>A quota may keep a fleet's pods from being made for days, and each cluster is looked at every few seconds.</summary>
+    /// <summary>A quota can block the pods of many clusters for days, and the operator observes each cluster every few seconds.</summary>
     [Fact]
     public async Task Unchanged_rejection_reason_is_polled_with_backoff()
     {

@@ -112,7 +112,7 @@ public sealed class ReflectorTests
         Assert.Equal("11", watch.Query["resourceVersion"]);
     }
 
-    /// <summary>Whatever is wrong with it concerns its own cluster, and all others go on.</summary>
+    /// <summary>A malformed object must affect only the cluster that it belongs to.</summary>
     [Fact]
     public async Task Undeserializable_object_is_cached_with_its_metadata_and_error()
     {
@@ -155,7 +155,7 @@ public sealed class ReflectorTests
         var list = again.NextListAsync();
         while (!list.IsCompleted)
         {
-            // The pause before the next try may begin only after time has passed.
+            // The retry delay may start after the clock was advanced, so advance the clock repeatedly.
             await world.TryPassAsync(MaxAge);
             await Task.Delay(5, Token);
         }
@@ -203,7 +203,7 @@ public sealed class ReflectorTests
         await watch.SendAsync("BOOKMARK", Item("", "40"));
         await Eventually.TrueAsync(() => world.Reflector.Now.Version == "40", "the bookmark has come", Token);
 
-        // One that falls silent all the same is given up while the view may still be used, and what comes next makes it fresh again.
+        // The reflector abandons an unresponsive watch before the cache is stale. The next event resets the age of the cache.
         await world.PassAsync(MaxAge * 3 / 4);
         await world.WaitBrokenAsync();
         world.AssertFresh();
@@ -217,7 +217,7 @@ public sealed class ReflectorTests
 
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
 
-    /// <summary>At least the pause after a first failure.</summary>
+    /// <summary>An upper bound for the retry delay after the first failure.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private const string Expired =
@@ -266,26 +266,29 @@ public sealed class ReflectorTests
 
         public Reflector<V1ConfigMap> Reflector { get; }
 
-        /// <param name="time">For a test in which something becomes too old; pauses pass by themselves without it.</param>
+        /// <param name="time">A fake clock for tests of staleness, or null to use the system clock.</param>
         public static async Task<World> StartAsync(FakeTimeProvider? time = null) => new(await ScriptedApi.StartAsync(), time);
 
-        /// <summary>Lets time pass once every request was answered.</summary>
+        /// <summary>Waits until no request is pending, and then advances the clock.</summary>
         public async Task PassAsync(TimeSpan time)
         {
             await _idle.MoveAsync(() => _time!.Advance(time), Token);
         }
 
-        /// <summary>Lets time pass unless a request is under way, which the test may have to answer first.</summary>
+        /// <summary>Advances the clock only if no request is pending, because the test may need to respond to that request first.</summary>
         public Task TryPassAsync(TimeSpan time) => _idle.TryMoveAsync(() => _time!.Advance(time), Token);
 
         public void AssertFresh() => Assert.True(Reflector.Age.Age < MaxAge, Reflector.Age.ToString());
 
         public void AssertStale() => Assert.True(Reflector.Age.Age >= MaxAge, Reflector.Age.ToString());
 
-        /// <summary>Waits until the reflector knows that its watch is over.</summary>
+        /// <summary>Waits until the reflector detects that its watch has ended.</summary>
         public Task WaitBrokenAsync() => Eventually.TrueAsync(() => Reflector.Age.Reason is not null, "the watch is over", Token);
 
-        /// <summary>The copy has an object before its change is announced. The objects of one list come in any order.</summary>
+        /// <summary>
+        /// Waits for the expected change notifications, which arrive after the cache is updated. Their order is ignored, because the
+        /// objects of a list are reported in any order.
+        /// </summary>
         public Task WaitChangedAsync(params string[] expected) =>
             Eventually.TrueAsync(
                 () => _changed.Order().SequenceEqual(expected),

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 
-/// <summary>An HTTP server on loopback whose every answer the test gives itself, so that it can break off wherever it likes.</summary>
+/// <summary>A loopback HTTP server for which the test writes every response. The test can interrupt a response at any point.</summary>
 internal sealed class ScriptedApi : IAsyncDisposable
 {
     private readonly Channel<Exchange> _requests = Channel.CreateUnbounded<Exchange>();
@@ -30,12 +30,12 @@ internal sealed class ScriptedApi : IAsyncDisposable
         _server.Run(TakeAsync);
     }
 
-    /// <summary>Requests that nobody has answered yet.</summary>
+    /// <summary>The number of requests that the test has not read yet.</summary>
     public int Waiting => _requests.Reader.Count;
 
     public Uri Url => new(_server.Urls.Single());
 
-    /// <param name="port">0: one that the system chooses.</param>
+    /// <param name="port">The port to listen on, or 0 for any free port.</param>
     public static async Task<ScriptedApi> StartAsync(int port = 0)
     {
         var api = new ScriptedApi(port);
@@ -45,7 +45,9 @@ internal sealed class ScriptedApi : IAsyncDisposable
 
     public IKubernetes Connect() => new Kubernetes(new KubernetesClientConfiguration { Host = Url.ToString() });
 
-    /// <param name="maxAge">How old a view may be. This server speaks HTTP/1.1, so its watches are asked to end after half of it.</param>
+    /// <param name="maxAge">
+    /// The maximum age of a view. This server uses HTTP/1.1, so the client requests a watch timeout of half this age.
+    /// </param>
     public ApiConnection Open(TimeSpan maxAge, TimeProvider? time = null, params DelegatingHandler[] handlers) =>
         ApiConnection.Open(new KubernetesClientConfiguration { Host = Url.ToString() }, maxAge, time ?? TimeProvider.System, handlers);
 
@@ -65,7 +67,7 @@ internal sealed class ScriptedApi : IAsyncDisposable
         return next;
     }
 
-    /// <summary>Breaks every connection and listens no more, as a server that was killed.</summary>
+    /// <summary>Aborts all connections and stops listening, to simulate a killed server.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_disposed)
@@ -90,7 +92,7 @@ internal sealed class ScriptedApi : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The connection is gone from either side, so that there is nobody left to answer.
+            // The client or the server closed the connection, so no response is needed.
         }
     }
 
@@ -107,7 +109,7 @@ internal sealed class ScriptedApi : IAsyncDisposable
 
         public bool IsWatch => Query["watch"] == "true";
 
-        /// <summary>Completes when the test has said its last word.</summary>
+        /// <summary>A task that completes when the test ends the response.</summary>
         public Task Ended => _ended.Task;
 
         public override string ToString() => _url;
@@ -120,7 +122,7 @@ internal sealed class ScriptedApi : IAsyncDisposable
             End();
         }
 
-        /// <summary>Sends one event of a watch.</summary>
+        /// <summary>Sends one watch event.</summary>
         public async Task SendAsync(string type, string item)
         {
             if (!context.Response.HasStarted)
@@ -135,10 +137,10 @@ internal sealed class ScriptedApi : IAsyncDisposable
             await context.Response.Body.FlushAsync(TestContext.Current.CancellationToken);
         }
 
-        /// <summary>Ends the watch as a server does when its time is over.</summary>
+        /// <summary>Ends the response normally, as an API server does when a watch times out.</summary>
         public void End() => _ended.TrySetResult();
 
-        /// <summary>Breaks the connection.</summary>
+        /// <summary>Aborts the connection.</summary>
         public void Break() => context.Abort();
     }
 }

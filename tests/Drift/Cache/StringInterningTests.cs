@@ -50,7 +50,7 @@ public sealed class StringInterningTests
         Assert.Null(read.NamespaceProperty);
     }
 
-    /// <summary>A watch's line may come in pieces.</summary>
+    /// <summary>A watch event can arrive in several chunks.</summary>
     [Fact]
     public async Task String_split_across_stream_reads_is_read_completely()
     {
@@ -62,7 +62,7 @@ public sealed class StringInterningTests
 
     private static V1ObjectMeta Read(string json) => JsonSerializer.Deserialize<V1ObjectMeta>(json, Options)!;
 
-    /// <summary>One byte at a time.</summary>
+    /// <summary>A stream that returns one byte for each read.</summary>
     private sealed class Trickle(byte[] bytes) : MemoryStream(bytes)
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Drift.Tests.Cache;
 
-/// <summary>An API server, or something on the way to it, that takes connections and requests and never answers.</summary>
+/// <summary>Tests an API server or proxy that accepts connections and requests but never responds.</summary>
 [Tier(Tier.Test)]
 public sealed class UnresponsiveServerTests
 {
@@ -18,7 +18,9 @@ public sealed class UnresponsiveServerTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>By real time, as pings of HTTP/2 are: how soon it is noticed depends on the machine as well.</summary>
+    /// <summary>
+    /// This test uses the system clock, because HTTP/2 pings do. The detection time therefore depends on the machine's load.
+    /// </summary>
     [Fact]
     public async Task Unresponsive_connection_makes_the_view_stale_until_it_recovers()
     {
@@ -55,7 +57,7 @@ public sealed class UnresponsiveServerTests
         var running = Idle.Run(() => cache.RunAsync(stop.Token));
         await view.WaitSyncedAsync(Token);
 
-        // A server on which nothing happens is no silent one.
+        // An idle server must not be treated as unresponsive.
         for (var passed = TimeSpan.Zero; passed < 2 * MaxAge; passed += Step)
         {
             view.EnsureFresh();
@@ -97,7 +99,7 @@ public sealed class UnresponsiveServerTests
         return (cache, new(cache));
     }
 
-    /// <summary>What is asked from now on is never answered; watches that are open stay so.</summary>
+    /// <summary>Holds all new requests after <c>FallSilent</c> is called. Open watches are not affected.</summary>
     private sealed class MuteCalls : DelegatingHandler
     {
         private volatile TaskCompletionSource _speaks = new();
@@ -115,7 +117,7 @@ public sealed class UnresponsiveServerTests
         }
     }
 
-    /// <summary>A way on which, while it is silent, connections are taken and nothing is passed on.</summary>
+    /// <summary>A TCP proxy that accepts connections but drops all data after <c>FallSilent</c> is called.</summary>
     private sealed class SilentWay : IAsyncDisposable
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -136,7 +138,7 @@ public sealed class UnresponsiveServerTests
 
         public void FallSilent() => _silent = true;
 
-        /// <summary>For new connections: what was lost on the others does not come back.</summary>
+        /// <summary>Resumes forwarding. Connections that have already lost data remain unresponsive.</summary>
         public void Speak() => _silent = false;
 
         public async ValueTask DisposeAsync()
@@ -184,7 +186,7 @@ public sealed class UnresponsiveServerTests
             }
             catch (Exception ended) when (ended is SocketException or ObjectDisposedException or OperationCanceledException)
             {
-                // Either side has gone, and with it what there was to pass on.
+                // One side closed the connection, so forwarding ends.
             }
         }
     }

@@ -11,8 +11,8 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Drift.Tests.Cache;
 
 /// <summary>
-/// What the operator believes of the live cluster against a full list, after faults of every kind at random. The server is a real one over
-/// TLS that forgets its history after a few changes, so that 410 comes from it too; the faults are put into the way there.
+/// Injects random faults between the cache and the API server, and then compares the cache with a full list. The server uses TLS and keeps
+/// only a short history, so it also returns 410 responses of its own.
 /// </summary>
 [Tier(Tier.Test)]
 public sealed class WatchFaultTests
@@ -88,11 +88,11 @@ public sealed class WatchFaultTests
             Token
         );
 
-        // Nothing may wait for a word that never comes: of each object that there ever was, the last state was announced.
+        // The cache must have announced the final state of every object. Otherwise, a subscriber could wait forever.
         Assert.All(announced, told => Assert.Equal(listed.GetValueOrDefault(told.Key)?.ResourceVersion(), told.Value));
         Assert.Subset(announced.Keys.ToHashSet(), listed.Keys.ToHashSet());
 
-        // Two watches tell of one object, which was there all the time, whatever labels it bore.
+        // The anchor object moves between two watches when its labels change. It must never disappear from the cache.
         Assert.Equal(0, lostSight);
         Assert.False(watching.IsCompleted);
         TestContext.Current.TestOutputHelper?.WriteLine(
@@ -101,14 +101,14 @@ public sealed class WatchFaultTests
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => watching);
 
-        // Pauses and deadlines pass, and those of calls that the server is about to answer do not.
+        // Advance the clock only while no request is pending, so that a request to a responsive server does not time out.
         async Task PassAsync()
         {
             await idle.MoveAsync(() => time.Advance(Step), Token);
         }
     }
 
-    /// <summary>Many times what any seed needs.</summary>
+    /// <summary>A limit that is far higher than the number of changes that any seed needs.</summary>
     private const int MostChanges = 20_000;
 
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
@@ -117,7 +117,10 @@ public sealed class WatchFaultTests
     private static readonly Dictionary<string, string> OwnLabels = new() { [ObjectLabels.Owner] = Owner.Label };
     private static readonly Dictionary<string, string> OthersLabels = new() { [ObjectLabels.Owner] = "another" };
 
-    /// <summary>Ours whole, also where somebody has taken the label off; of the rest that it is there.</summary>
+    /// <summary>
+    /// Describes the expected cache entry. The operator's objects include their data, even if the owner label was removed. Other objects
+    /// have only metadata.
+    /// </summary>
     private static string Expectation(V1ConfigMap item) =>
         $"{item.Namespace()}/{item.Name()}@{item.ResourceVersion()}: "
         + (Ownership.IsOurs(item.Metadata, Owner) ? item.Data["number"] : "a name");

@@ -80,7 +80,7 @@ public sealed class DriftLedgerTests
             Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts, $"after {minutes} min");
             ledger.NoteRevert(Replicas.Target);
 
-            // Reverted, and changed back by the other owner a little later.
+            // The revert succeeds, and the other manager changes the field again shortly afterward.
             ledger.Take([]);
             time.Now += TimeSpan.FromSeconds(10);
         }
@@ -97,7 +97,7 @@ public sealed class DriftLedgerTests
         Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts);
         ledger.NoteRevert(Replicas.Target);
 
-        // This time it stays reverted for longer than the window.
+        // This time, the field remains unchanged for longer than the conflict window.
         ledger.Take([]);
         time.Now += TimeSpan.FromMinutes(10);
         ledger.Take([]);
@@ -130,7 +130,7 @@ public sealed class DriftLedgerTests
         }
     }
 
-    /// <summary>What cannot be reverted must not be the only thing that is tried.</summary>
+    /// <summary>A revert that keeps failing must not block all other steps.</summary>
     [Fact]
     public void Failed_revert_is_retried_with_exponential_backoff()
     {
@@ -153,7 +153,9 @@ public sealed class DriftLedgerTests
         Assert.True(Assert.Single(ledger.Take([Replicas])).Reverts);
     }
 
-    /// <summary>Reverts a field as often as the ledger allows; each time another owner changes it back.</summary>
+    /// <summary>
+    /// Reverts a field until the conflict threshold is reached. Another manager changes the field again after each revert.
+    /// </summary>
     private static void Fight(DriftLedger ledger, Clock time)
     {
         for (var round = 0; round < 5; round++)

@@ -4,8 +4,10 @@ using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Drift.Tests.Reports;
 
-/// <summary>What is written otherwise and means the same is no drift; beside each such pair stands one that differs, so that the comparison
-/// is seen to look.</summary>
+/// <summary>
+/// Tests that different notations of the same value are not drift. Each case also has a different value, which proves that the field is
+/// compared.
+/// </summary>
 public sealed class EqualValuesTests
 {
     [Theory]

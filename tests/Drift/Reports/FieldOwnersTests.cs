@@ -26,7 +26,7 @@ public sealed class FieldOwnersTests
             )
         );
 
-        // The API server notes the protocol by default, which the item itself need not say.
+        // The API server includes the default protocol in the key, even if the list item omits the protocol.
         Assert.NotNull(owners.Other(container.Below("ports").At("2379", Container["ports"]![0]!).Below("name")));
     }
 

@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Reconcile.Tests.Checking;
 
-/// <summary>What one configuration may cost the operator that has it checked.</summary>
+/// <summary>Tests the resource limits for validating a configuration.</summary>
 public sealed class ConfigurationToolTests
 {
     [Fact]

@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Reconcile.Tests.Checking;
 
-/// <summary>Programs quote, escape and shorten what they refuse.</summary>
+/// <summary>Error messages of external programs can contain a secret in quoted, escaped or truncated form.</summary>
 public sealed class SecretMaskTests
 {
     private const string Url = "https://hooks.example/services/T0/B1/XyZ";
@@ -30,7 +30,6 @@ public sealed class SecretMaskTests
         }
     }
 
-    /// <summary>Wherever a text is cut off, nothing shows of the secrets in it.</summary>
     [Theory]
     [InlineData(Url, """level=error err="unsupported scheme for https://hooks.example/services/T0/B1/XyZ in receiver" """)]
     [InlineData("correct horse battery", "cannot use correct horse battery as a token of this receiver")]
@@ -49,7 +48,7 @@ public sealed class SecretMaskTests
         }
     }
 
-    /// <summary>Such as a password that somebody has written beside <c>basic_auth</c> instead of below it.</summary>
+    /// <summary>For example, a user might set a password directly as the value of <c>basic_auth</c> instead of in a nested field.</summary>
     [Fact]
     public void Value_quoted_in_an_unmarshal_error_is_masked() =>
         Assert.Equal(

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Tests.Connecting;
 
-/// <summary>What a command says of members that it asks through an API server, by what that answers.</summary>
+/// <summary>Tests the errors that a command reports when it connects to members through the API server.</summary>
 public sealed class PodConnectionsTests
 {
     private const string Node = "the API server cannot reach the kubelet for pod default/a-0 (HTTP 502). Check that the pod's node";
@@ -37,7 +37,9 @@ public sealed class PodConnectionsTests
         Assert.StartsWith($"cannot reach a-0.a.default.svc:2379: {words}", error.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Where others are reached it is its node that is gone, and the member is silent.</summary>
+    /// <summary>
+    /// If other members are reachable, the error indicates a failed node rather than a problem with the command's connection.
+    /// </summary>
     [Fact]
     public async Task Member_with_an_unreachable_kubelet_is_reported_as_unresponsive()
     {
@@ -66,7 +68,7 @@ public sealed class PodConnectionsTests
         Assert.Equal("served", await AskAsync(connections, "a-0"));
     }
 
-    /// <summary>As where a network policy drops what the command's own pod sends: a full queue of a listener does the same.</summary>
+    /// <summary>Simulates a network policy that drops the command's packets. A listener with a full backlog has the same effect.</summary>
     [Fact]
     public async Task In_cluster_connection_falls_back_from_direct_to_the_API_server()
     {
@@ -82,7 +84,7 @@ public sealed class PodConnectionsTests
 
         Assert.Equal("served", await AskAsync(connections, new Uri($"http://{listener.LocalEndPoint}/")));
 
-        // Once one has answered, who does not is silent.
+        // After one direct connection has succeeded, a failed connection means that the member is unresponsive.
         Assert.Equal("served", await AskAsync(connections, new Uri($"http://127.0.0.1:{new Uri(api.Urls.Single()).Port}/served")));
         await Assert.ThrowsAnyAsync<Exception>(() => AskAsync(connections, new Uri($"http://{listener.LocalEndPoint}/")));
         connections.EnsureReached();
@@ -98,8 +100,10 @@ public sealed class PodConnectionsTests
         return await http.GetStringAsync(address, Token);
     }
 
-    /// <param name="answer">To port-forwarding to a pod; 101 opens it, and what is behind the port serves a page.</param>
-    /// <param name="pod">What the API server says of a pod; null where there is none.</param>
+    /// <param name="answer">
+    /// Returns the HTTP status for a port-forward request to a pod. Status 101 opens a connection that serves one page.
+    /// </param>
+    /// <param name="pod">Returns the API server's response body for a pod, or null if the pod does not exist.</param>
     private static async Task<WebApplication> StartAsync(Func<string, int> answer, Func<string, string?>? pod = null)
     {
         var builder = WebApplication.CreateSlimBuilder();

@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Connecting;
 
 namespace GitOpsOperator.Reconcile.Tests.Connecting;
 
-/// <summary>What HTTP/2 and TLS ask of a connection, and what a kubelet says on its channels.</summary>
+/// <summary>Tests the stream behavior that HTTP/2 and TLS require, and the handling of the kubelet's data and error channels.</summary>
 public sealed class PortForwardStreamTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -1,14 +1,14 @@
 namespace GitOpsOperator.Reconcile.Tests.Proofs;
 
 /// <summary>
-/// Checks whether operators did what their plans said. The steps that a plan lists when a change begins are the steps that are then
-/// decided, in that order, until the cluster has converged, and so is its bookkeeping, in any order. From then on its plan is empty.
+/// Checks that operators followed their plans. The operator must run the steps that were planned at the start of a change, in the planned
+/// order, until the cluster converges. Bookkeeping steps may run in any order. After convergence, the plan must be empty.
 /// </summary>
 internal sealed class PlanKept
 {
     private readonly List<string> _broken = [];
 
-    /// <param name="passes">Of any clusters, in the order in which they were made.</param>
+    /// <param name="passes">The reconcile passes of any number of clusters, in chronological order.</param>
     public PlanKept(IEnumerable<PlannedPass> passes)
     {
         foreach (var change in passes.GroupBy(pass => pass.Cluster).SelectMany(Changes))
@@ -17,13 +17,13 @@ internal sealed class PlanKept
         }
     }
 
-    /// <summary>How many plans were carried out to their end as they were shown.</summary>
+    /// <summary>The number of plans that were completed exactly as shown.</summary>
     public int Kept { get; private set; }
 
-    /// <summary>Each plan that was not kept, with what was done instead.</summary>
+    /// <summary>A description of each violated plan, including the steps that ran instead.</summary>
     public IReadOnlyList<string> Broken => _broken;
 
-    /// <summary>A change ends when the cluster has converged, or when another one begins.</summary>
+    /// <summary>Splits the passes into changes. A change ends when the cluster converges or another change begins.</summary>
     private static IEnumerable<List<PlannedPass>> Changes(IEnumerable<PlannedPass> passes)
     {
         var change = new List<PlannedPass>();
@@ -59,7 +59,7 @@ internal sealed class PlanKept
         var counted = Counted(planned);
         var countedDone = Counted(done);
 
-        // What another change has overtaken, or the end of the recording, is done as far as it got.
+        // If another change or the end of the recording interrupted the plan, compare only the steps that ran.
         var isOver = foreseen[^1].HasConverged;
         var missing = isOver ? counted.Except(countedDone).ToList() : [];
         var surplus = Counted(done.Where(step => !step.IsOptional)).Except(counted).ToList();
@@ -80,7 +80,7 @@ internal sealed class PlanKept
         );
     }
 
-    /// <summary>In order. A step that is not done yet is decided on again, and counts once.</summary>
+    /// <summary>Returns the steps in order, without bookkeeping. Consecutive retries of an unfinished step count as one step.</summary>
     private static List<string> Listed(IEnumerable<DecidedStep> steps)
     {
         var listed = new List<string>();

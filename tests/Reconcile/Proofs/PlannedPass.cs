@@ -2,25 +2,25 @@ using GitOpsOperator.Reconcile.Recording;
 
 namespace GitOpsOperator.Reconcile.Tests.Proofs;
 
-/// <summary>A pass over a cluster, as far as its plans are concerned.</summary>
-/// <param name="Change">Identifies what the cluster is to become; another value begins another change.</param>
+/// <summary>The parts of a reconcile pass that are needed to compare it with a plan.</summary>
+/// <param name="Change">An identifier of the desired state. A different value starts a new change.</param>
 internal sealed record PlannedPass(DateTimeOffset At, string Cluster, string Change)
 {
     private const string DecidedOn = ": step: ";
 
-    /// <summary>Returns the steps that a plan lists at this pass. Null if nobody relies on a plan that begins here.</summary>
+    /// <summary>Returns the steps that are planned at this pass. Null means that a plan starting at this pass is not checked.</summary>
     public Func<IEnumerable<DecidedStep>>? Plan { get; init; }
 
-    /// <summary>The step that was decided. Null if there was none.</summary>
+    /// <summary>The step that the planner chose, or null if it chose no step.</summary>
     public DecidedStep? Step { get; init; }
 
     public bool HasConverged { get; init; }
 
-    /// <summary>Whether something has happened that plans exclude. The rest of that change is not compared.</summary>
+    /// <summary>Whether an event occurred that plans do not account for. The rest of the change is then not compared.</summary>
     public bool IsUnforeseen { get; init; }
 
-    /// <summary>Reads a pass whose facts have the plan.</summary>
-    /// <param name="counts">Tells whether a step, given as a sentence, has to be planned.</param>
+    /// <summary>Converts a recorded pass that includes its plan.</summary>
+    /// <param name="counts">Returns whether the step with the given description must appear in the plan.</param>
     public static PlannedPass From<TFacts>(RecordedPass<TFacts> pass, RecordedPlan plan, Predicate<string> counts) =>
         new(pass.At, pass.Cluster, plan.Change)
         {
@@ -30,8 +30,8 @@ internal sealed record PlannedPass(DateTimeOffset At, string Cluster, string Cha
         };
 }
 
-/// <summary>A step of a plan, or one that was decided.</summary>
-/// <param name="IsBookkeeping">Whether it may come at any time.</param>
+/// <summary>A step that a plan lists or that the planner chose.</summary>
+/// <param name="IsBookkeeping">Whether the step may run at any point in the change.</param>
 internal sealed record DecidedStep(string Sentence, bool IsBookkeeping = false)
 {
     /// <summary>Whether this bookkeeping step may be carried out although the plan does not list it.</summary>

@@ -5,10 +5,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Reconcile.Tests.Proofs;
 
-/// <summary>Recordings of operators, as files.</summary>
+/// <summary>Reads and writes files of recorded reconcile passes.</summary>
 internal static class RecordingFile
 {
-    /// <summary>The passes over clusters of a domain.</summary>
+    /// <summary>Returns the recorded passes for the clusters of one domain.</summary>
     public static async Task<IReadOnlyList<RecordedPass<TFacts>>> ReadAsync<TFacts>(
         string path,
         string domain,
@@ -23,7 +23,7 @@ internal static class RecordingFile
                 ),
         ];
 
-    /// <summary>Has passes kept as an operator keeps them, and gives what is read of the file.</summary>
+    /// <summary>Writes the passes to a temporary file with the operator's recorder, and returns the result of reading that file.</summary>
     public static async Task<TRun> KeptAsync<TFacts, TRun>(
         ClusterKey cluster,
         IEnumerable<RecordedPass<TFacts>> passes,

@@ -2,12 +2,14 @@ using GitOpsOperator.Reconcile.Recording;
 
 namespace GitOpsOperator.Reconcile.Tests.Proofs;
 
-/// <summary>What is seen of a real cluster, part by part, held against what the model knows to come. The world takes its steps in any
-/// order, and the watches show them in any order.</summary>
+/// <summary>
+/// Compares each part of a real cluster's observation with the values that the model predicts. Parts are compared separately, because
+/// changes can occur and be observed in any order.
+/// </summary>
 internal static class SeenParts
 {
-    /// <param name="known">Of a part's name what may be seen of it.</param>
-    /// <param name="mayBeUnseen">Parts that need no reason not to be seen for a moment.</param>
+    /// <param name="known">Returns the values that the model allows for the named part.</param>
+    /// <param name="mayBeUnseen">Returns whether the named part may be missing temporarily without a cause.</param>
     public static IEnumerable<string> Unknown(
         IReadOnlyDictionary<string, string> before,
         IReadOnlyDictionary<string, string> after,
@@ -19,7 +21,7 @@ internal static class SeenParts
         {
             var values = known(part);
 
-            // What goes may be seen going.
+            // A part that the model deletes may be observed while it is terminating.
             if (
                 !values.Contains(seen)
                 && !(

@@ -1,8 +1,9 @@
 namespace GitOpsOperator.Reconcile.Tests.Proofs;
 
-/// <summary>Worlds that were reached, each once, with the first way there, and what leads from one to the next where nothing
-/// disturbs.</summary>
-/// <param name="key">What tells two worlds apart, with everything left out that cannot matter.</param>
+/// <summary>
+/// The graph of states that a model check has reached. It stores the first path to each state, and the transitions that involve no fault.
+/// </summary>
+/// <param name="key">Returns a key that identifies a state and omits all irrelevant details.</param>
 internal sealed class StateGraph<TWorld>(Func<TWorld, string> key)
 {
     private readonly Dictionary<string, int> _seen = [];
@@ -16,8 +17,8 @@ internal sealed class StateGraph<TWorld>(Func<TWorld, string> key)
 
     public TWorld this[int id] => _worlds[id];
 
-    /// <param name="from">-1 for a beginning.</param>
-    /// <returns>The world's id; the worlds are numbered in the order in which they were first reached.</returns>
+    /// <param name="from">The ID of the previous state, or -1 for an initial state.</param>
+    /// <returns>The ID of the state. States are numbered in the order in which they were first reached.</returns>
     public int Visit(TWorld world, int from, string by)
     {
         Transitions++;
@@ -34,10 +35,10 @@ internal sealed class StateGraph<TWorld>(Func<TWorld, string> key)
         return id;
     }
 
-    /// <summary>This follows by the operator or by the world itself, without anything going wrong.</summary>
+    /// <summary>Records a transition that the operator or its environment makes without a fault.</summary>
     public void Follows(int from, int to) => _undisturbed[from].Add(to);
 
-    /// <summary>Worlds that come round again although nothing goes wrong; null where there are none.</summary>
+    /// <summary>Returns a cycle of states that involves no fault, or null if no such cycle exists.</summary>
     public IReadOnlyList<int>? FindCycle()
     {
         var state = new byte[_worlds.Count];
@@ -77,7 +78,7 @@ internal sealed class StateGraph<TWorld>(Func<TWorld, string> key)
         return null;
     }
 
-    /// <summary>The last steps of the first way to a world.</summary>
+    /// <summary>Describes the last steps of the first path to a state.</summary>
     public string Way(int at)
     {
         var way = new List<string>();

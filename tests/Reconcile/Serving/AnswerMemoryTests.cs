@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests.Serving;
 
-/// <summary>However many pods of one team answer without end, they take a limited memory, and another team's answers are read.</summary>
+/// <summary>Endless responses from one team's pods must use limited memory, and must not block the responses of other teams.</summary>
 public sealed class AnswerMemoryTests : IDisposable
 {
     private const int Usual = ResponseMemoryLimiter.MaxUsualBytes;

@@ -3,14 +3,14 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Reconcile.Tests.Serving;
 
-/// <summary>A server in a pod, which may be any program.</summary>
+/// <summary>Simulates a server in a pod that can return arbitrary responses.</summary>
 internal sealed class ServerAnswers : IAsyncDisposable
 {
     private readonly HttpListener _listener = new();
     private readonly CancellationTokenSource _over = new();
     private readonly Task _serving;
 
-    /// <param name="answer">Writes the answer to each request.</param>
+    /// <param name="answer">Writes the response to each request.</param>
     public ServerAnswers(Func<HttpListenerResponse, Task> answer)
     {
         Root = new($"http://127.0.0.1:{LoopbackPorts.Free()}/");
@@ -21,10 +21,10 @@ internal sealed class ServerAnswers : IAsyncDisposable
 
     public Uri Root { get; }
 
-    /// <summary>The bytes that were written before the client hung up.</summary>
+    /// <summary>The number of bytes that were written before the client disconnected.</summary>
     public long Written { get; private set; }
 
-    /// <summary>Writes a text again and again, as long as somebody reads.</summary>
+    /// <summary>Writes the text the given number of times, or until the client disconnects.</summary>
     public async Task RepeatAsync(HttpListenerResponse response, byte[] text, long times)
     {
         for (var i = 0L; i < times; i++)
@@ -36,7 +36,7 @@ internal sealed class ServerAnswers : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // A listener that is closed does not always tell who waits for its next request.
+        // Closing an HttpListener does not always complete a pending GetContextAsync call, so cancel the wait first.
         await _over.CancelAsync();
         await _serving;
         _listener.Close();
@@ -63,7 +63,7 @@ internal sealed class ServerAnswers : IAsyncDisposable
                             or OperationCanceledException
                 )
             {
-                // The client has hung up, or the test is over.
+                // The client disconnected, or the test has ended.
             }
         }
     }

@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Serving;
 
 namespace GitOpsOperator.Reconcile.Tests.Serving;
 
-/// <summary>A server that serves over HTTPS is believed by its own certificate alone.</summary>
+/// <summary>The operator trusts an HTTPS server only if the server presents its configured certificate.</summary>
 public sealed class ServerCertificatesTests
 {
     private static readonly ServerAddress Address = new(

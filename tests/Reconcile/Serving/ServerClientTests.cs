@@ -4,7 +4,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Reconcile.Tests.Serving;
 
-/// <summary>Pods of a tenant may run any program, and answer whatever they like.</summary>
+/// <summary>A tenant's pods can run any program, so the client must handle arbitrary responses.</summary>
 public sealed class ServerClientTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -20,7 +20,7 @@ public sealed class ServerClientTests
         Assert.InRange(server.Written, ServerSession.MaxBytes, 2L * ServerSession.MaxBytes);
     }
 
-    /// <summary>Each answer has 6 MB, and takes 36 MB once it is parsed.</summary>
+    /// <summary>Each response is 6 MB, and uses 36 MB of memory after parsing.</summary>
     [Fact]
     public async Task Responses_in_one_session_share_a_limit_on_their_parsed_size()
     {
@@ -44,7 +44,7 @@ public sealed class ServerClientTests
         Assert.Null(answer);
     }
 
-    /// <summary>Tens of thousands of rules are some.</summary>
+    /// <summary>A server with tens of thousands of rules returns a response of this size.</summary>
     [Fact]
     public async Task Large_response_within_the_limit_is_read()
     {
@@ -112,7 +112,7 @@ public sealed class ServerClientTests
         Func<ServerSession, CancellationToken, Task<object?>> ask
     ) => client.QueryAsync(new(server.Root, null), Patience.Left, ask, Token);
 
-    /// <summary>It gives some bytes at a time.</summary>
+    /// <summary>A stream that returns a limited number of bytes for each read.</summary>
     private sealed class SlowStream(byte[] content, int size) : MemoryStream(content)
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>

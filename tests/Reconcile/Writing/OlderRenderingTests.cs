@@ -9,14 +9,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Reconcile.Tests.Writing;
 
-/// <summary>Drift of an object that an earlier version of the operator has rendered.</summary>
+/// <summary>Tests drift in objects that an older operator version rendered.</summary>
 public sealed class OlderRenderingTests
 {
     private static readonly OwnerId Owner = new("default");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Whatever the template had and has no more, or has now: pods would be restarted for it.</summary>
+    /// <summary>Adding or removing any field in the pod template would restart the pods.</summary>
     [Fact]
     public async Task Reverting_drift_leaves_the_applied_pod_template_unchanged()
     {

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Reconcile.Tests.Writing;
 
-/// <summary>Nodes and controllers write to the same objects at any time.</summary>
+/// <summary>Nodes and controllers can modify the operator's objects at any time.</summary>
 public sealed class OwnedObjectsTests
 {
     private static readonly OwnerId Owner = new("default");
@@ -38,7 +38,7 @@ public sealed class OwnedObjectsTests
         Assert.Equal(HttpStatusCode.Conflict, Assert.IsType<KubernetesCallException>(error).StatusCode);
     }
 
-    /// <summary>An apply alone would leave the key: it has another owner.</summary>
+    /// <summary>Server-side apply does not remove the key, because another field manager owns it.</summary>
     [Fact]
     public async Task Revert_removes_a_data_key_added_by_another_manager()
     {
@@ -69,7 +69,9 @@ public sealed class OwnedObjectsTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => watching);
     }
 
-    /// <param name="othersWrites">How often another writes the object right after it was read.</param>
+    /// <param name="othersWrites">
+    /// The number of times that another client modifies the object immediately after the operator reads it.
+    /// </param>
     private static async Task<(Exception? Error, V1ConfigMap Live)> WriteAsync(bool apply, int othersWrites)
     {
         await using var server = await ApiServer.StartAsync(new(), Token);

@@ -3,7 +3,7 @@ using GitOpsOperator.Sandbox.Alerts;
 
 namespace GitOpsOperator.Sandbox.Tests.Alerts;
 
-/// <summary>What a receiver counts, and what is concluded from it.</summary>
+/// <summary>Tests how lost and repeated alerts are detected from the notifications that a receiver counts.</summary>
 public sealed class AlertDeliveryTests
 {
     [Fact]
@@ -46,7 +46,7 @@ public sealed class AlertDeliveryTests
         Assert.True(failure is KeyNotFoundException or InvalidOperationException, $"{failure}");
     }
 
-    /// <summary>Alerts 1 and 2 have fired.</summary>
+    /// <summary>Evaluates the notifications for a run in which alerts 1 and 2 fired.</summary>
     private static AlertDelivery Deliver(params IEnumerable<string> notifications)
     {
         var counts = new AlertCounts();

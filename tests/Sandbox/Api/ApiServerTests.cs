@@ -10,7 +10,7 @@ using static GitOpsOperator.Sandbox.Tests.Api.Samples;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
-/// <summary>What is the in-process server's own: who gets in, what is refused by name, and its limits.</summary>
+/// <summary>Tests behavior that is specific to the in-process API server: authentication, unsupported features and limits.</summary>
 public sealed class ApiServerTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

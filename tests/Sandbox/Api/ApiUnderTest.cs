@@ -9,14 +9,18 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
-/// <summary>The server that a contract test talks to. The same tests run against the in-process one and a real one, so the stand-in is
-/// held to the truth.</summary>
+/// <summary>
+/// The API server for a contract test. Each contract test runs against both the in-process server and a real server, to verify that they
+/// behave alike.
+/// </summary>
 public abstract class ApiUnderTest : IAsyncDisposable
 {
     private readonly SemaphoreSlim _once = new(1, 1);
     private string? _kubeconfig;
 
-    /// <summary>Starts it at the first use; skips the test, with the reason, where there is none.</summary>
+    /// <summary>
+    /// Returns the kubeconfig, and starts the server on first use. If the server is unavailable, the test is skipped with the reason.
+    /// </summary>
     public async Task<string> KubeconfigAsync(CancellationToken cancellationToken)
     {
         await _once.WaitAsync(cancellationToken);
@@ -35,7 +39,7 @@ public abstract class ApiUnderTest : IAsyncDisposable
         using var yaml = new MemoryStream(Encoding.UTF8.GetBytes(await KubeconfigAsync(cancellationToken)));
         var configuration = await KubernetesClientConfiguration.BuildConfigFromConfigFileAsync(yaml);
 
-        // Over HTTP/2 a real server hangs up on a client whose first frame is two seconds late, as it is on a busy machine.
+        // A real API server closes an HTTP/2 connection if the first frame takes two seconds, which can happen on a busy machine.
         configuration.DisableHttp2 = this is RealApi;
         return new Kubernetes(configuration);
     }
@@ -64,7 +68,7 @@ public sealed class InProcessApi : ApiUnderTest
     }
 }
 
-/// <summary>One test's client and a namespace of its own.</summary>
+/// <summary>A client and a dedicated namespace for one test.</summary>
 public sealed class ApiSession : IDisposable
 {
     private ApiSession(Kubernetes client, string ns) => (Client, Namespace) = (client, ns);

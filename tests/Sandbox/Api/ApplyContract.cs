@@ -9,7 +9,7 @@ public sealed class ApplyInProcess(InProcessApi api) : ApplyContract(api);
 [Tier(Tier.Test)]
 public sealed class ApplyOnRealKubernetes(RealApi api) : ApplyContract(api);
 
-/// <summary>Server-side apply: who owns what.</summary>
+/// <summary>Tests server-side apply and field ownership.</summary>
 public abstract class ApplyContract(ApiUnderTest api)
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

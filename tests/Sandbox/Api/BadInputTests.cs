@@ -9,7 +9,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
-/// <summary>Whatever a client sends, it is refused in the client's own words or done; the server never breaks over it.</summary>
+/// <summary>
+/// The server must either process a request or reject it with an API error. Invalid input must never cause an internal error.
+/// </summary>
 public sealed class BadInputTests
 {
     private const string Maps = "/api/v1/namespaces/default/configmaps";
@@ -64,7 +66,7 @@ public sealed class BadInputTests
     public static IEnumerable<TheoryDataRow<string>> KindNames =>
         new TheoryData<string>(Kinds.BuiltIn.Select(kind => kind.Kind).Append("Thing")).LongUnless(row => row.Data != "Pod");
 
-    /// <summary>Each field of each kind in turn holds what it should not, in an object that has all fields.</summary>
+    /// <summary>Starts with a fully populated object of each kind, and sets one field at a time to an invalid value.</summary>
     [Theory]
     [Tier(Tier.Test)]
     [MemberData(nameof(KindNames))]
@@ -83,7 +85,7 @@ public sealed class BadInputTests
         var kept = 0;
         foreach (var path in Paths(whole).ToList())
         {
-            // The large kinds are much alike; of the small ones nothing is left out.
+            // Try every value for CRDs and custom resources. The other kinds are large and similar, so one value for each field is enough.
             foreach (var value in kind == defined || kind == Kinds.Definition ? Values : [Values[tried % Values.Length]])
             {
                 tried++;
@@ -91,7 +93,7 @@ public sealed class BadInputTests
             }
         }
 
-        // Else all of it was refused for something that this is not about.
+        // If almost all writes were rejected, the test object is probably invalid for an unrelated reason.
         Assert.True(tried > 10 && kept > tried / 4, $"of {tried} fields {kept} were kept");
     }
 
@@ -113,7 +115,7 @@ public sealed class BadInputTests
             + Try(() => writes.Patch(kind, home, "least", Patches.Change("application/strategic-merge-patch+json", patch, kind), write))
             + Try(() => writes.Apply(kind, home, "name", changed, write with { Force = true }));
 
-        // 1 where it was done, 0 where it was refused.
+        // Returns 1 if the write succeeded, or 0 if it was rejected.
         int Try(Action act)
         {
             try

@@ -12,7 +12,7 @@ public sealed class DefinitionsInProcess(InProcessApi api) : DefinitionContract(
 [Tier(Tier.Test)]
 public sealed class DefinitionsOnRealKubernetes(RealApi api) : DefinitionContract(api);
 
-/// <summary>Kinds that are defined at run time.</summary>
+/// <summary>Tests CRDs and custom resources.</summary>
 public abstract class DefinitionContract(ApiUnderTest api)
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -48,7 +48,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
         Assert.Equal((422, "Invalid"), (refusal.Code, refusal.Reason));
         var cause = Assert.Single(refusal.Details.Causes, cause => cause.Field == field);
 
-        // What a wrong type is called has changed between releases of Kubernetes.
+        // The reason for a type error differs between Kubernetes releases.
         Assert.Contains(cause.Reason, new[] { reason, "FieldValueInvalid" });
     }
 
@@ -110,7 +110,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
 
     private Task<World> WorldAsync() => World.OpenAsync(api);
 
-    /// <summary>One test's own kind: definitions are of the whole server.</summary>
+    /// <summary>Defines a separate CRD for each test, because CRDs are cluster-scoped.</summary>
     private sealed class World(ApiSession session, string group) : IDisposable
     {
         private const string Plural = "shelves";
@@ -173,7 +173,7 @@ public abstract class DefinitionContract(ApiUnderTest api)
             await EventuallyAsync(IsServedAsync, "the kind is served", Ct);
         }
 
-        /// <summary>Newer servers ask for patience (429) until the storage of a new kind is there.</summary>
+        /// <summary>Returns whether the kind is served. Newer API servers return 429 until the storage for a new kind is ready.</summary>
         private async Task<bool> IsServedAsync()
         {
             try

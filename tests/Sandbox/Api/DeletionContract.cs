@@ -295,7 +295,7 @@ public abstract class DeletionContract(ApiUnderTest api)
             );
         }
 
-        // The budget's controller counts the pods in its own time.
+        // The disruption controller counts the pods asynchronously.
         await Eventually.SucceedsAsync(
             () =>
                 session.Client.CoreV1.CreateNamespacedPodEvictionAsync(

@@ -5,7 +5,7 @@ using static GitOpsOperator.Sandbox.Tests.Api.Samples;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
-/// <summary>Writes that stand still: what the effect of one is while its sender waits.</summary>
+/// <summary>Tests held writes, and whether a write is visible while its client waits for the response.</summary>
 public sealed class HoldTests : IAsyncLifetime
 {
     private const string Held = "configmaps/a";

@@ -1,16 +1,19 @@
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
-/// <summary>A command line, how it ends on a real server, and what it says there.</summary>
-/// <param name="Says">A part of what it prints, or of its complaint.</param>
+/// <summary>A kubectl command line, with the exit code and output that it produces against a real API server.</summary>
+/// <param name="Says">A substring of the expected output or error message.</param>
 internal sealed record KubectlCommand(string Line, string Says, int Exit = 0)
 {
     public static KubectlCommand Fails(string line, string says) => new(line, says, Exit: 1);
 }
 
-/// <summary>What newcomers type, in an order in which each finds what it needs. None needs a node.</summary>
+/// <summary>
+/// Commands that new users commonly run. The order matters, because later commands use objects from earlier commands. No command needs a
+/// node.
+/// </summary>
 internal static class KubectlCommands
 {
-    /// <summary>What is applied before the first command.</summary>
+    /// <summary>The manifests that are applied before the first command.</summary>
     public const string Workloads = """
         apiVersion: v1
         kind: Pod
@@ -42,7 +45,7 @@ internal static class KubectlCommands
 
     public static IReadOnlyList<KubectlCommand> All { get; } =
     [
-        // Created by kubectl itself, in protobuf.
+        // Create objects. kubectl sends these requests as protobuf.
         new("create configmap settings --from-literal=a=b", "configmap/settings created"),
         new("create secret generic password --from-literal=a=b", "secret/password created"),
         new("create secret docker-registry pull --docker-server=x --docker-username=u --docker-password=p", "secret/pull created"),
@@ -56,7 +59,7 @@ internal static class KubectlCommands
             "create configmap settings --from-literal=a=b",
             "error: failed to create configmap: configmaps \"settings\" already exists"
         ),
-        // Read.
+        // Read objects.
         new("get pod single", "NAME READY STATUS RESTARTS AGE single 0/1 Pending 0"),
         new("get pod single -o wide", "IP NODE NOMINATED NODE READINESS GATES single 0/1 Pending 0"),
         new("get pods --show-labels", "LABELS single 0/1 Pending 0"),
@@ -83,7 +86,7 @@ internal static class KubectlCommands
         new("version", "Server Version"),
         new("get --raw /readyz", "ok"),
         new("logs single", ""),
-        // Changed.
+        // Modify objects.
         new("label configmap settings x=y", "configmap/settings labeled"),
         new("label configmap settings x-", "configmap/settings unlabeled"),
         KubectlCommand.Fails("label configmap nothere x=y", "configmaps \"nothere\" not found"),
@@ -108,7 +111,7 @@ internal static class KubectlCommands
         new("rollout resume deployment/web", "deployment.apps/web resumed"),
         new("wait --for=jsonpath={.data.d}=e configmap/settings --timeout=5s", "configmap/settings condition met"),
         KubectlCommand.Fails("wait --for=condition=Ready pod/single --timeout=1s", "timed out waiting for the condition on pods/single"),
-        // Applied; INPUT is a ConfigMap in a file.
+        // Apply manifests. INPUT is replaced with the path of a file that contains a ConfigMap.
         new("apply -f INPUT", "configmap/applied created"),
         new("apply -f INPUT", "configmap/applied unchanged"),
         new("apply -f INPUT --dry-run=server", "configmap/applied unchanged (server dry run)"),
@@ -118,7 +121,7 @@ internal static class KubectlCommands
         KubectlCommand.Fails("create -f INPUT", "configmaps \"applied\" already exists"),
         new("delete -f INPUT", "configmap \"applied\" deleted"),
         KubectlCommand.Fails("replace -f INPUT", "configmaps \"applied\" not found"),
-        // Deleted, and waited for.
+        // Delete objects and wait for the deletion.
         new("delete pod single", "pod \"single\" deleted"),
         new("wait --for=delete pod/single --timeout=5s", ""),
         KubectlCommand.Fails("delete pod single", "Error from server (NotFound): pods \"single\" not found"),

@@ -6,8 +6,10 @@ public sealed class KubectlInProcess(InProcessApi api) : KubectlContract(api);
 [Tier(Tier.Test)]
 public sealed class KubectlOnRealKubernetes(RealApi api) : KubectlContract(api);
 
-/// <summary>The commands that a user of the sandbox types. Any kubectl will do: the one beside the real server's binaries, the one that
-/// KUBECTL names, or the first on PATH.</summary>
+/// <summary>
+/// Tests the kubectl commands that sandbox users run. The tests use kubectl from <c>KUBECTL</c>, from the folder of the real server's
+/// binaries, or from <c>PATH</c>.
+/// </summary>
 public abstract class KubectlContract(ApiUnderTest api)
 {
     private const string Manifest = """
@@ -129,7 +131,9 @@ public abstract class KubectlContract(ApiUnderTest api)
         Assert.Equal("", await kubectl.RunAsync(null, "get", "sts", "-o", "name"));
     }
 
-    /// <summary>One after the other, since each leaves something for those that follow; all that end otherwise are told together.</summary>
+    /// <summary>
+    /// Runs the commands in order, because later commands depend on earlier commands. All mismatches are reported together.
+    /// </summary>
     [Fact]
     [Tier(Tier.Long)]
     public async Task Common_commands_behave_as_on_a_real_API_server()

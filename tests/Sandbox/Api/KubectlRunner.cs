@@ -4,7 +4,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
-/// <summary>A real kubectl with a home of its own, in one namespace.</summary>
+/// <summary>Runs a real kubectl in one namespace, with a temporary home directory.</summary>
 internal sealed class KubectlRunner(string program, DirectoryInfo home, string ns) : IAsyncDisposable
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -61,7 +61,7 @@ internal sealed class KubectlRunner(string program, DirectoryInfo home, string n
         return output;
     }
 
-    /// <summary>With what it complains of beside what it says.</summary>
+    /// <summary>Runs kubectl, and returns its exit code and its combined standard output and standard error.</summary>
     public async Task<(int Exit, string Output)> TryAsync(string? input, params string[] arguments)
     {
         var (exit, output, errors) = await RunToEndAsync(input, arguments);
@@ -83,7 +83,7 @@ internal sealed class KubectlRunner(string program, DirectoryInfo home, string n
         }
         catch (OperationCanceledException e)
         {
-            // Some commands wait for ever for what does not come.
+            // Some commands wait indefinitely if their condition is never met.
             process.Kill(entireProcessTree: true);
             throw new TimeoutException($"kubectl {string.Join(' ', arguments)} did not end; it said: {await output}{await errors}", e);
         }

@@ -11,7 +11,7 @@ public sealed class ListsInProcess(InProcessApi api) : ListContract(api);
 [Tier(Tier.Test)]
 public sealed class ListsOnRealKubernetes(RealApi api) : ListContract(api);
 
-/// <summary>Lists in pages, and lists of metadata alone.</summary>
+/// <summary>Tests paginated lists and metadata-only lists.</summary>
 public abstract class ListContract(ApiUnderTest api)
 {
     private const string Lists = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";

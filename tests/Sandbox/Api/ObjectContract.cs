@@ -9,7 +9,7 @@ public sealed class ObjectsInProcess(InProcessApi api) : ObjectContract(api);
 [Tier(Tier.Test)]
 public sealed class ObjectsOnRealKubernetes(RealApi api) : ObjectContract(api);
 
-/// <summary>Create, read, list, update.</summary>
+/// <summary>Tests creating, reading, listing and updating objects.</summary>
 public abstract class ObjectContract(ApiUnderTest api)
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

@@ -3,8 +3,10 @@ using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
-/// <summary>A real kube-apiserver with etcd behind it and the controllers that the contract needs (garbage collection), from the folder
-/// that KUBEBUILDER_ASSETS names, as envtest has it. `make test-kube` fetches one and sets it.</summary>
+/// <summary>
+/// A real kube-apiserver with etcd and the controllers that the contract tests need, such as the garbage collector. As in envtest,
+/// <c>KUBEBUILDER_ASSETS</c> specifies the folder with the binaries. <c>make test-kube</c> downloads the binaries and sets the variable.
+/// </summary>
 public sealed class RealApi : ApiUnderTest
 {
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("kube-");
@@ -22,7 +24,7 @@ public sealed class RealApi : ApiUnderTest
 
     protected override async Task<string> StartAsync(CancellationToken cancellationToken)
     {
-        // No StatefulSets: the contract is the API server's, and its tests make pods of their own.
+        // The StatefulSet controller is omitted. The contract covers only the API server, and the tests create their own pods.
         _server = await KubeServer.StartAsync(
             new()
             {

@@ -5,7 +5,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
-/// <summary>Objects that the tests write, and reading the server's refusals.</summary>
+/// <summary>Sample objects, and helpers for reading the API server's errors.</summary>
 internal static class Samples
 {
     public static V1ConfigMap ConfigMap(string name, params (string Key, string Value)[] data) =>
@@ -96,7 +96,7 @@ internal static class Samples
             BlockOwnerDeletion = blocks,
         };
 
-    /// <summary>The refusal's Status: its code and reason, and the message and causes.</summary>
+    /// <summary>Asserts that the call fails, and returns the Status object from the response.</summary>
     public static async Task<V1Status> RefusalAsync(Func<Task> call)
     {
         var error = await Assert.ThrowsAsync<HttpOperationException>(call);
@@ -106,7 +106,7 @@ internal static class Samples
         return status;
     }
 
-    /// <summary>Asks again until it is so: what controllers do, they do in their own time.</summary>
+    /// <summary>Polls until the condition is true, because controllers work asynchronously.</summary>
     public static Task EventuallyAsync(Func<Task<bool>> holds, string what, CancellationToken cancellationToken) =>
         Eventually.AnswersAsync(holds, isSo => isSo, _ => $"it is not so that {what}", cancellationToken);
 

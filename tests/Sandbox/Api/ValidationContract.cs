@@ -9,7 +9,7 @@ public sealed class ValidationInProcess(InProcessApi api) : ValidationContract(a
 [Tier(Tier.Test)]
 public sealed class ValidationOnRealKubernetes(RealApi api) : ValidationContract(api);
 
-/// <summary>Objects that Kubernetes refuses for what they say, with the field that it names.</summary>
+/// <summary>Tests that invalid objects are rejected, and that the error identifies the invalid field.</summary>
 public abstract class ValidationContract(ApiUnderTest api)
 {
     private const int Mebibyte = 1 << 20;

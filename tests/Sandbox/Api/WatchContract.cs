@@ -23,7 +23,7 @@ public abstract class WatchContract(ApiUnderTest api)
         pod.Metadata.Labels = new Dictionary<string, string> { ["a"] = "b" };
         await session.Client.CoreV1.ReplaceNamespacedPodAsync(pod, "p", session.Namespace, cancellationToken: Ct);
         await session.Client.CoreV1.DeleteNamespacedPodAsync("p", session.Namespace, gracePeriodSeconds: 0, cancellationToken: Ct);
-        // Even a pod that goes at once is first seen with its deletionTimestamp.
+        // Even with a grace period of zero, the watch reports the deletionTimestamp before it reports the deletion.
         var events = await TakeAsync(session, 4, list.Metadata.ResourceVersion);
         Assert.Equal(
             [WatchEventType.Added, WatchEventType.Modified, WatchEventType.Modified, WatchEventType.Deleted],
@@ -81,7 +81,7 @@ public abstract class WatchContract(ApiUnderTest api)
     public async Task Watch_closes_cleanly_at_its_timeout()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);
-        // One object: the client library takes a stream without a single event for a broken one.
+        // Create one object, because the client library treats a stream without any events as an error.
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("p"), session.Namespace, cancellationToken: Ct);
 
         // The watch must not spend its one second waiting for the cache.

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Sandbox.Tests.Dns;
 
-/// <summary>What etcd, Prometheus and the C library ask, and what comes that nobody ought to ask.</summary>
+/// <summary>Tests the DNS queries that etcd, Prometheus and the C library send, as well as malformed queries.</summary>
 public sealed class ClusterZoneTests
 {
     private const string Client = "orders-client.default.svc.cluster.local";
@@ -40,7 +40,7 @@ public sealed class ClusterZoneTests
         Assert.Equal(query[12..], answer.Question);
         Assert.Equal(2, answer.Answers.Count);
 
-        // Authoritative, and recursion was desired but is not to be had.
+        // The flags mean: authoritative answer, recursion desired, recursion not available.
         Assert.Equal(0x8500, answer.Flags);
     }
 
@@ -51,7 +51,7 @@ public sealed class ClusterZoneTests
         Assert.Equal("10.128.0.11", Assert.Single(answer.Answers).Address.ToString());
     }
 
-    /// <summary>etcd asks so who connects to it, where a certificate is for all names below one.</summary>
+    /// <summary>etcd uses a reverse lookup to verify a peer that presents a wildcard certificate.</summary>
     [Fact]
     public async Task Reverse_lookup_returns_the_pod_name()
     {
@@ -73,7 +73,7 @@ public sealed class ClusterZoneTests
             peers.Answers.Select(record => ((int)record.Target.Port, record.Target.Host))
         );
 
-        // Pods that do not name the Service as their own are told apart by their addresses.
+        // If a pod's subdomain is not this Service, its target name is derived from its IP address.
         var clients = await AskAsync(Message.Query("_client._tcp.orders-client.default.svc.cluster.local", Message.Srv));
         Assert.Equal("10-128-0-10.orders-client.default.svc.cluster.local", clients.Answers[0].Target.Host);
         foreach (var (record, address) in clients.Answers.Zip(["10.128.0.10", "10.128.0.11"]))
@@ -118,7 +118,7 @@ public sealed class ClusterZoneTests
     {
         var answer = await AskAsync(Message.Query(Client, Message.A, datagram: 4096, version: 1));
 
-        // Bad version is 16: 0 in the header, 1 in the extension's upper bits.
+        // BADVERS is code 16, which is encoded as 0 in the header and 1 in the EDNS extended code.
         Assert.Equal((0, 0, 0x0100_0000u), (answer.Code, answer.Answers.Count, Assert.Single(answer.Additional).TimeToLive));
     }
 
@@ -134,7 +134,7 @@ public sealed class ClusterZoneTests
         var stream = zone.Answer(Message.Query(Client, Message.A))!.ToBytes();
         Assert.Equal((false, 100), (Message.Read(stream).IsTruncated, Message.Read(stream).Answers.Count));
 
-        // 512 bytes without EDNS, and 16 for each address after the header and the question, which have 57: 28 have room.
+        // Without EDNS, the limit is 512 bytes. The header and question use 57 bytes and each address uses 16, so 28 addresses fit.
         zone = await ZoneAsync(pods: 29);
         Assert.Equal((true, 0), (Ask(null).IsTruncated, Ask(null).Answers.Count));
         Assert.Equal((false, 29), (Ask(1232).IsTruncated, Ask(1232).Answers.Count));
@@ -189,7 +189,7 @@ public sealed class ClusterZoneTests
         Assert.Null(zone.Answer(ReadOnlyMemory<byte>.Empty));
         Assert.Null(zone.Answer(Message.Query(Client, Message.A).AsMemory(0, 11)));
 
-        // Two servers that answered each other's answers would never stop.
+        // Responses must be ignored, because two servers could otherwise reply to each other forever.
         Assert.Null(zone.Answer(Message.Query(Client, Message.A, flags: 0x8180)));
         Assert.Null(zone.Answer(zone.Answer(Message.Query(Client, Message.A))!.ToBytes()));
     }

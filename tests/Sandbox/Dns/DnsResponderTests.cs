@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Sandbox.Tests.Dns;
 
-/// <summary>Both transports, over real sockets.</summary>
+/// <summary>Tests DNS over UDP and TCP with real sockets.</summary>
 public sealed class DnsResponderTests : IAsyncLifetime
 {
     private const string Client = "orders-client.default.svc.cluster.local";
@@ -46,7 +46,7 @@ public sealed class DnsResponderTests : IAsyncLifetime
         using var connection = await ConnectAsync(cancellationToken);
         Assert.Equal(100, (await AskAsync(connection, Message.Query(Client, Message.A), cancellationToken)).Answers.Count);
 
-        // A connection serves more than one query.
+        // One connection can carry several queries.
         Assert.Equal(3, (await AskAsync(connection, Message.Query("example.com", Message.A), cancellationToken)).Code);
     }
 

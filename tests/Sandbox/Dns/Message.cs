@@ -4,7 +4,9 @@ using System.Text;
 
 namespace GitOpsOperator.Sandbox.Tests.Dns;
 
-/// <summary>A message as a resolver writes one, and reads one: written from RFC 1035 alone, of nothing of the server's.</summary>
+/// <summary>
+/// Encodes and decodes DNS messages as a resolver does. This type follows RFC 1035 and shares no code with the server under test.
+/// </summary>
 internal sealed record Message(
     ushort Flags,
     byte[] Question,
@@ -35,8 +37,8 @@ internal sealed record Message(
 
     public bool IsTruncated => (Flags & 0x0200) != 0;
 
-    /// <summary>A query of one question.</summary>
-    /// <param name="datagram">What the asker takes, by EDNS; null for a message without.</param>
+    /// <summary>Builds a query with one question.</summary>
+    /// <param name="datagram">The maximum UDP payload size to advertise through EDNS, or null to omit EDNS.</param>
     public static byte[] Query(
         string name,
         ushort type,

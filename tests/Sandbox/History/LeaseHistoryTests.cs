@@ -4,7 +4,10 @@ using static GitOpsOperator.Sandbox.History.LeaseOutcome;
 
 namespace GitOpsOperator.Sandbox.Tests.History;
 
-/// <summary>Leases of which it is known whether etcd may have answered so. All are for ten seconds; a call takes 100 ms.</summary>
+/// <summary>
+/// Tests the checker with lease histories that are known to be valid or invalid. Every lease has a TTL of ten seconds, and every call takes
+/// 100 ms.
+/// </summary>
 public sealed class LeaseHistoryTests
 {
     private static readonly string Key = LeaseEvent.KeyOf(1);
@@ -27,7 +30,7 @@ public sealed class LeaseHistoryTests
         Assert.True(LeaseHistory.Of([At(0, Grant), At(1, Attach), At(4, Renew), At(13, Read, Gone)]).Verify(["3.4.23", "3.5.30"]).Holds);
 
     [Theory]
-    [InlineData(13.95)] // Answered after the time was over.
+    [InlineData(13.95)] // The response arrives after the lease has expired.
     [InlineData(20)]
     public void Lease_may_expire_without_further_renewal(double read) =>
         Assert.True(Verify(At(0, Grant), At(1, Attach), At(4, Renew), At(read, Read, Gone)).Holds);

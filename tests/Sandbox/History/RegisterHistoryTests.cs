@@ -4,7 +4,7 @@ using static GitOpsOperator.Sandbox.History.RegisterOutcome;
 
 namespace GitOpsOperator.Sandbox.Tests.History;
 
-/// <summary>Histories of which it is known whether an order explains them.</summary>
+/// <summary>Tests the checker with histories whose linearizability is known.</summary>
 public sealed class RegisterHistoryTests
 {
     [Fact]
@@ -111,7 +111,7 @@ public sealed class RegisterHistoryTests
         var open = new List<RegisterEvent>();
         for (var number = 1; number <= 3000; number++)
         {
-            // Done at its begin; told some time later.
+            // Each operation takes effect when it is sent, and its response arrives later.
             var sent =
                 random.Next(3) == 0 ? new RegisterEvent(number, "k", Put, Sent, $"{number}") : new RegisterEvent(number, "k", Get, Sent);
             value = sent.Call == Put ? sent.Value : value;

@@ -4,13 +4,13 @@ using static GitOpsOperator.Sandbox.History.WatchNews;
 
 namespace GitOpsOperator.Sandbox.Tests.History;
 
-/// <summary>Watches of which it is known whether etcd may have told so.</summary>
+/// <summary>Tests the checker with watch histories that are known to be valid or invalid.</summary>
 public sealed class WatchHistoryTests
 {
     private const string Old = "3.5.16";
     private const string New = "3.5.30";
 
-    /// <summary>Put 1 is acknowledged at revision 11, put 2 at 12, and so on, one a second.</summary>
+    /// <summary>Five puts at intervals of one second. Put 1 is acknowledged at revision 11, put 2 at revision 12, and so on.</summary>
     private static readonly PutHistory Five = Acknowledged(5);
 
     [Fact]

@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Sandbox.Tests.Launch;
 
-/// <summary>Both ends of a tunnel in one process, with real sockets at either side.</summary>
+/// <summary>Runs both ends of a tunnel in one process, with real sockets on each side.</summary>
 public sealed class TunnelTests : IAsyncLifetime
 {
     private readonly List<NetworkStream> _streams = [];
@@ -31,7 +31,7 @@ public sealed class TunnelTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        // Each end ends when it hears nothing more.
+        // Each end of the tunnel stops when its input is closed.
         _streams.ForEach(stream => stream.Socket.Shutdown(SocketShutdown.Send));
         await Task.WhenAll(_ends).WaitAsync(Patience.Left, CancellationToken.None);
         _tunnels.ForEach(tunnel => tunnel.Dispose());
@@ -52,7 +52,7 @@ public sealed class TunnelTests : IAsyncLifetime
                     using var server = await _server.AcceptAsync(Cancelled);
                     var sent = RandomNumberGenerator.GetBytes(500_000 + index);
 
-                    // The server that accepts is any client's: it sends back what it gets, so each client must see its own.
+                    // The accepted socket may belong to any client. It echoes its input, so each client must still receive its own data.
                     var echoing = EchoAsync(server);
                     var sending = SendAsync(client, sent);
                     Assert.Equal(sent, await ReceiveAllAsync(client));
@@ -82,7 +82,7 @@ public sealed class TunnelTests : IAsyncLifetime
             _target = gone.LocalEndPoint!;
         }
 
-        // The reset may be there before the client knows that it was connected.
+        // The reset can arrive before the client's connect call completes.
         await Assert.ThrowsAsync<SocketException>(async () =>
         {
             using var client = await ConnectAsync();

@@ -4,7 +4,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
-/// <summary>A StatefulSet with one real etcd, as the operator would make one, and what it needs.</summary>
+/// <summary>
+/// A StatefulSet with one real etcd member, and its supporting objects. They resemble the objects that the operator creates.
+/// </summary>
 internal static class EtcdSet
 {
     public const string Name = "orders-0";
@@ -12,7 +14,7 @@ internal static class EtcdSet
     public const string Service = "orders-peers";
     public const string Boot = "orders-0-boot";
 
-    /// <summary>Makes it in a namespace, and returns once its pod is ready.</summary>
+    /// <summary>Creates the objects in a namespace, and waits until the pod is ready.</summary>
     public static async Task StartAsync(IKubernetes client, string @namespace, CancellationToken cancellationToken)
     {
         await client.CoreV1.CreateNamespacedServiceAsync(PeerService(), @namespace, cancellationToken: cancellationToken);
@@ -103,7 +105,7 @@ internal static class EtcdSet
                                     HttpGet = new() { Path = "/health", Port = "client" },
                                     PeriodSeconds = 1,
                                 },
-                                // Not restarted for the time in which a test has it stopped or cut off.
+                                // The high threshold prevents a restart while a test has paused or partitioned the member.
                                 LivenessProbe = new()
                                 {
                                     TcpSocket = new() { Port = 2380 },

@@ -2,7 +2,7 @@ using GitOpsOperator.Sandbox.History;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
-/// <summary>The clients that log what they are told, at a real etcd.</summary>
+/// <summary>Runs the clients that record a history of responses against a real etcd member.</summary>
 [Tier(Tier.Test)]
 public sealed class HistoryWriterTests(SandboxFixture sandbox)
 {

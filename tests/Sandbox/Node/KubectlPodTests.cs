@@ -7,7 +7,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
-/// <summary>What is asked of a pod that runs, with a real kubectl: its logs, its ports, its end.</summary>
+/// <summary>Tests logs, port forwarding and deletion of running pods with a real kubectl.</summary>
 [Tier(Tier.Long)]
 public sealed class KubectlPodTests(SandboxFixture sandbox)
 {
@@ -52,7 +52,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
         Assert.Equal(0, follow.ExitCode);
     }
 
-    /// <summary>With the streams of Kubernetes' own library, which expects what a kubelet says.</summary>
+    /// <summary>Uses the streams of the official Kubernetes client library, which expects the kubelet's protocol.</summary>
     [Fact]
     public async Task Port_forward_works_over_WebSocket_and_kubectl_gets_an_alternative()
     {
@@ -94,7 +94,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
             await delete.WaitForExitAsync(Cancelled).WaitAsync(Cancelled);
             Assert.Equal(0, delete.ExitCode);
 
-            // However soon its process ends: kubectl asks twice, and what it is to see must still be there the second time.
+            // kubectl queries the pod twice. The pod must still exist for the second query, even if its process exits immediately.
             Assert.True(Stopwatch.GetElapsedTime(asked) >= TimeSpan.FromSeconds(1));
             var after = await UntilAsync(kubectl, "web-0", pod => pod.Metadata.Uid != before.Metadata.Uid);
             Assert.Null(after.Metadata.DeletionTimestamp);
@@ -194,7 +194,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
         Assert.Contains(says, output, StringComparison.Ordinal);
     }
 
-    /// <summary>An etcd that answers inside its pod alone.</summary>
+    /// <summary>Starts an etcd member that listens only on its pod's loopback interface.</summary>
     private async Task StartEtcdAsync(KubectlRunner kubectl)
     {
         var etcd = Pod("etcd", "");

@@ -4,7 +4,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
-/// <summary>The parts of the node that need no namespaces.</summary>
+/// <summary>Tests the node components that do not need Linux namespaces.</summary>
 public sealed class NodePartsTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("node-parts-");

@@ -5,7 +5,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
-/// <summary>What the node does for any pod, with shells as containers.</summary>
+/// <summary>Tests the node's general pod handling, with shell scripts as containers.</summary>
 [Tier(Tier.Long)]
 public sealed class PodTests(SandboxFixture sandbox)
 {
@@ -64,7 +64,7 @@ public sealed class PodTests(SandboxFixture sandbox)
         var running = await UntilAsync(ns, "stuck", StatefulSetPlan.IsReady);
         Assert.Equal(0, running.Status.ContainerStatuses[0].RestartCount);
 
-        // Without a readiness probe it is ready before its first command has run.
+        // Without a readiness probe, the pod can become ready before its first command has run.
         var alive = Path.Combine(EmptyDir(running), "alive");
         await SandboxFixture.UntilAsync(() => Task.FromResult(File.Exists(alive)), there => there, Cancelled);
         File.Delete(alive);
@@ -88,7 +88,7 @@ public sealed class PodTests(SandboxFixture sandbox)
         Assert.Equal(0, finished.Status.ContainerStatuses[0].State.Terminated.ExitCode);
     }
 
-    /// <summary>The operator's own pods have tools there.</summary>
+    /// <summary>The operator's own pods mount tools under a system directory.</summary>
     [Fact]
     [Tier(Tier.Test)]
     public async Task Volume_can_be_mounted_under_a_system_directory()

@@ -5,7 +5,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
-/// <summary>Real etcd processes in real namespaces, seen from outside as any client of a cluster would see them.</summary>
+/// <summary>Runs real etcd processes in Linux namespaces, and observes them as an external client would.</summary>
 [Tier(Tier.Long)]
 public sealed class RealEtcdTests(SandboxFixture sandbox)
 {
@@ -151,7 +151,7 @@ public sealed class RealEtcdTests(SandboxFixture sandbox)
             Cancelled
         );
 
-        // It ended in order: etcd says so on SIGTERM, and the new process found its data.
+        // The log shows that etcd shut down gracefully on SIGTERM, and that the new process found the existing data.
         var log = sandbox.Log(ns, EtcdSet.Pod, "etcd");
         Assert.Contains("received signal; shutting down", log, StringComparison.Ordinal);
         Assert.Contains("restarting local member", log, StringComparison.Ordinal);

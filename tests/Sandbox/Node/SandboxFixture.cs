@@ -10,7 +10,7 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
-/// <summary>One sandbox for all tests that need a running one; each test has a namespace of its own.</summary>
+/// <summary>The sandbox that is shared by all tests that need a running sandbox. Each test uses its own Kubernetes namespace.</summary>
 public sealed class SandboxFixture : IAsyncLifetime
 {
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("sandbox-test-");
@@ -23,7 +23,9 @@ public sealed class SandboxFixture : IAsyncLifetime
 
     public StringWriter Output { get; } = new(new StringBuilder());
 
-    /// <summary>A client from outside, through the forwarded port. Skips the test where no sandbox can run.</summary>
+    /// <summary>
+    /// A client that connects from outside the sandbox through the forwarded port. The test is skipped if the sandbox cannot run.
+    /// </summary>
     public IKubernetes Client
     {
         get
@@ -35,7 +37,7 @@ public sealed class SandboxFixture : IAsyncLifetime
 
     public static string Binaries => SandboxBinaries.Folder();
 
-    /// <summary>What a container has written. Empty before it has started.</summary>
+    /// <summary>Returns a container's log, or an empty string if the container has not started.</summary>
     public string Log(string @namespace, string pod, string container)
     {
         var file = Path.Combine(Folder, "logs", @namespace, pod, container + ".log");
@@ -110,7 +112,7 @@ public sealed class SandboxFixture : IAsyncLifetime
         return name;
     }
 
-    /// <summary>Asks again until the answer is as desired; the message of a failure is the last answer.</summary>
+    /// <summary>Polls until the result satisfies the condition. On failure, the message contains the last result.</summary>
     public static Task<T> UntilAsync<T>(Func<Task<T>> ask, Func<T, bool> desired, CancellationToken cancellationToken) =>
         Eventually.AnswersAsync(ask, desired, answer => KubernetesJson.Serialize(answer), cancellationToken);
 }

@@ -3,7 +3,7 @@ using k8s;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
-/// <summary>A real etcd on a disk that takes a second and a half for what is written through; a write takes one such call.</summary>
+/// <summary>Runs a real etcd member on a disk where each sync call takes 1.5 seconds. Each etcd write needs one sync call.</summary>
 [Tier(Tier.Long)]
 public sealed class SlowDiskTests(SandboxFixture sandbox)
 {

@@ -6,7 +6,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
-/// <summary>A node that is as slow as one of a real cluster may be.</summary>
+/// <summary>Tests the faults that simulate the delays of a real Kubernetes node.</summary>
 [Tier(Tier.Long)]
 public sealed class SlowNodeTests(SandboxFixture sandbox)
 {
@@ -77,7 +77,9 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
         Assert.True(Version(bound) < Version(placed), $"bound at {Version(bound)}, placed at {Version(placed)}");
     }
 
-    /// <summary>An address that nobody has is told of after three seconds; one that is silent is not.</summary>
+    /// <summary>
+    /// A connection to an unassigned IP address normally fails after three seconds. With the fault enabled, the connection hangs.
+    /// </summary>
     [Theory]
     [InlineData("0", "60", 1)]
     [InlineData("600", "8", 124)]

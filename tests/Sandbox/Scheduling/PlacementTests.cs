@@ -178,7 +178,7 @@ public sealed class PlacementTests
 
     private static Placement Of(V1Pod pod, IReadOnlyCollection<PlacedPod> placed) => Placement.Of(pod, Nodes(), placed, _ => null);
 
-    /// <summary>Places pods one after the other, each beside those before it.</summary>
+    /// <summary>Schedules pods one at a time, taking the previously scheduled pods into account.</summary>
     private static List<string?> Place(int count, Func<V1Pod> make, List<PlacedPod>? placed = null)
     {
         placed ??= [];

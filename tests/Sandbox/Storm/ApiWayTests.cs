@@ -38,7 +38,7 @@ public sealed class ApiWayTests
 
         await AskAsync(client).WaitAsync(Cancelled);
 
-        // A timer may be over a grain of the clock early.
+        // A timer can fire up to one clock tick early.
         Assert.True(Stopwatch.GetElapsedTime(begun) >= ALittle * 0.9);
     }
 
@@ -60,7 +60,7 @@ public sealed class ApiWayTests
         Assert.Equal(3, await client.ReceiveAsync(new byte[3], Cancelled));
     }
 
-    /// <summary>A server that gives back what it gets, and a way to it.</summary>
+    /// <summary>An echo server behind an <c>ApiWay</c> proxy.</summary>
     private sealed class Ways : IAsyncDisposable
     {
         private readonly CancellationTokenSource _over = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);

@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests.Budgets;
 
-/// <summary>Two mirrors on one disk, in one container.</summary>
+/// <summary>Tests two mirrors that share a disk budget and a memory budget.</summary>
 [Tier(Tier.Long)]
 public sealed class BudgetedMirrorTests : IDisposable
 {
@@ -16,7 +16,7 @@ public sealed class BudgetedMirrorTests : IDisposable
     private readonly TestRepository _second = new();
     private readonly GitNetwork _network = new(TimeProvider.System);
 
-    /// <summary>Two shares of 4 MiB, and a pool of 8 MiB.</summary>
+    /// <summary>A budget with two guaranteed shares of 4 MiB and a shared pool of 8 MiB.</summary>
     private readonly SharedBudget _disk = new("disk", "limits.diskBytes", 16 * Mebibyte, 0.5, ["first", "second"]);
 
     private ChildMemory _children = new(long.MaxValue, 16 * Mebibyte, "limits.memoryBytes");
@@ -125,7 +125,9 @@ public sealed class BudgetedMirrorTests : IDisposable
         _first.Git(_first.Folder("mirror"), "fsck", "--strict");
     }
 
-    /// <summary>The first one's git holds its memory until it is ended, so that no measurement can miss it.</summary>
+    /// <summary>
+    /// The first mirror's Git process holds its memory until it is terminated, so the periodic measurement cannot miss it.
+    /// </summary>
     [Fact]
     public async Task Only_the_Git_process_over_its_memory_share_is_terminated()
     {

@@ -8,7 +8,7 @@ public sealed class SharedBudgetTests
 
     private static readonly string[] Repositories = ["orders", "ledger", "billing", "search"];
 
-    /// <summary>Four shares of 100 MiB, and a pool of 400 MiB.</summary>
+    /// <summary>A budget with four guaranteed shares of 100 MiB and a shared pool of 400 MiB.</summary>
     private readonly SharedBudget _budget = new("disk", "limits.diskBytes", 800 * Mebibyte, 0.5, Repositories);
 
     [Fact]

@@ -6,10 +6,13 @@ using GitOpsOperator.Sandbox.Api.Protobuf;
 
 namespace GitOpsOperator.Sandbox.Tests.Api.Protobuf;
 
-/// <summary>What kubectl writes for built-in kinds. That the real one is understood, <see cref="KubectlContract"/> shows.</summary>
+/// <summary>
+/// Tests decoding of the protobuf format that kubectl uses for built-in kinds. <see cref="KubectlContract"/> covers requests from a real
+/// kubectl.
+/// </summary>
 public sealed class ProtobufBodyTests
 {
-    /// <summary>A ConfigMap as Go's library writes it: what is not a pointer is there, also where it is empty.</summary>
+    /// <summary>A ConfigMap as the Go client encodes it. Fields that are not pointers are present even if they are empty.</summary>
     private static readonly byte[] ConfigMap = Envelope(
         "v1",
         "ConfigMap",
