@@ -1,5 +1,6 @@
-# Makes a release of a tag such as v1.2.3: the image for amd64 and arm64, signed and with its provenance, and a draft with what `make release` makes.
-# People look at the draft and publish it. Each action is pinned to the commit of the version behind it.
+# Builds a release for a tag such as v1.2.3. The workflow pushes a signed image for amd64 and arm64 with its provenance. It also creates
+# a draft release with the output of `make release`, which a maintainer reviews and publishes.
+# Each action is pinned to the commit of the version in its comment.
 name: release
 on:
   push:
@@ -20,7 +21,8 @@ jobs:
           global-json-file: global.json
       - run: make check
 
-  # What a tag in a registry or an archive means today, once for both architectures. The provenance of the image names it.
+  # Resolves the image digests and the Ubuntu archive snapshot once, so that both architectures use the same inputs. The image's
+  # provenance records these values.
   pins:
     runs-on: ubuntu-24.04
     permissions:
@@ -62,7 +64,7 @@ jobs:
             echo "tools=$tools"
           } >>"$GITHUB_OUTPUT"
 
-  # Each on a machine of its own architecture: nothing is emulated.
+  # Builds each image on a native runner to avoid emulation.
   image:
     needs: [check, pins]
     strategy:
@@ -109,9 +111,9 @@ jobs:
     needs: [pins, image]
     runs-on: ubuntu-24.04
     permissions:
-      contents: write # the draft of the release
-      packages: write # the image under its version
-      id-token: write # who signs: this workflow, by a certificate of some minutes
+      contents: write # Creates the draft release.
+      packages: write # Tags the image with its version.
+      id-token: write # Obtains a short-lived signing certificate for this workflow.
       attestations: write
     env:
       IMAGE: ${{ needs.pins.outputs.image }}
@@ -169,7 +171,7 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$VERSION" --notes "See CHANGELOG.md." out/release/*
-      # Last, so that nobody pulls an image by its version that is not signed, and a version never changes.
+      # This step runs last, so that a version tag never refers to an unsigned image. An existing version tag is never overwritten.
       - name: The image gets its version
         env:
           DIGEST: ${{ steps.index.outputs.digest }}

@@ -1,4 +1,4 @@
-# By etcd's own metrics; "cluster" is set by the PodMonitor, "namespace" and "pod" by Prometheus Operator.
+# Alerts on etcd's own metrics. The PodMonitor sets the "cluster" label, and Prometheus Operator sets the "namespace" and "pod" labels.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -43,7 +43,7 @@ spec:
             summary: The database of etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }} is at {{ $value | humanizePercentage }} of its quota.
             description: etcd rejects writes when the database reaches the quota. Compact and defragment the database, or raise spec.options.quotaBackendBytes.
         - alert: EtcdDatabaseFullSoon
-          # What keys hold, not the file: compaction and defragmentation are no help against it.
+          # Measures the space in use instead of the file size, because compaction and defragmentation cannot free the space of live keys.
           expr: |
             max by (namespace, cluster) (
               predict_linear(etcd_mvcc_db_total_size_in_use_in_bytes[6h], 4 * 86400) > etcd_server_quota_backend_bytes

@@ -1,4 +1,5 @@
-# For clusters with Prometheus Operator's definitions (monitoring.coreos.com): name it under "components" in deploy/kustomization.yaml.
+# Adds alert rules, PodMonitors and a dashboard. This requires the prometheus-operator CRDs (monitoring.coreos.com).
+# To enable it, add this component to "components" in deploy/kustomization.yaml.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
@@ -6,7 +7,7 @@ resources:
   - operator-rules.yaml
   - etcd-rules.yaml
 
-# Grafana's sidecar takes up ConfigMaps with this label; dashboard.json can also be imported by hand.
+# Grafana's sidecar loads dashboards from ConfigMaps that have the label below. You can also import dashboard.json manually.
 configMapGenerator:
   - name: gitops-operator-dashboard
     files: [gitops-operator.json=dashboard.json]

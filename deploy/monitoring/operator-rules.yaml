@@ -14,7 +14,7 @@ spec:
             summary: No replica of GitOps Operator is active.
             description: Clusters keep running, but the operator does not apply commits or replace failed members. Check the operator's pods, logs and Lease.
         - alert: GitOpsOperatorShardMissing
-          # A shard without a running pod has no series that could be 0.
+          # Counts the shards, because a shard without a running pod exports no series that could be compared with 0.
           expr: count by (operator_id) (count by (operator_id, shard) (gitops_operator_leader)) < max by (operator_id) (gitops_operator_shards)
           for: 3m
           labels: {severity: critical}
@@ -58,7 +58,7 @@ spec:
             summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} is blocked by rule {{ $labels.rule }}.
             description: The operator cannot apply the desired state. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the cause and the fix.
         - alert: GitOpsOperatorMemberDown
-          # By what the operator sees, so that it needs no series of the member itself.
+          # Uses the operator's metrics, so that the alert works even if the member is not scraped.
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_members{healthy="false"}) > 0
           for: 10m
           labels: {severity: warning}

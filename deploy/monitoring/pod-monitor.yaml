@@ -11,7 +11,7 @@ spec:
       path: /metrics
       interval: 30s
 ---
-# The members of all etcd clusters that the operator manages.
+# Scrapes the members of all etcd clusters that the operator manages.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -23,7 +23,7 @@ spec:
     matchExpressions:
       - {key: gitops-operator.dev/member, operator: Exists}
   podMetricsEndpoints:
-    # The port of clients wants a certificate where the cluster has TLS.
+    # Uses the metrics port, because the client port requires a certificate if the cluster has TLS enabled.
     - port: metrics
       path: /metrics
       interval: 30s

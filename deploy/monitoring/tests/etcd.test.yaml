@@ -1,4 +1,4 @@
-# promtool test rules; the rules are the groups of etcd-rules.yaml.
+# Unit tests for `promtool test rules`. The rule file contains the groups from etcd-rules.yaml.
 rule_files: [etcd-rules.yaml]
 evaluation_interval: 1m
 tests:
@@ -60,7 +60,7 @@ tests:
             exp_annotations:
               summary: Member orders-0-0 of etcd cluster shop/orders has a slow disk.
               description: The 99th percentile of its WAL fsync latency is 995ms. Use faster storage, or reduce other load on the disk.
-  # 600 of 1000, and 1 more every 4 minutes: 1440 more in four days.
+  # The database uses 600 of 1000 bytes and grows by 1 byte every 4 minutes, which adds 1440 bytes in four days.
   - interval: 4m
     input_series:
       - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{namespace="shop", cluster="orders", pod="orders-0-0"}', values: "600+1x160"}

@@ -1,4 +1,4 @@
-# promtool test rules; the rules are the groups of operator-rules.yaml.
+# Unit tests for `promtool test rules`. The rule file contains the groups from operator-rules.yaml.
 rule_files: [operator-rules.yaml]
 evaluation_interval: 1m
 tests:
@@ -38,7 +38,7 @@ tests:
             exp_annotations:
               summary: More than one replica of GitOps Operator is active.
               description: Two operators with the same ID use different Leases, or one runs without leader election. Stop one of them.
-  # Of three shards the last one goes. Another operator, with an id of its own, runs beside the default one.
+  # The last of team-a's three shards stops. The operator with the ID team-b and the default operator must not trigger an alert.
   - interval: 1m
     input_series:
       - {series: 'gitops_operator_leader{pod="a", operator_id="team-a", shard="0"}', values: "1x20"}
@@ -58,7 +58,7 @@ tests:
             exp_annotations:
               summary: A shard of GitOps Operator is not running.
               description: The clusters of this shard keep running, but they are not reconciled and the operator cannot alert on them. Check the pods of each shard.
-  # Three operators share the clusters: of the first shard one replica is active, of the second none, of the third two.
+  # Shard 0 has one active replica, shard 1 has no active replica, and shard 2 has two active replicas.
   - interval: 1m
     input_series:
       - {series: 'gitops_operator_leader{pod="a", shard="0"}', values: "1x10"}
