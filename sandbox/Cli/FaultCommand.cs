@@ -18,7 +18,7 @@ internal static class FaultCommand
             var given = result.Tokens[0].Value;
             if (Faults.Find(given) is null)
             {
-                result.AddError($"'{given}' is no fault; known: {string.Join(", ", Faults.All.Select(fault => fault.Name))}");
+                result.AddError($"unknown fault '{given}'. The faults are: {string.Join(", ", Faults.All.Select(fault => fault.Name))}");
             }
         });
         var target = new Argument<string>("target") { Description = "Pod (NAME or NAMESPACE/NAME), or node name for a node fault" };
@@ -38,7 +38,7 @@ internal static class FaultCommand
         {
             if (result.GetValue(from) is not null && Faults.Find(result.GetValue(kind)) != Faults.Partition)
             {
-                result.AddError("--from is of use with partition alone");
+                result.AddError("--from applies only to the partition fault");
             }
         });
         command.Validators.Add(result =>
@@ -48,12 +48,12 @@ internal static class FaultCommand
             if (lasts != given is not null)
             {
                 result.AddError(
-                    lasts ? "how slow is told by --seconds, as 20 or 1-120" : "--seconds is of use with what makes something slow alone"
+                    lasts ? "this fault requires --seconds, such as 20 or 1-120" : "--seconds applies only to faults that add a delay"
                 );
             }
             else if (given is not null && DelayRange.Parse(given) is null)
             {
-                result.AddError($"--seconds: '{given}' is no number of seconds; give for example 20 or 1-120");
+                result.AddError($"--seconds: '{given}' is not a number of seconds, such as 20 or 1-120");
             }
         });
         command.SetAction(

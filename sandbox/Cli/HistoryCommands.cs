@@ -117,7 +117,7 @@ internal static class HistoryCommands
                 }
 
                 result.AddError(
-                    $"--endpoint: '{result.Tokens[0].Value}' is no URL; give for example http://orders-client.default.svc:2379"
+                    $"--endpoint: '{result.Tokens[0].Value}' is not a URL, such as http://orders-client.default.svc:2379"
                 );
                 return null;
             },

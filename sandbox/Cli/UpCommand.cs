@@ -99,7 +99,7 @@ internal static class UpCommand
                     return range;
                 }
 
-                result.AddError($"{name}: '{given}' is no number of seconds; give for example 20 or 1-120");
+                result.AddError($"{name}: '{given}' is not a number of seconds, such as 20 or 1-120");
                 return DelayRange.None;
             },
         };
@@ -115,7 +115,7 @@ internal static class UpCommand
                 continue;
             }
 
-            result.AddError($"--image: '{token.Value}' is not NAME=FOLDER; give for example gitops-operator=out");
+            result.AddError($"--image: '{token.Value}' is not NAME=FOLDER, such as gitops-operator=out");
         }
 
         return programs;

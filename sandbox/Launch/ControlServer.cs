@@ -229,7 +229,7 @@ internal sealed class ControlServer : IDisposable
         }
     }
 
-    private static string NoSeconds(string given) => $"error '{given}' is no number of seconds; give for example 20 or 1-120";
+    private static string NoSeconds(string given) => $"error '{given}' is not a number of seconds, such as 20 or 1-120";
 
     private static string NoPod(string @namespace, string name) => $"error no pod {@namespace}/{name} is running in the sandbox";
 

@@ -2,7 +2,7 @@ using GitOpsOperator.Sandbox.Cli;
 
 namespace GitOpsOperator.Sandbox.Tests.Cli;
 
-/// <summary>What is typed, as far as no sandbox has to run for it.</summary>
+/// <summary>Tests command-line handling that does not need a running sandbox.</summary>
 public sealed class SandboxCommandsTests
 {
     [Theory]
@@ -22,19 +22,19 @@ public sealed class SandboxCommandsTests
     [Theory]
     [InlineData(
         "fault burn orders-0-0",
-        "'burn' is no fault; known: kill, wipe, stop, continue, partition, heal, copy-volume, "
+        "unknown fault 'burn'. The faults are: kill, wipe, stop, continue, partition, heal, copy-volume, "
             + "old-volume, slow-disk, node-down, node-up, slow-start, slow-storage, silent-addresses"
     )]
-    [InlineData("fault kill orders-0-0 --from 10.128.0.1", "--from is of use with partition alone")]
-    [InlineData("fault kill orders-0-0 --seconds 3", "--seconds is of use with what makes something slow alone")]
-    [InlineData("fault slow-start sandbox-1", "how slow is told by --seconds, as 20 or 1-120")]
-    [InlineData("fault slow-storage sandbox-1 --seconds 9-3", "--seconds: '9-3' is no number of seconds; give for example 20 or 1-120")]
-    [InlineData("up --start-delay soon", "--start-delay: 'soon' is no number of seconds; give for example 20 or 1-120")]
-    [InlineData("up --image gitops-operator", "--image: 'gitops-operator' is not NAME=FOLDER; give for example gitops-operator=out")]
-    [InlineData("up --image =out", "--image: '=out' is not NAME=FOLDER; give for example gitops-operator=out")]
+    [InlineData("fault kill orders-0-0 --from 10.128.0.1", "--from applies only to the partition fault")]
+    [InlineData("fault kill orders-0-0 --seconds 3", "--seconds applies only to faults that add a delay")]
+    [InlineData("fault slow-start sandbox-1", "this fault requires --seconds, such as 20 or 1-120")]
+    [InlineData("fault slow-storage sandbox-1 --seconds 9-3", "--seconds: '9-3' is not a number of seconds, such as 20 or 1-120")]
+    [InlineData("up --start-delay soon", "--start-delay: 'soon' is not a number of seconds, such as 20 or 1-120")]
+    [InlineData("up --image gitops-operator", "--image: 'gitops-operator' is not NAME=FOLDER, such as gitops-operator=out")]
+    [InlineData("up --image =out", "--image: '=out' is not NAME=FOLDER, such as gitops-operator=out")]
     [InlineData(
         "write --endpoint orders --history h",
-        "--endpoint: 'orders' is no URL; give for example http://orders-client.default.svc:2379"
+        "--endpoint: 'orders' is not a URL, such as http://orders-client.default.svc:2379"
     )]
     public void Invalid_command_line_reports_its_error(string line, string error) => Assert.Equal([error], Errors(line));
 
