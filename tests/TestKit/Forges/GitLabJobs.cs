@@ -66,7 +66,7 @@ public sealed class GitLabJobs
                 return Refuse(404, "404 References for commit Not Found");
             }
 
-            pipeline = _pipelines.Find(known => known.Id == AddPipeline(commit, reference));
+            pipeline = (AddPipeline(commit, reference), commit, reference);
         }
 
         var job = _all.Find(job =>
