@@ -90,7 +90,7 @@ public sealed class PrometheusTakeoverTests
     }
 
     [Fact]
-    public async Task Handback_to_prometheus_operator_keeps_pods_volumes_and_new_samples()
+    public async Task Handback_to_prometheus_operator_keeps_volumes_and_new_samples()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

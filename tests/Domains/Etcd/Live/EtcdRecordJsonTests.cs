@@ -56,7 +56,7 @@ public sealed class EtcdRecordJsonTests
         InlineData("""{"Version":1,"Record":null}"""),
         InlineData("""{"Version":1,"Record":{"OwnerId":"x"}}""")
     ]
-    public void A_broken_record_is_a_fault_with_words(string json)
+    public void Invalid_record_is_reported_with_an_error_message(string json)
     {
         var (record, fault) = Read(json);
         Assert.Null(record);

@@ -65,7 +65,6 @@ public sealed partial class UpgradeTests
                 Assert.Single(StoppedAsFollower().Matches(await run.LogAsync(name, cancellationToken)));
             }
 
-            // This limit assumes an otherwise idle machine.
             Assert.True(
                 account.History.MaxPause() <= MaxPauseMilliseconds,
                 $"no write was acknowledged for {account.History.MaxPause()} ms"

@@ -42,7 +42,7 @@ public sealed class PageTests
         InlineData("/pulls/platform/1"),
         InlineData("/page.map")
     ]
-    public async Task What_is_not_there_is_not_found(string path)
+    public async Task Unknown_path_returns_not_found(string path)
     {
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("operator");
