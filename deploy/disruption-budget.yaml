@@ -5,7 +5,7 @@ metadata:
   name: gitops-operator
 spec:
   maxUnavailable: 1
-  # Lets a drain take replicas that are not ready. Kubernetes 1.26 and later; older ones refuse the field.
+  # Allows a drain to evict replicas that are not ready. Kubernetes versions before 1.26 reject this field.
   # unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

@@ -26,7 +26,7 @@ spec:
         - {protocol: TCP, port: 443}
         - {protocol: TCP, port: 6443}
         - {protocol: TCP, port: 8443}
-    # For git over ssh:
+    # For Git over SSH:
     # - ports:
     #     - {protocol: TCP, port: 22}
     # etcd members in all namespaces. If etcd rejects a new member, the operator checks peer connections on the metrics port, 2381.

@@ -11,7 +11,7 @@ metadata:
 spec:
   maxUnavailable: 1
   {{- if semverCompare ">=1.26.0-0" $.Capabilities.KubeVersion.Version }}
-  # Lets a drain take replicas that are not ready.
+  # Allows a drain to evict replicas that are not ready.
   unhealthyPodEvictionPolicy: AlwaysAllow
   {{- end }}
   selector:

@@ -88,7 +88,7 @@ internal static partial class ChartTemplates
         {
             body = Edit(
                 body,
-                "    # For git over ssh:\n    # - ports:\n    #     - {protocol: TCP, port: 22}\n",
+                "    # For Git over SSH:\n    # - ports:\n    #     - {protocol: TCP, port: 22}\n",
                 "    {{- with $.Values.networkPolicy.egress }}\n    {{- toYaml . | nindent 4 }}\n    {{- end }}\n"
             );
         }
@@ -97,10 +97,10 @@ internal static partial class ChartTemplates
         {
             body = Edit(
                 body,
-                "  # Lets a drain take replicas that are not ready. Kubernetes 1.26 and later; older ones refuse the field.\n"
+                "  # Allows a drain to evict replicas that are not ready. Kubernetes versions before 1.26 reject this field.\n"
                     + "  # unhealthyPodEvictionPolicy: AlwaysAllow\n",
                 "  {{- if semverCompare \">=1.26.0-0\" $.Capabilities.KubeVersion.Version }}\n"
-                    + "  # Lets a drain take replicas that are not ready.\n"
+                    + "  # Allows a drain to evict replicas that are not ready.\n"
                     + "  unhealthyPodEvictionPolicy: AlwaysAllow\n"
                     + "  {{- end }}\n"
             );
