@@ -72,7 +72,7 @@ public sealed class PrometheusClusterObjectsTests
         await run.UntilStatusAsync(
             "the bad rule left out",
             text =>
-                text.Contains("in-cluster resource PrometheusRule default/careless is skipped: promtool", StringComparison.Ordinal)
+                text.Contains("PrometheusRule default/careless is skipped: promtool", StringComparison.Ordinal)
                 && text.Contains("phase: Converged", StringComparison.Ordinal),
             cancellationToken
         );

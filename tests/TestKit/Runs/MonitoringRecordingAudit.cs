@@ -10,7 +10,7 @@ internal sealed class MonitoringRecordingAudit(string recording)
 {
     private static readonly string[] Domains = ["prometheus", "prometheusagent", "alertmanager"];
 
-    private static readonly string[] Refusals = ["roll-back", "refused-by-server"];
+    private static readonly string[] Refusals = ["roll-back", "refused-by-server", "start-again"];
 
     /// <summary>Prefixes of the steps that only record an event. The audit does not compare these steps with the plan.</summary>
     private static readonly string[] IgnoredSteps = ["record that ", "record the start of ", "mark the approval as used"];
