@@ -19,7 +19,7 @@ internal sealed partial class BoundaryWalk : IDisposable
     private readonly HashSet<string> _crossed = [];
     private HeldWrite _hold;
 
-    /// <summary>The length of the recording at the previous kill, or null before the first kill.</summary>
+    /// <summary>The length of the recording at the previous kill, or null if there was no kill since the recording began.</summary>
     private long? _recordedAtKill;
 
     private BoundaryWalk(SandboxRun sandbox, HeldWrite hold) => (_sandbox, _hold) = (sandbox, hold);
@@ -113,7 +113,7 @@ internal sealed partial class BoundaryWalk : IDisposable
     private async Task RestartOperatorAsync(HoldPoint next, CancellationToken cancellationToken)
     {
         await Environment.KillOperatorAsync();
-        _recordedAtKill = new FileInfo(_sandbox.Recording).Length;
+        _recordedAtKill = new FileInfo(_sandbox.Recording) is { Exists: true } recording ? recording.Length : null;
         await ArmAsync(next, cancellationToken);
         await Environment.KubectlAsync(
             [
