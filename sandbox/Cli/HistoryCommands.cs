@@ -116,9 +116,7 @@ internal static class HistoryCommands
                     return endpoint;
                 }
 
-                result.AddError(
-                    $"--endpoint: '{result.Tokens[0].Value}' is not a URL, such as http://orders-client.default.svc:2379"
-                );
+                result.AddError($"--endpoint: '{result.Tokens[0].Value}' is not a URL, such as http://orders-client.default.svc:2379");
                 return null;
             },
         };

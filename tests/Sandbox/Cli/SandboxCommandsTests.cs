@@ -32,10 +32,7 @@ public sealed class SandboxCommandsTests
     [InlineData("up --start-delay soon", "--start-delay: 'soon' is not a number of seconds, such as 20 or 1-120")]
     [InlineData("up --image gitops-operator", "--image: 'gitops-operator' is not NAME=FOLDER, such as gitops-operator=out")]
     [InlineData("up --image =out", "--image: '=out' is not NAME=FOLDER, such as gitops-operator=out")]
-    [InlineData(
-        "write --endpoint orders --history h",
-        "--endpoint: 'orders' is not a URL, such as http://orders-client.default.svc:2379"
-    )]
+    [InlineData("write --endpoint orders --history h", "--endpoint: 'orders' is not a URL, such as http://orders-client.default.svc:2379")]
     public void Invalid_command_line_reports_its_error(string line, string error) => Assert.Equal([error], Errors(line));
 
     [Theory]
