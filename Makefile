@@ -48,7 +48,7 @@ test-storm: ## run the storms (random fault injection) and the largest model che
 kube: ## download a real kube-apiserver from conda-forge to .cache/ (KUBERNETES=1.21.2 selects another version)
 	scripts/kube.sh
 
-test-kube: binaries kube ## run the API contract tests and end-to-end tests against a real kube-apiserver (options: KUBEBUILDER_ASSETS=FOLDER, TIER=long)
+test-kube: binaries $(if $(KUBEBUILDER_ASSETS),,kube) ## run the API contract tests and end-to-end tests against a real kube-apiserver (options: KUBEBUILDER_ASSETS=FOLDER, TIER=long)
 	@TEST_KUBERNETES=real KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(scripts/kube.sh)} scripts/test.sh \
 		--tier "$${TIER:-check,test}" EndToEnd Sandbox Operator/InstallTests
 

@@ -38,8 +38,8 @@ in_failure { end_failure() }
 }
 
 /^Exit code: [0-9]+$/ {
-  if (!failed && $3 != 0) explain_exit($3)
   name = FILENAME; sub(/.*\//, "", name); sub(/\.log$/, "", name)
+  if (!failed && ($3 != 0 || (!has_totals && name !~ /^(lint|permissions)$/))) explain_exit($3)
   if (mode == "result" && has_totals) printf "%-22s %d passed, %d failed, %d skipped%s\n", name, passed, failed, skipped, seconds
   if (mode == "result" && !has_totals) printf "%-22s %s\n", name, failed ? "failed" : "passed"
   all_passed += passed; all_failed += failed; all_skipped += skipped
@@ -69,7 +69,7 @@ function end_failure(    method, parts, n) {
   detail("  Repeat: " (test ~ /^\[/ ? repeat_log() : settings() seed "scripts/test.sh --tier " tiers " " parts[1] "/" parts[n - 1] "." parts[n]))
 }
 
-# A linter failed, or a test program crashed or reached its time limit.
+# A linter failed, or a test program crashed, reached its time limit or exited without printing its totals.
 function explain_exit(code,    line) {
   failed = 1
   detail("\nFAILED " (code == 124 ? "by exceeding the time limit (TEST_PROJECT_LIMIT)" : "with exit code " code) ". The log ends with:")

@@ -20,14 +20,16 @@ abort() {
   exit 1
 }
 
-# Only the programs of binaries.sh are required. Tests that need another tool are skipped if it cannot be fetched.
+# Only the programs of binaries.sh are required. Tests that need another tool are skipped if it cannot be fetched, unless
+# TEST_REQUIRE_TOOLS is set.
 fetch_tools() {
+  local missing=
   scripts/binaries.sh || return
-  scripts/github-api.sh
-  scripts/browser.sh
-  scripts/gitea.sh
-  [ -n "${KUBEBUILDER_ASSETS:-}" ] || scripts/kube.sh >"$1/kube-assets"
-  return 0
+  scripts/github-api.sh || missing=1
+  scripts/browser.sh || missing=1
+  scripts/gitea.sh || missing=1
+  [ -n "${KUBEBUILDER_ASSETS:-}" ] || scripts/kube.sh >"$1/kube-assets" || missing=1
+  [[ -z $missing || -z ${TEST_REQUIRE_TOOLS:-} ]]
 }
 
 # prepare RESULTS TIERS [PROJECT...]: builds the projects (default: the solution) and downloads the tiers' tools in parallel.

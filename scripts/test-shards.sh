@@ -38,10 +38,11 @@ list_shards() {
   done
 }
 
-# Hashes the working tree, including uncommitted changes, and the environment variables that affect the tests.
+# Hashes the working tree, the committed files (one test builds a clone) and the environment variables that affect the tests.
 fingerprint() {
   {
     git ls-files -z --cached --others --exclude-standard | sort -zu | xargs -0 sha256sum 2>&1
+    git rev-parse 'HEAD^{tree}'
     env | grep -E '^(TEST_(KUBERNETES|SEED|PAUSES|DAY|STORM_MINUTES)|KUBERNETES|KUBEBUILDER_ASSETS|GITOPS_ETCD_RELEASES)=' | sort
   } | sha256sum | cut -c 1-16
 }
@@ -69,6 +70,8 @@ for shard in "${shards[@]}"; do
   [ "$area" != EndToEnd ] || permissions+=("$results/$name.permissions")
   passed_on=$(sed -n "s/^$name //p" "$progress")
   [[ -f $results/$name.log && $resume != none ]] || passed_on=
+  # A missing tool or data set may have been installed since.
+  ! grep -qs ' \[SKIP\]$' "$results/$name.log" || passed_on=
 
   if [ "$passed_on" = "$code" ]; then
     echo "$(report result "$results/$name.log"), in an earlier run on the same code"
@@ -98,4 +101,7 @@ if [[ $tiers == long && -z ${SHARD:-} && $(grep -c "^EndToEnd-.*of${#permissions
 fi
 
 ((outdated == 0)) || echo "Warning: the totals include $outdated shard(s) that passed on different code. Omit RESUME=any to run them again."
-report summary "${logs[@]}"
+report summary "${logs[@]}" || exit
+
+# A complete run leaves no work to resume, so the next run starts again with new random seeds.
+[ -n "${AREA:-}" ] || rm "$progress"

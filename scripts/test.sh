@@ -64,9 +64,11 @@ export -f run_selection run_tests find_project report
 export results tiers
 # shellcheck disable=SC2016 # The inner shell expands $1.
 printf '%s\n' "${selections[@]}" | xargs -P 2 -n 1 bash -c 'run_selection "$1"' _
+# Another run in this checkout may replace the logs, so the summary alone cannot decide the exit code.
+workers=$?
 
 for selection in "${selections[@]}"; do
   logs+=("$results/${selection/\//.}.log")
   grep -qs '^Exit code: ' "${logs[-1]}" || abort "The tests of $selection were interrupted."
 done
-report summary "${logs[@]}"
+report summary "${logs[@]}" && ((workers == 0))

@@ -17,6 +17,7 @@ awk '
       print "skipped: kube-apiserver is missing, so unused permissions cannot be detected"
       exit 0
     }
+    if (!sandboxes) print "skipped: no test used the API server of the sandbox, so unused permissions cannot be detected"
     for (rule in unused) {
       if (unused[rule] == sandboxes && !(rule in used)) {
         print "deploy/ grants a permission that no end-to-end test needs: " rule

@@ -5,6 +5,8 @@ on:
     - cron: "17 2 * * *"
   workflow_dispatch:
 permissions: {}
+env:
+  TEST_REQUIRE_TOOLS: "1"
 
 jobs:
   list:
@@ -59,6 +61,16 @@ jobs:
         with:
           name: ${{ matrix.area }}-${{ matrix.shard }}
           path: out/test-results/long/
+          overwrite: true
+      - if: failure() || cancelled()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: cluster-logs-${{ matrix.area }}-${{ matrix.shard }}
+          path: |
+            /tmp/*/environment/*.log
+            /tmp/*/environment/recording.jsonl
+            /tmp/*/environment/sandbox/logs/
+          if-no-files-found: ignore
           overwrite: true
 
   unused-permissions:

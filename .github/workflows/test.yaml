@@ -6,8 +6,10 @@ on:
     branches: [main]
 permissions: {}
 concurrency:
-  group: test-${{ github.ref }}
+  group: test-${{ github.event.pull_request.number || github.sha }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+env:
+  TEST_REQUIRE_TOOLS: "1"
 
 jobs:
   test:
@@ -33,9 +35,21 @@ jobs:
           generate-run-shell: false
       # Only `make check` detects a test that starts a process but has no tier.
       - run: make check
+      # Releases restore packages in locked mode. To update the lock files, run dotnet restore --force-evaluate.
+      - run: git diff --exit-code -- '*packages.lock.json'
       - run: make test
-      - if: failure()
+      - if: failure() || cancelled()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: test-results
           path: out/test-results/
+      - if: failure() || cancelled()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: cluster-logs
+          path: |
+            /tmp/*/environment/*.log
+            /tmp/*/environment/recording.jsonl
+            /tmp/*/environment/sandbox/logs/
+          if-no-files-found: ignore
+          overwrite: true
