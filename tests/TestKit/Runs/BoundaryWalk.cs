@@ -11,6 +11,7 @@ namespace GitOpsOperator.TestKit.Runs;
 /// write. Otherwise, the previous kill has already covered that state. A restarted step repeats its earlier writes, and the walk lets these
 /// pass.
 /// </summary>
+/// <remarks>The API server holds PUT, PATCH and DELETE requests. A POST, such as an eviction, is covered by the next kill.</remarks>
 internal sealed partial class BoundaryWalk : IDisposable
 {
     private static readonly string Any = $"{Holds.OfAccount}system:serviceaccount:{OperatorAccess.Namespace}:{OperatorAccess.Account}";
@@ -67,7 +68,7 @@ internal sealed partial class BoundaryWalk : IDisposable
     /// <summary>Lets a new write take effect, with one or two kills.</summary>
     private async Task CrossAsync(string write, CancellationToken cancellationToken)
     {
-        if (await HasCompletedStepSinceKillAsync(cancellationToken))
+        if (MayFollowEtcdCall(write) || await HasCompletedStepSinceKillAsync(cancellationToken))
         {
             TestContext.Current.TestOutputHelper?.WriteLine($"killed before {write}");
             await RestartOperatorAsync(HoldPoint.After, cancellationToken);
@@ -88,6 +89,9 @@ internal sealed partial class BoundaryWalk : IDisposable
         TestContext.Current.TestOutputHelper?.WriteLine($"killed after {after}");
         await RestartOperatorAsync(HoldPoint.Before, cancellationToken);
     }
+
+    /// <summary>The step that enables peer TLS changes the peer URL in etcd and then writes the member's boot ConfigMap.</summary>
+    private static bool MayFollowEtcdCall(string write) => write.Contains("-boot ", StringComparison.Ordinal);
 
     private Task<string> NextWriteAsync(CancellationToken cancellationToken) =>
         _sandbox.Watchdog.GuardAsync("the operator's next write", _hold.UntilHeldAsync, cancellationToken);
