@@ -8,7 +8,11 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Proofs;
 [Tier(Tier.Test)]
 public sealed class PrometheusProofTests(ITestOutputHelper output)
 {
-    private const int TooMany = 1_000_000;
+    /// <summary>An exhaustive search fails above this number of states, because the state space is then probably infinite.</summary>
+    private const int TooMany = 4_000_000;
+
+    /// <summary>The number of states to explore in the cases that are too large for an exhaustive search.</summary>
+    private const int PartialSearch = 1_000_000;
 
     /// <summary>
     /// The desired states that a commit can request. They cover changes that need a reload, restart pods, move targets or need approval.
@@ -140,7 +144,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
             WithLosses = !isLarge,
             InOrder = isLarge,
         };
-        explorer.Explore(TooMany, until, TestContext.Current.CancellationToken);
+        explorer.Explore(isLarge ? PartialSearch : TooMany, until, TestContext.Current.CancellationToken);
         if (isLarge)
         {
             // Reaching the state limit is expected here. The search is breadth-first, so it has covered the states with the shortest paths.
