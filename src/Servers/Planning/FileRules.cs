@@ -194,7 +194,11 @@ internal static class FileRules
 
     private static (ShardLive? Shard, RejectedFiles? Rejected) RefusalOf(ServerComparison context, ServerFiles files)
     {
-        foreach (var (shard, replica) in context.Current.Where(entry => !context.RunsPublished(entry.Shard, entry.Replica)))
+        // The operator also reloads pods whose StatefulSet is missing. Ignoring their rejections would publish the same files forever.
+        var orphans = context.Readers.Where(entry =>
+            entry.Shard.Set is null && entry.Replica.TemplateHash == context.TemplateHash(entry.Shard.Index)
+        );
+        foreach (var (shard, replica) in context.Current.Concat(orphans).Where(entry => !context.RunsPublished(entry.Shard, entry.Replica)))
         {
             if (ErrorOf(context, replica, files) is { } error)
             {
