@@ -81,7 +81,7 @@ public sealed class ApiSession : IDisposable
     {
         var client = await api.ClientAsync(cancellationToken);
         var ns = await client.CoreV1.CreateNamespaceAsync(
-            new V1Namespace { Metadata = new V1ObjectMeta { GenerateName = "contract-" } },
+            new V1Namespace { Metadata = new V1ObjectMeta { Name = $"contract-{Guid.NewGuid():N}" } },
             cancellationToken: cancellationToken
         );
         return new ApiSession(client, ns.Metadata.Name);
