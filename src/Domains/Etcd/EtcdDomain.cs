@@ -177,27 +177,12 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             () => _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken)
         );
 
-    /// <summary>Returns true if a voter is unhealthy, because another failure could then cause a loss of quorum.</summary>
-    protected override bool IsUrgent(EtcdLive live) =>
-        live.Voters.Any(member => !MemberHealth.IsHealthyVoter(member)) || live.ForeignVoters.Any(member => !member.IsHealthy);
-
-    /// <summary>
-    /// Returns true if the step is urgent. Steps are urgent while a voter is unhealthy. They are also urgent during an etcd alarm, because
-    /// the alarm blocks writes. An alarm does not make a version change urgent, because a new version cannot clear the alarm. A step that
-    /// stops the whole cluster is never urgent.
-    /// </summary>
-    protected override bool IsUrgent(EtcdLive live, EtcdStep step)
-    {
-        if (step is EtcdStep.WriteRecord write && write.StopsCluster(live))
-        {
-            return false;
-        }
-
-        return IsUrgent(live) || (live.Alarms.Any() && step is not EtcdStep.WriteRecord { BeginsAnotherVersion: true });
-    }
+    /// <inheritdoc/>
+    protected override bool IsUrgent(EtcdLive live) => EtcdAdmission.IsDegraded(live);
 
     /// <inheritdoc/>
-    protected override bool HasBegun(EtcdLive live, EtcdStep step) => StartedChange.IsContinuedBy(live, step);
+    protected override (bool Urgent, bool? HasBegun) ClassifyForAdmission(EtcdLive live, EtcdStep step) =>
+        EtcdAdmission.Classify(live, step);
 
     /// <inheritdoc/>
     protected override IEnumerable<string> ListUnresponsive(EtcdLive live) =>

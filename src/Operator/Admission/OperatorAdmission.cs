@@ -32,7 +32,7 @@ internal sealed class OperatorAdmission(
             return null;
         }
 
-        var waitsForWindow = !step.Urgent && !step.HasBegun && !limiter.IsChanging(step.Cluster);
+        var waitsForWindow = !step.Urgent && !(step.HasBegun ?? limiter.IsChanging(step.Cluster));
         if (waitsForWindow && windowsOf(step.Cluster)?.State(step.Cluster) is { } closed)
         {
             return closed;

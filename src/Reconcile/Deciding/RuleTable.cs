@@ -33,14 +33,6 @@ public sealed class RuleTable<TContext, TStep>(params ImmutableArray<Rule<TConte
     }
 
     /// <summary>Returns the decision of the first applicable rule after the specified rule, or null if no later rule applies.</summary>
-    public Decision<TStep>? DecideAfter(string id, TContext context) => DecisionsAfter(id, context).FirstOrDefault().Decision;
-
-    /// <summary>
-    /// Returns the decision and ID of each applicable rule after the specified rule, in order. The rules are evaluated lazily.
-    /// </summary>
-    public IEnumerable<(Decision<TStep> Decision, string Rule)> DecisionsAfter(string id, TContext context) =>
-        from rule in rules.SkipWhile(rule => rule.Id != id).Skip(1)
-        let decision = rule.Answer(context)
-        where decision is not null
-        select (decision, rule.Id);
+    public Decision<TStep>? DecideAfter(string id, TContext context) =>
+        rules.SkipWhile(rule => rule.Id != id).Skip(1).Select(rule => rule.Answer(context)).FirstOrDefault(answer => answer is not null);
 }

@@ -30,13 +30,14 @@ public interface IAdmission
 }
 
 /// <param name="Disruptive">Whether the step interrupts a process that serves clients.</param>
-/// <param name="Urgent">Whether the cluster is degraded. Urgent steps do not wait for changes to other clusters.</param>
+/// <param name="Urgent">Whether the step repairs a degraded cluster. A repair waits for neither windows nor planned changes.</param>
 public sealed record StepRequest(ClusterKey Cluster, bool Disruptive, bool Urgent)
 {
     /// <summary>
-    /// Whether the step continues a change that is already in progress. Such a step does not wait for a maintenance window.
+    /// Whether the step continues a change that is already in progress. Such a step does not wait for a maintenance window. Null if the
+    /// live state does not show this. The step then continues a change if the cluster still holds the disruption slot for that change.
     /// </summary>
-    public bool HasBegun { get; init; }
+    public bool? HasBegun { get; init; }
 }
 
 /// <summary>The reason why a step must wait.</summary>

@@ -173,15 +173,10 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal abstract bool IsUrgent(TLive live);
 
     /// <summary>
-    /// Returns true if the step repairs a degraded cluster. Only such a step may run without waiting for changes to other clusters.
+    /// Returns <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasBegun"/> for a step. By default, every step of a degraded
+    /// cluster counts as a repair.
     /// </summary>
-    protected internal virtual bool IsUrgent(TLive live, TStep step) => IsUrgent(live);
-
-    /// <summary>
-    /// Returns true if the step continues a change that is already in progress, according to the live state. The operator completes such a
-    /// change even outside maintenance windows, and even if a different operator process started the change.
-    /// </summary>
-    protected internal virtual bool HasBegun(TLive live, TStep step) => false;
+    protected internal virtual (bool Urgent, bool? HasBegun) ClassifyForAdmission(TLive live, TStep step) => (IsUrgent(live), null);
 
     /// <summary>
     /// Returns how long it takes until the cluster's next timer expires, such as the wait for the cluster to stabilize. Returns null if no

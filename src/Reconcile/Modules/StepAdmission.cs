@@ -116,8 +116,11 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         return other;
     }
 
-    private StepRequest Request(TLive live, TStep step) =>
-        new(cluster, step.Describe(live).IsDisruptive, domain.IsUrgent(live, step)) { HasBegun = domain.HasBegun(live, step) };
+    private StepRequest Request(TLive live, TStep step)
+    {
+        var (isUrgent, hasBegun) = domain.ClassifyForAdmission(live, step);
+        return new(cluster, step.Describe(live).IsDisruptive, isUrgent) { HasBegun = hasBegun };
+    }
 
     /// <param name="beside">A second blocker to report together with the reason for waiting, or null if there is no second blocker.</param>
     private static Decision<TStep> WaitFor(Denied denied, Blocker? beside)

@@ -64,7 +64,7 @@ internal static class CommonDecisions
     /// and the Raft log position. The recorded position never decreases. The write also records whether the current rollout is complete,
     /// and lists the members that do not run the accepted manifest yet.
     /// </summary>
-    public static Decision<EtcdStep> Write(EtcdPlanningContext context, EtcdRecord record, string why)
+    public static Decision<EtcdStep> Write(EtcdPlanningContext context, EtcdRecord record, string why, RecordPurpose purpose = default)
     {
         if (context.CertainPosition is { } now && (record.Reached is not { } reached || !now.IsBehind(reached)))
         {
@@ -81,11 +81,20 @@ internal static class CommonDecisions
             record = record with { Encrypted = EtcdTransport.Note(context.Live) };
         }
 
-        if (record.HasBegun && !context.IsDisruptionLeft)
+        if (record.HasBegun && context.Live.Membership is not null && !context.IsDisruptionLeft)
         {
             record = record with { HasBegun = false };
         }
 
-        return new Act(new EtcdStep.WriteRecord(WaitingRules.Note(context, record), why));
+        return new Act(new EtcdStep.WriteRecord(WaitingRules.Note(context, record), why) { Purpose = purpose });
     }
+
+    /// <summary>
+    /// Returns the write that announces the next member change of a rollout. The write marks the rollout as begun, so that the rollout can
+    /// finish outside the maintenance window. A repair neither begins the rollout nor waits for the window.
+    /// </summary>
+    public static EtcdStep.WriteRecord Announce(EtcdRecord record, EtcdIntent intent, string why) =>
+        intent.IsRepair
+            ? new(record with { Intent = intent }, why)
+            : new(record with { Intent = intent, HasBegun = true }, why) { Purpose = RecordPurpose.PlannedDisruption };
 }

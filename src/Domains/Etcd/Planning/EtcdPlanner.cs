@@ -13,124 +13,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 public static class EtcdPlanner
 {
-    /// <summary>
-    /// The rules in priority order. The first rule that returns a decision wins. If no rule does, the cluster has converged.
-    /// </summary>
-    private static readonly RuleTable<EtcdPlanningContext, EtcdStep> Rules = new(
-        // Safety: verify that the operator owns the cluster and that the observed state matches the cluster record.
-        new(EtcdBlockers.ClusterOfOtherOperator.Id, SafetyRules.ClusterOfOtherOperator),
-        new("foreign-objects", SafetyRules.ForeignObjects),
-        new("record-unreadable", SafetyRules.RecordUnreadable),
-        new("foreign-owner", SafetyRules.ForeignOwner),
-        new("other-operator", SafetyRules.OtherOperator),
-        new(SuspendedRule, SafetyRules.Suspended),
-        new("record-lost", LostRecordRules.RecordLost),
-        new("leftovers-without-record", LostRecordRules.LeftoversWithoutRecord),
-        new("never-made", DeletionRules.NeverMade),
-        new("cluster-lost", LossRules.ClusterLost),
-        new(ReconcileBlockers.NamespaceMissing.Id, BootstrapRules.NamespaceMissing),
-        new("new-cluster", BootstrapRules.NewCluster),
-        new("index-ahead-of-record", SafetyRules.IndexAheadOfRecord),
-        new("other-cluster-id", SafetyRules.OtherClusterId),
-        new("accepted-edited", SafetyRules.AcceptedEdited),
-        new("tombstone", DeletionRules.Tombstone),
-        new(SuccessorRule, Successor),
-        // Accept a newer manifest before any rule uses the accepted manifest, so that a new commit can always correct a bad one.
-        new("accept-desired", AcceptanceRules.AcceptDesired),
-        new("two-histories", HistoryRules.TwoHistories),
-        new("discard-history", HistoryRules.DiscardHistory),
-        new("unknown-members", SafetyRules.UnknownMembers),
-        new("position-behind", HistoryRules.PositionBehind),
-        // A requested snapshot does not change the cluster, so it is taken regardless of other pending work.
-        new("snapshot-asked", RequestedSnapshotRules.TakeRequestedSnapshot),
-        new("hibernate", HibernationRules.Hibernate),
-        new(ReconcileBlockers.ReportOnly.Id, ReportOnly),
-        new("accept-before-founding", BootstrapRules.AcceptBeforeFounding),
-        // These rules create the Kubernetes objects that etcd needs in order to run. They do not change etcd, so they need neither the
-        // quorum safety checks nor the etcd member list. Members cannot find each other without the peer Service, and a missing pod may be
-        // the reason that quorum is lost.
-        new("shared-objects", ObjectRules.SharedObjects),
-        new("network-policy", ObjectRules.NetworkPolicy),
-        new(CertificatesRule, CertificateRules.Certificates),
-        new("bootstrap", BootstrapRules.Bootstrap),
-        new("seal", ObjectRules.Seal),
-        new("restore-member", ObjectRules.RestoreMember),
-        new("revert-drift", DriftRules.Revert),
-        new("update-failed", FailedRestartRules.UpdateFailed),
-        new("restart-stopped", FailedRestartRules.RestartStopped),
-        new("authentication-enabled", SafetyRules.AuthenticationEnabled),
-        new(EtcdBlockers.ImportNotAsked.Id, ImportRules.GoesOn),
-        new(EtcdBlockers.ImportUnreachable.Id, ForeignMemberRules.Unreachable),
-        new("membership-unknown", SafetyRules.MembershipUnknown),
-        new("foreign-member-departed", ForeignMemberRules.Departed),
-        new("departure-unconfirmed", DepartureRules.DepartureUnconfirmed),
-        new("older-history", HistoryRules.OlderHistory),
-        // Repairs take precedence over changes from the manifest.
-        new("learner-without-intent", RepairRules.LearnerWithoutIntent),
-        new("alarm-of-nobody", AlarmRules.DisarmOrphanedAlarm),
-        new("replace-wiped", RepairRules.ReplaceWiped),
-        new("replace-lost", RepairRules.ReplaceLost),
-        new("corrupt-member", AlarmRules.CorruptMember),
-        // Finish the changes that are already in progress.
-        new("cancel-downgrade", DowngradeRules.Cancel),
-        new(EtcdBlockers.VotersDisconnected.Id, ConnectionRules.VotersDisconnected),
-        // A member can take days to join or leave. Revoking a permission must not wait that long.
-        new("users-meanwhile", AuthenticationRules.SyncDuringMemberChange),
-        new("space-again", AlarmRules.SpaceAgain),
-        new("room-meanwhile", MaintenanceRules.FreeSpaceDuringMemberChange),
-        new("addition-in-flight", AdditionRules.AdditionInFlight),
-        new("removal-in-flight", RemovalRules.RemovalInFlight),
-        new("departed-member", DepartureRules.DepartedMember),
-        new("size-reached", ScalingRules.SizeReached),
-        new("client-labels", ObjectRules.ClientLabels),
-        // Roll out the desired state one member at a time. Changes to the version and other pod settings precede scaling.
-        new("downgrade-over", DowngradeRules.Over),
-        new("authentication-no-longer-asked", AuthenticationRules.DisableIfUnconfigured),
-        new("authentication", AuthenticationRules.Authentication),
-        new("volume-too-small", VolumeRules.Grow),
-        new("template-of-other-volumes", VolumeRules.OtherTemplate),
-        new("version-out-of-reach", VersionChangeRules.VersionOutOfReach),
-        new("snapshot-over", SnapshotRules.SnapshotOver),
-        new("update-in-flight", RollingRestartRules.UpdateInFlight),
-        new("another-version-answers", RollingRestartRules.AnotherVersion),
-        new("roll", RollingRestartRules.Roll),
-        new("make-room", MaintenanceRules.MakeRoom),
-        new("grow", ScalingRules.Grow),
-        new("shrink", ScalingRules.Shrink),
-        new("foreign-members-leave", ForeignMemberRules.Leave),
-        new("voters-answer", RepairRules.VotersAnswer),
-        new(EtcdBlockers.AuthorityUnusable.Id, AuthorityRules.AuthorityUnusable),
-        new("release-volume", RetentionRules.ReleaseVolume),
-        new("maintain", MaintenanceRules.Maintain),
-        new("certificate-of-nobody", CertificateRules.DeleteOrphanedCertificate),
-        new("certificate-not-shown", CertificateRules.CertificateNotShown),
-        new("retire-authority", AuthorityRules.RetireAuthority),
-        new("reached", DriftRules.Reached),
-        new("no-space", AlarmRules.NoSpace),
-        new("version-unsaid", VersionChangeRules.VersionUnsaid),
-        new("change-refused", VersionChangeRules.ChangeRefused),
-        new(ReconcileBlockers.WorseThanReviewed.Id, ReviewRules.WorseThanReviewed),
-        new(EtcdBlockers.VolumeNotEnlarged.Id, VolumeRules.Grown),
-        new("client-service-refused", ObjectRules.ClientServiceRefused),
-        new("authority-spoilt", AuthorityRules.ReportBrokenAuthority),
-        new("hibernation-awaited", HibernationRules.HibernationAwaited)
-    );
-
-    private const string SuspendedRule = "suspended";
-    private const string SuccessorRule = "successor";
-    private const string CertificatesRule = "certificates";
-
-    /// <summary>
-    /// The rules that run before the certificate rule. Any of them can block a cluster for months. The operator still renews certificates
-    /// during that time, because members and clients reject expired certificates.
-    /// </summary>
-    private static readonly ImmutableHashSet<string> BeforeCertificates =
-    [
-        .. Rules.Ids.SkipWhile(id => id != SuspendedRule).TakeWhile(id => id != CertificatesRule),
-    ];
-
     /// <summary>The rule IDs in evaluation order.</summary>
-    public static ImmutableArray<string> RuleIds => Rules.Ids;
+    public static ImmutableArray<string> RuleIds => [.. PlannerRules.All.Select(rule => rule.Id)];
 
     public static Decision<EtcdStep> Next(EtcdDesired desired, EtcdLive live) => Decide(desired, live, EtcdHashes.Rendered).Decision;
 
@@ -152,13 +36,14 @@ public static class EtcdPlanner
     )
     {
         var context = Context(desired, live, hashes, gate);
-        var decided = Rules.Decide(context);
-        return
-            decided.Decision is Decision<EtcdStep>.Blocked or Decision<EtcdStep>.Refused
-            && BeforeCertificates.Contains(decided.Rule)
-            && CertificateRules.Renewal(context) is { } renewal
-            ? (renewal, CertificatesRule)
-            : decided;
+        if (SelectionMode.Normal.Select(context, PlannerRules.All) is not ({ } decision, { } rule, _))
+        {
+            return (new Decision<EtcdStep>.Converged(), RuleTable<EtcdPlanningContext, EtcdStep>.Converged);
+        }
+
+        // A cluster can be blocked for months, and members and clients reject expired certificates.
+        var isBlocked = decision is Decision<EtcdStep>.Blocked or Decision<EtcdStep>.Refused && !rule.HasAny(RuleTraits.StopsRenewal);
+        return isBlocked && CertificateRules.Renewal(context) is { } renewal ? (renewal, PlannerRules.Certificates) : (decision, rule.Id);
     }
 
     /// <summary>
@@ -177,27 +62,21 @@ public static class EtcdPlanner
             return null;
         }
 
-        var context = Context(desired, live, hashes, QuorumGateChecks.Check);
+        var context = Context(desired, live, hashes, QuorumGateChecks.Check) with { IsPostponed = true };
         if (CertificateRules.Renewal(context) is { } renewal)
         {
-            return (renewal, CertificatesRule);
+            return (renewal, PlannerRules.Certificates);
         }
 
-        var postponed = Rules.Decide(context).Rule;
-        if (postponed != SuccessorRule)
+        var mode = SelectionMode.Postponed(live.Record, mayRun);
+        var selection = mode.Select(context, PlannerRules.All);
+        if (selection is (null, { Traits: RuleTraits.Restores }, _))
         {
-            return PostponedRules.Decide(context, postponed, Rules.DecisionsAfter(postponed, context), mayRun);
+            selection = PendingRestoreRules.Upkeep(context, mode);
         }
 
-        var upkeep = UpkeepRules.Next(context, AfterSuccessor);
-        return upkeep?.Decision is Decision<EtcdStep>.Act { Step: var step } && !mayRun(step) ? null : upkeep;
+        return selection is ({ } decision, { } rule, _) ? (decision, rule.Id) : null;
     }
-
-    private static Decision<EtcdStep>? Successor(EtcdPlanningContext context) =>
-        SuccessionRules.Succeed(context) is { } next ? UpkeepRules.Before(context, next, AfterSuccessor) ?? next : null;
-
-    private static IEnumerable<(Decision<EtcdStep> Decision, string Rule)> AfterSuccessor(EtcdPlanningContext context) =>
-        Rules.DecisionsAfter(SuccessorRule, context);
 
     internal static EtcdPlanningContext Context(EtcdDesired desired, EtcdLive live) =>
         Context(desired, live, EtcdHashes.Rendered, QuorumGateChecks.Check);
@@ -231,13 +110,4 @@ public static class EtcdPlanner
             )
         );
     }
-
-    /// <summary>
-    /// In <c>report</c> mode, allows only routine maintenance once the manifest has been rolled out. This rule does not block new commits.
-    /// An earlier rule accepts each commit, and the operator then rolls the commit out completely.
-    /// </summary>
-    private static Decision<EtcdStep>? ReportOnly(EtcdPlanningContext context) =>
-        DriftRules.IsReportOnly(context)
-            ? DriftRules.DecideInReportMode(context, Rules.DecisionsAfter(ReconcileBlockers.ReportOnly.Id, context))
-            : null;
 }

@@ -33,6 +33,12 @@ internal sealed record EtcdPlanningContext(
     /// </summary>
     public string? WorseThanReviewed => (_reviewed = _reviewed.Known ? _reviewed : (true, Review(this))).Worse;
 
+    /// <summary>True if the planner's first choice may not run now, for example because the maintenance window is closed.</summary>
+    public bool IsPostponed { get; init; }
+
+    /// <summary>True if the rules must repair the cluster without beginning the rollout of the accepted manifest.</summary>
+    public bool DefersRollout => IsPostponed && !Record.HasBegun;
+
     public EtcdNames Names => new(Live.Cluster);
 
     /// <summary>
@@ -43,10 +49,7 @@ internal sealed record EtcdPlanningContext(
 
     public EtcdIntent? Intent => Record.Intent;
 
-    /// <summary>
-    /// The desired state from the last manifest that the operator accepted. A newer commit replaces this state only between membership
-    /// changes.
-    /// </summary>
+    /// <summary>The desired state from the last manifest that the operator accepted.</summary>
     public EtcdDesired Accepted { get; } = Desired.InForce(Live);
 
     /// <summary>
@@ -124,6 +127,8 @@ internal sealed record EtcdPlanningContext(
     public string NamesOf(IEnumerable<MemberLive> members) => string.Join(", ", members.Select(m => Name(m.Index)));
 
     public MemberLive? Member(int index) => Live.Members.FirstOrDefault(m => m.Index == index);
+
+    public MemberTarget Target(MemberLive member) => new(Accepted, Live, member.Index, Hashes);
 
     /// <inheritdoc cref="OutdatedMember.Is"/>
     public bool IsOutdated(MemberLive member) => OutdatedMember.Is(Accepted, member, Hashes);

@@ -71,7 +71,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
             return [];
         }
 
-        var own = StatefulSetOrigin.Document(inForce, live, member, hashes);
+        var own = new MemberTarget(inForce, live, member.Index, hashes).Current;
         var set = EtcdRendering.StatefulSet(own, member.Index, RevertedObject.IsVoter(member));
         var boot = EtcdRendering.SealedBoot(inForce, member.Index, record.Incarnation);
 

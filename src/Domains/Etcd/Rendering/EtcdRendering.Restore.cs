@@ -17,6 +17,12 @@ public static partial class EtcdRendering
     /// </summary>
     private static readonly string[] RaisedRevisions = ["--bump-revision=1000000000", "--mark-compacted"];
 
+    /// <summary>
+    /// Returns whether the peer URL in the restored data uses TLS. The restored member starts alone, so the result depends only on the
+    /// manifest, even if the current members are still migrating to or from TLS.
+    /// </summary>
+    private static bool IsSeedEncrypted(EtcdDesired desired) => desired.Spec.Tls?.Peers == TlsMode.Required;
+
     /// <summary>Returns whether the release's restore tool supports <c>--bump-revision</c>.</summary>
     private static bool RaisesRevisions(EtcdVersion version) =>
         version >= new EtcdVersion(3, 5, 10) || (version.Minor == 4 && version >= new EtcdVersion(3, 4, 27));
@@ -78,9 +84,9 @@ public static partial class EtcdRendering
                         path,
                         $"--data-dir={DataMount}/data",
                         $"--name={names.Member(index)}",
-                        $"--initial-cluster={Alone(desired, index)}",
+                        $"--initial-cluster={EtcdBoot.Alone(names, index, IsSeedEncrypted(desired))}",
                         $"--initial-cluster-token={incarnation}",
-                        $"--initial-advertise-peer-urls={names.PeerUrl(index, desired.Transport.IsEncrypted(index))}",
+                        $"--initial-advertise-peer-urls={names.PeerUrl(index, IsSeedEncrypted(desired))}",
                         .. RaisesRevisions(desired.Spec.Version) ? RaisedRevisions : [],
                     ],
                     snapshots,

@@ -15,7 +15,7 @@ internal static class RevertedObject
     {
         var names = new EtcdNames(live.Cluster);
         var member = live.Members.FirstOrDefault(member => member.Index == index);
-        var own = member is null ? inForce : StatefulSetOrigin.Document(inForce, live, member, EtcdHashes.Rendered);
+        var own = member is null ? inForce : new MemberTarget(inForce, live, member.Index, EtcdHashes.Rendered).Current;
         return target.Split('/') switch
         {
             ["Service", var name] when name == names.PeerService => EtcdRendering.PeerService(inForce),

@@ -35,6 +35,23 @@ public sealed class AlarmTests
         Assert.Contains(alarm, report.Conditions.First(condition => condition.Type == "Ready").Message, StringComparison.Ordinal);
     }
 
+    /// <summary>etcd raises the alarm only for the member that received the write, although every database is equally full.</summary>
+    [Fact]
+    public void NOSPACE_alarm_is_disarmed_only_after_every_full_member_is_defragmented()
+    {
+        var full = Enumerable
+            .Range(0, 3)
+            .Aggregate(
+                Alarmed(Scene.Running(3), MemberAlarm.NoSpace, 1),
+                (live, index) => live.With(index, m => Answering(m, status => status with { DbSizeBytes = 1L << 30, DbSizeInUseBytes = 1 }))
+            );
+
+        var disarmed = Scene.Until(Scene.Desired(3), full, live => !live.Alarms.Any());
+
+        Assert.Empty(disarmed.Alarms);
+        Assert.All(disarmed.Voters, voter => Assert.InRange(MemberHealth.Status(voter)!.DbSizeBytes, 0, 1 << 20));
+    }
+
     [Fact]
     public void Rolling_restart_continues_during_a_NOSPACE_alarm()
     {

@@ -52,10 +52,6 @@ public sealed class MaintenanceWindowTests
         Assert.Equal(hasBegun, Assert.IsType<EtcdStep.WriteRecord>(accepted).Record.HasBegun);
     }
 
-    [Fact]
-    public void Postponed_rule_lists_contain_only_existing_rule_IDs() =>
-        Assert.Empty(PostponedRules.Independent.Union(PostponedRules.Stopping).Except(EtcdPlanner.RuleIds));
-
     /// <summary>Adding members is not disruptive. The new members must run the current version until the window opens.</summary>
     [Fact]
     public void Cluster_scales_up_while_its_restarts_wait_for_the_window()
@@ -74,15 +70,34 @@ public sealed class MaintenanceWindowTests
     public void Disruptive_record_write_names_the_affected_member_or_cluster()
     {
         var live = Scene.AtRest(Scene.Desired(3), Scene.Running(3));
-        var restart = new EtcdStep.WriteRecord(live.Record! with { Intent = new EtcdIntent.Update(1) }, "");
-        var deletion = new EtcdStep.WriteRecord(live.Record! with { Intent = new EtcdIntent.Bootstrap(0), Deleted = new([], []) }, "");
+        var newer = Scene.Desired(3).Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
+        var accepted = Scene.Accepting(newer, live);
+        var unfounded = live with { Record = live.Record! with { ClusterId = null } };
 
-        Assert.Equal(("orders-1", true), Of(restart, live));
-        Assert.Equal(("orders", true), Of(deletion, live));
-        Assert.Equal(("orders", false), Of(deletion, live with { Record = live.Record! with { ClusterId = null } }));
+        Assert.Equal(("orders-1", true), Of(newer, accepted));
+        Assert.Equal(("orders", true), Of(Deleted(Scene.Desired(3), live), live));
+        Assert.Equal(("orders", false), Of(Deleted(Scene.Desired(3), live), unfounded));
 
-        static (string Subject, bool IsDisruptive) Of(EtcdStep step, EtcdLive live) =>
-            (step.Describe(live).Subject, step.Describe(live).IsDisruptive);
+        static (string Subject, bool IsDisruptive) Of(EtcdDesired desired, EtcdLive live)
+        {
+            var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step;
+            var description = Assert.IsType<EtcdStep.WriteRecord>(step).Describe(live);
+            return (description.Subject, description.IsDisruptive);
+        }
+    }
+
+    /// <summary>The snapshot cannot be retaken while a member is down, and the upgrade must not begin with a stale snapshot.</summary>
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void Stopped_member_begins_an_upgrade_only_with_a_fresh_snapshot(bool isSnapshotOld, bool begins)
+    {
+        var desired = Scene.Desired(3, version: "3.5.34");
+        var waiting = WithoutDisruption(desired, Scene.Running(3));
+
+        var decision = Scene.Next(desired, waiting.With(1, member => member.HeldUp()) with { IsSnapshotOld = isSnapshotOld });
+
+        Assert.Equal(begins, decision is Decision<EtcdStep>.Act);
     }
 
     private static EtcdDesired Deleted(EtcdDesired desired, EtcdLive live) =>

@@ -17,10 +17,6 @@ public sealed class ReportModeTests
     private static readonly EtcdDesired Reporting = With(Scene.Desired(3), spec => spec);
 
     [Fact]
-    public void Drift_rule_lists_contain_only_existing_rule_IDs() =>
-        Assert.Empty(DriftRules.Duties.Union(DriftRules.Reverting).Except(EtcdPlanner.RuleIds));
-
-    [Fact]
     public void Hibernated_cluster_resumes_all_members()
     {
         var asleep = Scene.AtRest(With(Scene.Desired(3), spec => spec with { Hibernate = true }), Scene.Running(3));

@@ -642,7 +642,6 @@ public sealed partial class RestoreTests
         Assert.Contains("overwrite snapshot-1.db", end.Record!.Answered!.Fault, StringComparison.Ordinal);
     }
 
-    /// <summary>Admission allows every step while the record contains a removal or restart intent.</summary>
     [Fact]
     public void Repairs_run_while_a_restore_waits_and_do_not_trigger_it()
     {
@@ -663,9 +662,8 @@ public sealed partial class RestoreTests
 
         Assert.Equal([0, 2, 4], live.Voters.Where(MemberHealth.IsHealthyVoter).Select(voter => voter.Index));
         Assert.False(live.Record!.Successor!.IsRestored);
-        Assert.Empty(UpkeepRules.Changing.Except(EtcdPlanner.RuleIds));
 
-        bool MayRun(EtcdStep step) => !step.Describe(live).IsDisruptive || StartedChange.IsContinuedBy(live, step);
+        bool MayRun(EtcdStep step) => !step.Describe(live).IsDisruptive || EtcdAdmission.Classify(live, step) is (true, _) or (_, true);
     }
 
     [Theory]
@@ -680,8 +678,8 @@ public sealed partial class RestoreTests
         var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(approved, live)).Step;
 
         Assert.True(step.Describe(live).IsDisruptive);
-        Assert.False(StartedChange.IsContinuedBy(live, step));
-        Assert.True(StartedChange.IsContinuedBy(live, new EtcdStep.RemoveFromClientService(0)));
+        Assert.Equal((false, false), EtcdAdmission.Classify(live, step));
+        Assert.True(EtcdAdmission.Classify(live, new EtcdStep.RemoveFromClientService(0)).HasBegun);
     }
 
     [Theory]

@@ -151,7 +151,7 @@ public sealed class SnapshotFirstTests
         Assert.IsType<EtcdStep.TakeSnapshot>(steps[1]);
         Assert.Single(steps.OfType<EtcdStep.TakeSnapshot>());
 
-        var begun = Scene.Until(Newer, old, live => live.Record!.HasBegun) with { IsSnapshotOld = true };
+        var begun = Scene.Until(Newer, old, live => live.Record is { HasBegun: true, Intent: null }) with { IsSnapshotOld = true };
         Assert.Empty(RestoreTests.Steps(Newer, begun, out _).OfType<EtcdStep.TakeSnapshot>());
     }
 

@@ -25,7 +25,8 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// <para>
 /// <c>voters 3 3.5.33</c> asserts the number of voters and their version. <c>members 0 2 3</c> asserts which members are running.
 /// </para>
-/// <para><c>window closed</c> closes the maintenance window.</para>
+/// <para><c>window closed</c> closes the maintenance window. After <c>nodes slow</c>, no container starts until <c>nodes ready</c>.</para>
+/// <para><c>fill 300</c> stores 300 MiB of keys. <c>writable</c> asserts that etcd has no alarm.</para>
 /// </remarks>
 internal sealed record DayScript(IReadOnlyList<string> Lines)
 {
@@ -161,10 +162,26 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
             case "window":
                 day.Happen($"the maintenance window is {rest}", () => day.Window.Set(isOpen: rest == "open"));
                 break;
+            case "nodes":
+                day.Happen($"the nodes are {rest}", day.Kubernetes.Slow.Clear);
+                day.Kubernetes.Slow.UnionWith(rest == "slow" ? SimulatedKubernetes.NodeNames : []);
+                break;
+            case "fill":
+                day.Happen($"clients have stored {rest} MiB", () => day.Etcd.DataBytes = (long)Number(rest) << 20);
+                break;
+            case "writable" when day.Etcd.RefusesWrites:
+                day.Break("clients-can-write", $"{day.Report?.Doing}");
+                break;
+            case "writable":
+                break;
             case "voters":
                 var running = day.Etcd.Members.Where(member => !member.IsLearner).ToList();
                 var versions = day.Etcd.Running.Select(member => $"{member.Version}").Distinct();
-                Assert.Equal(rest, $"{running.Count} {string.Join(' ', versions)}");
+                if ($"{running.Count} {string.Join(' ', versions)}" is var voters && voters != rest)
+                {
+                    day.Break("voters", $"expected {rest}, but found {voters}");
+                }
+
                 break;
             case "members":
                 Assert.Equal(rest, string.Join(' ', day.Etcd.Running.Select(member => member.Index).Order()));

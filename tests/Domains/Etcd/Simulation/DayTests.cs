@@ -22,6 +22,7 @@ public sealed class DayTests(ITestOutputHelper output)
         "node-gone-for-good",
         "record-lost",
         "snapshot-restored",
+        "window-closed-and-a-slow-pod",
         "version-and-back",
     ];
 

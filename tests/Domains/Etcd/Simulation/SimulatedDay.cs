@@ -31,6 +31,7 @@ internal sealed class SimulatedDay : SimulatedWorld
 
     private readonly DocumentReader _reader = new([new EtcdClusterKind()]);
     private readonly bool _secrets;
+    private readonly WindowInvariant _windowInvariant;
     private SimulatedProcess _process;
     private string _text = "";
     private string _commit = "";
@@ -51,6 +52,8 @@ internal sealed class SimulatedDay : SimulatedWorld
         Etcd.IsCalm = true;
         Kubernetes.SpreadsPods = true;
         Etcd.MayGoBack = () => Document is { } document && (IsGivenUp || !document.Approvals.IsEmpty);
+        Etcd.QuotaOf = member => WindowInvariant.QuotaOf(Kubernetes.Pods.FirstOrDefault(pod => pod.Metadata.Uid == member.PodUid));
+        _windowInvariant = new(this);
         _process = Begin();
     }
 
@@ -87,6 +90,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         _read = _reader.Read([new SourceFile(Path, BlobId(text), Encoding.UTF8.GetBytes(text))]);
         if (_read.Documents is [EtcdClusterDocument document])
         {
+            _windowInvariant.NoteCommit();
             Document = document;
             _noReasonToWrite = null;
             _lastChange = Time.GetTimestamp();
@@ -160,6 +164,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         NoteSilence();
         Pump();
         Judge();
+        _windowInvariant.Check(Window.IsOpen);
         if (Report is { } report)
         {
             var news = $"  {report.Phase}: {(report.Doing.Length > 0 ? report.Doing : report.Summary)}";

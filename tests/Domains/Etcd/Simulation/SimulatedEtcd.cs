@@ -41,6 +41,12 @@ internal sealed partial class SimulatedEtcd(Random random)
     /// <summary>Members whose data has reached its quota.</summary>
     public HashSet<ulong> Full { get; } = [];
 
+    /// <summary>The size of the live keys in bytes. Compaction and defragmentation cannot reduce this size.</summary>
+    public long DataBytes { get; set; }
+
+    /// <summary>Returns the database quota of a running member in bytes.</summary>
+    public Func<SimulatedMember, long> QuotaOf { get; set; } = _ => long.MaxValue;
+
     /// <summary>
     /// The members that have raised a NOSPACE alarm. etcd rejects writes until the alarm is disarmed, even if the member has left the
     /// cluster.
@@ -156,6 +162,11 @@ internal sealed partial class SimulatedEtcd(Random random)
     public void Write(SimulatedMember through)
     {
         _alarms.UnionWith(Members.Select(member => member.Id).Where(Full.Contains));
+        if (DataBytes > 0 && DataBytes >= QuotaOf(through))
+        {
+            _alarms.Add(through.Data.Id);
+        }
+
         if (RefusesWrites || LeaderOf(through) is not { } leader || !Continues(leader.Data.Last))
         {
             return;
@@ -180,8 +191,8 @@ internal sealed partial class SimulatedEtcd(Random random)
             : AskedAsLeader;
         return member.StatusUnder(LeaderOf(member)) with
         {
-            DbSizeBytes = Full.Contains(member.Data.Id) ? long.MaxValue : 0,
-            DbSizeInUseBytes = Full.Contains(member.Data.Id) ? long.MaxValue : 0,
+            DbSizeBytes = Full.Contains(member.Data.Id) ? long.MaxValue : DataBytes,
+            DbSizeInUseBytes = Full.Contains(member.Data.Id) ? long.MaxValue : DataBytes,
             Alarms = _alarms.Contains(member.Data.Id) ? [MemberAlarm.NoSpace] : [],
             OtherAlarms = [.. _alarms.Where(id => id != member.Data.Id).Order().Select(id => new MemberAlarm(id, MemberAlarm.NoSpace))],
             StorageVersion = member.Minor >= FirstWithDowngrade && member.Data.Minor is { } data ? new(3, data, 0) : null,

@@ -32,7 +32,7 @@ internal sealed class SimulatedWindow : IAdmission
             return null;
         }
 
-        if (!IsOpen && !step.HasBegun && !_isChanging)
+        if (!IsOpen && !(step.HasBegun ?? _isChanging))
         {
             return new(Closed, "nothing that serves is restarted before the window", "It resumes automatically then");
         }

@@ -144,47 +144,6 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         };
 
     /// <summary>
-    /// Returns the desired state from which the operator creates a member's missing StatefulSet. A member that is waiting for its rolling
-    /// restart keeps the previous manifest. A new member uses the accepted manifest. However, if the accepted manifest specifies an etcd
-    /// release that has not been tested yet, the new member runs the same release as the existing members.
-    /// </summary>
-    public EtcdDesired Starting(EtcdLive live, int index)
-    {
-        if (live.Record is not { Waiting: { } waiting } record)
-        {
-            return WithoutDowngrade(live);
-        }
-
-        if (IsNew(record, waiting, index))
-        {
-            return (IsReleaseToCome(live, record) && !IsLeft(live, waiting) ? WithReleaseOf(waiting) : this).WithoutDowngrade(live);
-        }
-
-        if (record.Intent is EtcdIntent.Update { Pod: null, Index: var restarted } && restarted == index)
-        {
-            return WithoutDowngrade(live);
-        }
-
-        // If Kubernetes rejected the StatefulSet that was rendered from the previous manifest, use the accepted manifest instead. The
-        // previous manifest cannot be edited, so only a newer commit can fix the error.
-        var former = BeforeItsTurn(live, waiting, index);
-        var isRefused = live.Members.Any(member => member.Index == index && member.IsSetRefused);
-        return (isRefused ? WithReleaseOf(waiting).WithStorage(former.Spec.Storage) : former).WithoutDowngrade(live);
-    }
-
-    /// <summary>
-    /// Returns the desired state of a member that is waiting for its rolling restart. The member keeps the previous manifest. If the new
-    /// storage settings do not require a new volume, they apply immediately, so that the volume can be expanded before the restart.
-    /// </summary>
-    public EtcdDesired BeforeItsTurn(EtcdLive live, WaitingMembers waiting, int index)
-    {
-        var spec = Ran(waiting);
-        var claim = live.Members.FirstOrDefault(member => member.Index == index)?.Claim;
-        var storage = EtcdVolume.Keeps(claim, spec.Storage, Spec.Storage) ? Spec.Storage : spec.Storage;
-        return Under(waiting.Run with { Spec = spec with { Storage = storage } }, live);
-    }
-
-    /// <summary>
     /// Returns the previous spec, which members run while they wait for their rolling restart. Prefers the spec from Git over the copy in
     /// the cluster record.
     /// </summary>
@@ -193,60 +152,12 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         SpecOf(waiting.Run.BlobId) ?? waiting.Run.Spec;
 
     /// <summary>
-    /// Returns true if the rollout of the new etcd release has not started, because the release is untested or restarts are postponed.
-    /// Until the rollout starts, new members use the previous release, so that a scale-up does not mix two releases. Ephemeral storage is
-    /// an exception. The operator upgrades such members by replacing them, so the replacements use the new release.
-    /// </summary>
-    private bool IsReleaseToCome(EtcdLive live, EtcdRecord record) =>
-        record.SnapshotDue
-        || (
-            Spec.Storage is EtcdStorage.Persistent
-            && live.Voters.Count() < Spec.Size
-            && live.Voters.All(voter => MemberHealth.VersionOf(voter) != Spec.Version)
-        );
-
-    /// <summary>Returns true if the member is joining the cluster or never ran the previous manifest.</summary>
-    private static bool IsNew(EtcdRecord record, WaitingMembers waiting, int index) =>
-        (record.Intent is EtcdIntent.Add { Index: var joining } && joining == index) || !waiting.Indexes.Contains(index);
-
-    /// <summary>Returns a copy that uses the previous etcd release, which members run while they wait for their rolling restart.</summary>
-    public EtcdDesired WithReleaseOf(WaitingMembers waiting)
-    {
-        var ran = Ran(waiting);
-        return ran.Version == Spec.Version ? this : this with { Source = Source with { Spec = FormerRelease.FromSpec(ran).In(Spec) } };
-    }
-
-    /// <summary>
-    /// Returns true if a voter has already been upgraded to a newer minor release than the previous manifest specifies. After such an
-    /// upgrade, a new member with the previous release may be unable to join.
-    /// </summary>
-    private bool IsLeft(EtcdLive live, WaitingMembers waiting)
-    {
-        var ran = Ran(waiting).Version;
-        return live.Voters.Any(voter => MemberHealth.VersionOf(voter)?.IsOfNewerMinorThan(ran) == true);
-    }
-
-    /// <summary>
-    /// Returns a copy that keeps the newer etcd release if a downgrade is pending and no voter has been downgraded yet. At that stage, the
-    /// older release could neither open a member's data nor join the cluster. A member that starts with the newer release is downgraded
-    /// later in the rollout.
-    /// </summary>
-    private EtcdDesired WithoutDowngrade(EtcdLive live) =>
-        live.Record?.DowngradedFrom is { } former
-        && !live.Voters.Any(voter => MemberHealth.VersionOf(voter) is { } runs && former.Version.IsOfNewerMinorThan(runs))
-            ? this with
-            {
-                Source = Source with { Spec = former.In(Spec) },
-            }
-            : this;
-
-    /// <summary>
     /// Returns a copy that uses the storage settings of an existing StatefulSet, because those settings are immutable. Changing the storage
     /// class or shrinking the volume requires a replacement member.
     /// </summary>
     public EtcdDesired WithVolumesOf(StatefulSetLive set) => WithStorage(set.Storage);
 
-    private EtcdDesired WithStorage(EtcdStorage storage) =>
+    public EtcdDesired WithStorage(EtcdStorage storage) =>
         Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
 
     /// <summary>Returns the desired state that applies after the member's peer URL has switched between plain text and TLS.</summary>

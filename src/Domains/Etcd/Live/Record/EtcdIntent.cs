@@ -13,6 +13,13 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 public abstract record EtcdIntent(int Index)
 {
     /// <summary>
+    /// True if the change repairs the cluster while the rollout of the accepted manifest is postponed. The member then runs the previous
+    /// manifest, with only those pending settings that may cure the problem.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRepair { get; init; }
+
+    /// <summary>
     /// Allows the cluster's first member to start with an empty volume and the initial cluster state <c>new</c>. The operator clears this
     /// intent once it has recorded the etcd cluster ID.
     /// </summary>

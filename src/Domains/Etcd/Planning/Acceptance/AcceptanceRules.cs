@@ -123,7 +123,7 @@ internal static class AcceptanceRules
                 IsAtRest(context)
                 && context is { Record.Import: null, Live.Membership: not null }
                 && context.Live.Members.All(member => member.Entry is not null)
-                && context.Voters.All(voter => VersionChangeRules.VersionOfData(context, voter) is not null)
+                && context.Voters.All(voter => context.Target(voter).DataVersion is not null)
             );
     }
 
@@ -138,13 +138,13 @@ internal static class AcceptanceRules
         if (context.Intent is EtcdIntent.Update { Index: var index } && context.Member(index) is { } restarted)
         {
             return MemberHealth.IsUnresponsiveForLong(restarted)
-                ? VersionChangeRules.VersionOfData(context, restarted) ?? accepted
+                ? context.Target(restarted).DataVersion ?? accepted
                 : accepted;
         }
 
         return
             !context.Stopped.IsEmpty
-            && context.Live.Members.Select(m => VersionChangeRules.LastVersionOf(context, m)).Distinct().ToArray() is [{ } all]
+            && context.Live.Members.Select(m => context.Target(m).LastVersion).Distinct().ToArray() is [{ } all]
             ? all
             : accepted;
     }
@@ -248,7 +248,7 @@ internal static class AcceptanceRules
                 FailedJoins = intent is EtcdIntent.Remove ? Math.Min(context.Record.FailedJoins, 1) : 0,
                 Reconnects = 0,
                 Unreached = DriftRules.IsUnreached(context),
-                HasBegun = context.Record.HasBegun && IsRunByAny(context),
+                HasBegun = context.Record.HasBegun && IsHalfApplied(context),
                 Intent = intent,
                 SnapshotDue = IsSnapshotDue(context, intent),
                 DowngradedFrom = DowngradeRules.From(context),
@@ -259,13 +259,15 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns whether any voter already matches the newer manifest. If no voter matches, the rollout counts as a new change and must wait
-    /// for a maintenance window.
+    /// Returns whether some voters already match the newer manifest and others still have to be restarted or removed. If no voter matches,
+    /// the rollout counts as a new change and must wait for a maintenance window.
     /// </summary>
-    private static bool IsRunByAny(EtcdPlanningContext context) =>
-        context.Voters.Any(member =>
-            !OutdatedMember.Is(context.Desired.Under(context.Desired.Source, context.Live), member, context.Hashes)
-        );
+    private static bool IsHalfApplied(EtcdPlanningContext context)
+    {
+        var newer = context.Desired.Under(context.Desired.Source, context.Live);
+        var matching = context.Voters.Count(voter => voter.StatefulSet is not null && !OutdatedMember.Is(newer, voter, context.Hashes));
+        return matching > 0 && (matching < context.Voters.Length || context.Voters.Length > newer.Spec.Size);
+    }
 
     /// <summary>
     /// Returns whether a snapshot must be taken before the rollout. A version change requires a snapshot, unless all members already run
@@ -280,7 +282,7 @@ internal static class AcceptanceRules
             ? context.Record.SnapshotDue
             : desired.Storage is EtcdStorage.Persistent
                 && intent is not EtcdIntent.Update
-                && context.Live.Members.Any(member => VersionChangeRules.LastVersionOf(context, member) != desired.Version);
+                && context.Live.Members.Any(member => context.Target(member).LastVersion != desired.Version);
     }
 
     private static string Changes(EtcdPlanningContext context)

@@ -104,7 +104,7 @@ internal static class RequestedSnapshotRules
         if (pod.State == SnapshotState.Verified)
         {
             // Record the lowest version that any member runs. The members may not have restarted with the accepted version yet.
-            var versions = VersionChangeRules.Listed(context).Select(member => VersionChangeRules.LastVersionOf(context, member));
+            var versions = VersionChangeRules.Listed(context).Select(member => context.Target(member).LastVersion);
             var of = versions.OfType<EtcdVersion>().DefaultIfEmpty(context.Accepted.Spec.Version).Min();
             return RecordResult(context, KeptSnapshots.WithKept(context, pod, of), file, fault: null);
         }

@@ -104,7 +104,7 @@ internal static class SnapshotRules
         }
 
         const string Why = "the last snapshot is stale, so a new snapshot will be taken just before the change";
-        return new(new EtcdStep.WriteRecord(context.Record with { SnapshotDue = true }, Why) { PrecedesDisruption = true });
+        return new(new EtcdStep.WriteRecord(context.Record with { SnapshotDue = true }, Why) { Purpose = RecordPurpose.PlannedDisruption });
     }
 
     /// <summary>

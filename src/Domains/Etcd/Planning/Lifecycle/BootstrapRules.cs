@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
@@ -98,22 +99,7 @@ internal static class BootstrapRules
                 founding is not { From: { } from, IsRestored: false }
                 || (seed.Claim is not null && HasStarted(seed, founding))
                     ? null
-                    : RestoreRules.Restore(
-                        context,
-                        founding.Index,
-                        context.Record.Incarnation,
-                        from,
-                        "or specify another snapshot in spec.restore",
-                        () =>
-                            Write(
-                                context,
-                                context.Record with
-                                {
-                                    Intent = founding with { IsRestored = true },
-                                },
-                                $"{from.Describe(context.Names.SnapshotClaim)} was restored to PVC {context.Names.Claim(founding.Index)}"
-                            )
-                    )
+                    : RestoreSeed(context, seed, founding, from)
             )
             ?? RestoreRules.Over(context)
             ?? Begin(context, seed, founding);
@@ -123,6 +109,28 @@ internal static class BootstrapRules
             ? new Refused(newer with { Reason = $"{blocked.By.Reason}. The latest manifest was rejected: {newer.Reason}" })
             : next;
     }
+
+    private static Decision<EtcdStep> RestoreSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding, EtcdRestore from)
+    {
+        if (IsRestoreWithdrawn(founding, context.Accepted.Spec))
+        {
+            return RestoreRules.Discard(context, seed.Index)
+                ?? Write(context, context.Record with { Intent = founding with { From = null } }, "spec.restore was removed, so the cluster will start empty");
+        }
+
+        var restored = context.Record with { Intent = founding with { IsRestored = true } };
+        return RestoreRules.Restore(
+            context,
+            seed.Index,
+            context.Record.Incarnation,
+            from,
+            founding.IsSuccessor ? "or specify another snapshot in spec.restore" : "or change or remove spec.restore",
+            () => Write(context, restored, $"{from.Describe(context.Names.SnapshotClaim)} was restored to PVC {context.Names.Claim(seed.Index)}")
+        );
+    }
+
+    /// <summary>A cluster that replaces an existing cluster keeps its approved snapshot, even if the manifest no longer names it.</summary>
+    private static bool IsRestoreWithdrawn(EtcdIntent.Bootstrap founding, EtcdSpec spec) => !founding.IsSuccessor && spec.Restore is null;
 
     private static Decision<EtcdStep> Begin(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding) =>
         seed switch
@@ -232,7 +240,7 @@ internal static class BootstrapRules
                 ? asked
                 : founding.From;
         var isOutdated = OutdatedMember.Is(context.Desired.Under(context.Desired.Source, context.Live), seed, context.Hashes);
-        var isKept = founding.IsRestored && from?.IsSameDataAs(founding.From) == true && (!isOutdated || SuitsRestored(context));
+        var isKept = founding.IsRestored && !IsRestoreWithdrawn(founding, context.Desired.Spec) && from?.IsSameDataAs(founding.From) == true && (!isOutdated || SuitsRestored(context));
 
         // If the first member has already started on the restored data, it may keep responding until the operator stops it.
         var isMadeAnew = !isKept && (isOutdated || (founding.IsRestored && seed is { StatefulSet: not null } or { Pod: not null }));

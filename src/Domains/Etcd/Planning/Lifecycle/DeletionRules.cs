@@ -67,7 +67,8 @@ internal static class DeletionRules
                     ),
                 },
                 $"the tombstone annotation in {context.Desired.Source.Path} marks this cluster"
-                    + (volumes.Length > 0 ? " and its volumes for deletion" : " for deletion. The volumes will be kept")
+                    + (volumes.Length > 0 ? " and its volumes for deletion" : " for deletion. The volumes will be kept"),
+                context.Record is { ClusterId: not null, Deleted: null } ? RecordPurpose.Deletion : RecordPurpose.Bookkeeping
             );
         }
 

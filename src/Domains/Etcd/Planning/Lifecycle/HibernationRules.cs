@@ -48,7 +48,8 @@ internal static class HibernationRules
         && context.Record is { ClusterId: not null, Intent: null, Import: null, DowngradedFrom: null }
         && context.Live.Membership is not null
         && context.Leader is not null
-        && context.HealthyVoters >= context.Record.Voters
+        && context.Voters.Length == context.Size
+        && context.HealthyVoters == context.Size
         && context.Learners.IsEmpty
         && !context.Voters.Any(context.IsOutdated);
 
@@ -97,7 +98,8 @@ internal static class HibernationRules
                     {
                         Hibernates = true,
                     },
-                    "the members will be stopped for hibernation, and their volumes will be kept"
+                    "the members will be stopped for hibernation, and their volumes will be kept",
+                    RecordPurpose.Hibernation
                 );
         }
 

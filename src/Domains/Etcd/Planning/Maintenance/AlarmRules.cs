@@ -136,10 +136,13 @@ internal static class AlarmRules
     private static Func<MemberLive, bool> HasReportedHash(EtcdPlanningContext context) =>
         member => context.Live.Hashes!.ByIndex.ContainsKey(member.Index);
 
-    /// <summary>Disarms the NOSPACE alarm once the quota has been raised or the data has shrunk.</summary>
+    /// <summary>
+    /// Disarms the NOSPACE alarm once the quota has been raised or the data has shrunk. etcd usually raises the alarm only for the member
+    /// that received the write, so the other members must be defragmented first as well.
+    /// </summary>
     public static Act? SpaceAgain(EtcdPlanningContext context)
     {
-        if (context.Voters.Any(m => IsFull(m) && !HasSpace(context, m)))
+        if (context.Voters.Any(m => IsFull(m) && !HasSpace(context, m)) || MaintenanceRules.IsRoomToBeHad(context))
         {
             return null;
         }
@@ -218,7 +221,14 @@ internal static class AlarmRules
     private static long QuotaOf(EtcdPlanningContext context)
     {
         var quota = EtcdVolumeSizing.QuotaOf(context.Accepted.Spec);
-        return context.Record.Waiting is { } waiting ? Math.Min(quota, EtcdVolumeSizing.QuotaOf(context.Desired.Ran(waiting))) : quota;
+        return context.Record.Waiting is { } waiting && !(context.Voters.Length > 0 && context.Voters.All(RunsWithQuota))
+            ? Math.Min(quota, EtcdVolumeSizing.QuotaOf(context.Desired.Ran(waiting)))
+            : quota;
+
+        bool RunsWithQuota(MemberLive voter) =>
+            context.Target(voter).Current is var current
+            && EtcdVolumeSizing.QuotaOf(current.Spec) == quota
+            && voter.Pod?.DesiredHash == context.Hashes.Desired(current, voter.Index);
     }
 
     private static bool Has(MemberLive member, string alarm) => MemberHealth.Status(member)?.Alarms.Contains(alarm) == true;

@@ -48,9 +48,9 @@ internal static class MaintenanceRules
     /// </summary>
     public static Act? FreeSpaceDuringMemberChange(EtcdPlanningContext context) => MakeRoom(context) as Act;
 
-    /// <summary>Returns whether defragmentation would free enough space on a member that has reached the quota.</summary>
+    /// <summary>Returns whether a NOSPACE alarm is active and defragmentation would free enough space on a voter.</summary>
     public static bool IsRoomToBeHad(EtcdPlanningContext context) =>
-        context.Voters.Any(member => AlarmRules.IsFull(member) && IsToMakeRoom(context, member));
+        context.Voters.Any(AlarmRules.IsFull) && context.Voters.Any(member => IsToMakeRoom(context, member));
 
     private static bool IsToMakeRoom(EtcdPlanningContext context, MemberLive member) =>
         member.DefragmentationFault is null && !AlarmRules.HasSpace(context, member) && AlarmRules.WouldHaveSpace(context, member);

@@ -123,7 +123,7 @@ internal static class AdditionRules
     private static bool IsMadeFromFormer(EtcdPlanningContext context, MemberLive learner) =>
         context.IsOutdated(learner)
         && learner.StatefulSet?.DesiredHash
-            != context.Hashes.Desired(context.Accepted.Starting(context.Live, learner.Index), learner.Index);
+            != context.Hashes.Desired(context.Target(learner).OnCreation, learner.Index);
 
     /// <summary>Returns true if the learner is no longer needed: the cluster already has enough voters, and no voter is outdated.</summary>
     private static bool IsSurplus(EtcdPlanningContext context) =>

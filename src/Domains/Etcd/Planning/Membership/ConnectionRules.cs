@@ -113,6 +113,9 @@ internal static class ConnectionRules
                     },
                     $"{context.Name(next.Index)} will be restarted to restore peer connections: {Named(context, pairs)}"
                 )
+                {
+                    Purpose = RecordPurpose.PlannedDisruption,
+                }
         );
     }
 

@@ -39,7 +39,6 @@ internal static class RemovalRules
                     {
                         Intent = null,
                         Voters = remove.Reason == RemovalReason.Shrink ? context.Voters.Length : context.Record.Voters,
-                        HasBegun = remove.Reason == RemovalReason.Shrink || context.Record.HasBegun,
                     },
                     $"{context.Name(gone.Index)} has been removed"
                 ),

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
@@ -9,9 +10,45 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Scales the cluster to the accepted size, one member at a time.</summary>
 internal static class ScalingRules
 {
-    public static Decision<EtcdStep>? Grow(EtcdPlanningContext context) => context.Voters.Length >= context.Size ? null : Add(context);
+    public static Decision<EtcdStep>? Grow(EtcdPlanningContext context)
+    {
+        if (context.Voters.Length >= context.Size)
+        {
+            return null;
+        }
 
-    public static Decision<EtcdStep> Add(EtcdPlanningContext context)
+        if (!BringsPendingChange(context))
+        {
+            return Add(context, Addition.Growth);
+        }
+
+        // Members with ephemeral storage are updated by replacing them, so the first updated member begins the rollout.
+        var planned = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral ? Addition.Exchange : Addition.UpdatedReplacement;
+        return Add(context, context.DefersRollout ? Addition.Repair : planned);
+    }
+
+    /// <summary>
+    /// Returns whether the next member would be the first to run a pending version. For the replacement of a lost member, all pending
+    /// settings count. The members of a scale-up start with the pending settings, because the commit that adds them may depend on them.
+    /// </summary>
+    private static bool BringsPendingChange(EtcdPlanningContext context)
+    {
+        if (context.Record is not { HasBegun: false, Waiting: not null, NextIndex: var index })
+        {
+            return false;
+        }
+
+        var target = context.Target(new(index));
+        var (planned, previous) = (target.OnCreation, target.Repaired);
+        var isReplacement = context.Voters.Length < context.Record.Voters;
+        return context.Voters.All(voter => MemberHealth.VersionOf(voter) == previous.Spec.Version)
+            && (
+                planned.Spec.Version != previous.Spec.Version
+                || (isReplacement && context.Hashes.Desired(planned, index) != context.Hashes.Desired(previous, index))
+            );
+    }
+
+    public static Decision<EtcdStep> Add(EtcdPlanningContext context, Addition addition)
     {
         if (CertificateRules.NewcomerRefused(context) is { } refused)
         {
@@ -39,10 +76,14 @@ internal static class ScalingRules
                         context.Record with
                         {
                             NextIndex = index + 1,
-                            Intent = new EtcdIntent.Add(index),
+                            Intent = new EtcdIntent.Add(index) { IsRepair = addition == Addition.Repair },
+                            HasBegun = context.Record.HasBegun || addition == Addition.Exchange,
                         },
                         $"{context.Name(index)} will be added"
                     )
+                    {
+                        Purpose = addition is Addition.Growth or Addition.Repair ? RecordPurpose.Bookkeeping : RecordPurpose.PlannedDisruption,
+                    }
             );
     }
 
@@ -65,17 +106,31 @@ internal static class ScalingRules
         var victim = context.Voters.LastOrDefault(m => !MemberHealth.IsHealthyVoter(m)) ?? context.Voters[^1];
         return (MemberHealth.IsUnresponsive(victim) || victim.Pod is { Terminating: true }) && !MemberHealth.IsUnresponsiveForLong(victim)
             ? new Progress($"{context.Name(victim.Index)} to respond or for the grace period to expire")
-            : Gated(
-                context,
-                new EtcdStep.RemoveMember(victim.Index, victim.Entry!.Id),
-                () =>
-                    new EtcdStep.WriteRecord(
-                        context.Record with
-                        {
-                            Intent = new EtcdIntent.Remove(victim.Index, victim.Entry!.Id, RemovalReason.Shrink),
-                        },
-                        $"{context.Name(victim.Index)} will be removed"
-                    )
-            );
+            : Remove(context, victim, isRepair: false);
     }
+
+    public static Decision<EtcdStep> Remove(EtcdPlanningContext context, MemberLive victim, bool isRepair)
+    {
+        var intent = new EtcdIntent.Remove(victim.Index, victim.Entry!.Id, RemovalReason.Shrink) { IsRepair = isRepair };
+        return Gated(
+            context,
+            new EtcdStep.RemoveMember(victim.Index, intent.MemberId),
+            () => Announce(context.Record, intent, $"{context.Name(victim.Index)} will be removed")
+        );
+    }
+}
+
+internal enum Addition
+{
+    /// <summary>The member brings no pending change and may join at any time.</summary>
+    Growth,
+
+    /// <summary>The member runs the previous manifest, because the rollout is postponed.</summary>
+    Repair,
+
+    /// <summary>The member replaces a lost member and has pending settings, so it needs a maintenance window.</summary>
+    UpdatedReplacement,
+
+    /// <summary>The member replaces an outdated member, which begins the rollout.</summary>
+    Exchange,
 }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -15,42 +14,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </remarks>
 internal static class DriftRules
 {
-    /// <summary>The rules for routine maintenance of certificates, backups and database files. Drift never triggers these rules.</summary>
-    internal static readonly ImmutableHashSet<string> Duties =
-    [
-        "certificates",
-        "snapshot-over",
-        "size-reached",
-        "room-meanwhile",
-        "make-room",
-        "space-again",
-        "release-volume",
-        "maintain",
-        "certificate-of-nobody",
-        "retire-authority",
-    ];
-
-    /// <summary>
-    /// The rules that revert drift. No other rule depends on them, so <c>report</c> mode can skip them and continue with later rules.
-    /// </summary>
-    internal static readonly ImmutableHashSet<string> Reverting =
-    [
-        "shared-objects",
-        "network-policy",
-        "seal",
-        "restore-member",
-        "revert-drift",
-        "cancel-downgrade",
-        "client-labels",
-        "users-meanwhile",
-        "authentication",
-    ];
-
-    /// <summary>
-    /// The rules that perform rolling restarts. In <c>report</c> mode, they start a restart only if the trusted CAs have changed.
-    /// </summary>
-    internal static readonly ImmutableHashSet<string> Restarting = ["update-failed", "update-in-flight", "roll"];
-
     public static Act? Revert(EtcdPlanningContext context) =>
         context.Live.Drifts.FirstOrDefault(fact => fact.Reverts) is { } fact
             ? new(
@@ -70,38 +33,20 @@ internal static class DriftRules
         context.Desired.KeepsChanges(context.Live) && context.Intent is null or EtcdIntent.Update;
 
     /// <summary>
-    /// Chooses a decision in <c>report</c> mode. Routine maintenance runs, and steps that would revert drift are only reported. Drift can
-    /// persist for months, so it normally does not block maintenance. However, if a member needs to be replaced, all later rules are
-    /// blocked.
+    /// In <c>report</c> mode, allows only routine maintenance and reports the first withheld step. This rule does not block new commits.
+    /// An earlier rule accepts each commit, and the operator then rolls the commit out completely.
     /// </summary>
-    /// <param name="decisions">The decisions of the planner's rules, in evaluation order.</param>
-    public static Decision<EtcdStep>? DecideInReportMode(
-        EtcdPlanningContext context,
-        IEnumerable<(Decision<EtcdStep> Decision, string Rule)> decisions
-    )
+    public static Decision<EtcdStep>? ReportOnly(EtcdPlanningContext context)
     {
-        var isRestarting = context.Intent is not null || HasOtherTrust(context);
-        Blocked? notDone = null;
-        foreach (var (decision, rule) in decisions)
+        if (!IsReportOnly(context))
         {
-            if (decision is not Act { Step: var step })
-            {
-                return isRestarting ? decision : notDone ?? decision;
-            }
-
-            if (Duties.Contains(rule) || (isRestarting && Restarting.Contains(rule)))
-            {
-                return decision;
-            }
-
-            notDone ??= NotDone(context, step);
-            if (!Reverting.Contains(rule))
-            {
-                return notDone;
-            }
+            return null;
         }
 
-        return notDone;
+        var isRestarting = context.Intent is not null || HasOtherTrust(context);
+        var (decision, _, withheld) = SelectionMode.Report(isRestarting).Select(context, PlannerRules.After(ReconcileBlockers.ReportOnly.Id));
+        var takesPrecedence = decision is Act || (isRestarting && decision is not null);
+        return takesPrecedence || withheld is null ? decision : NotDone(context, withheld);
     }
 
     /// <summary>

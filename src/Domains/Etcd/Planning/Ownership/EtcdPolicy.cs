@@ -85,6 +85,7 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
             EtcdStep.AddLearner learner => StartingSpec(learner.Index),
             EtcdStep.OrphanStatefulSet orphan => StartingSpec(orphan.Index),
             EtcdStep.RestoreMember restore when !HasSet(restore.Index) => StartingSpec(restore.Index),
+            EtcdStep.UpdateMember { IsRepair: true } repair => Target(repair.Index).Repaired.Spec,
             EtcdStep.UpdateMember or EtcdStep.TakeSnapshot => _inForce.Spec,
             EtcdStep.WriteRecord { Record: { Intent: not null } next } when live.Record?.Intent is null => next.Accepted?.Spec,
             EtcdStep.RestoreSnapshot => live.Record?.Successor?.Accepted.Spec ?? _inForce.Spec,
@@ -92,7 +93,9 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
             _ => null,
         };
 
-    private EtcdSpec StartingSpec(int index) => _inForce.Starting(live, index).Spec;
+    private MemberTarget Target(int index) => new(_inForce, live, index, EtcdHashes.Rendered);
+
+    private EtcdSpec StartingSpec(int index) => Target(index).OnCreation.Spec;
 
     private bool HasSet(int index) => live.Members.Any(member => member.Index == index && member.StatefulSet is not null);
 
@@ -109,7 +112,7 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
     /// </summary>
     private Finding? JudgeSet(string target, EtcdHashes hashes) =>
         live.Members.FirstOrDefault(member => target == $"StatefulSet/{new EtcdNames(live.Cluster).Member(member.Index)}") is { } owner
-            ? Judge(StatefulSetOrigin.Document(_inForce, live, owner, hashes).Spec).Pods
+            ? Judge(new MemberTarget(_inForce, live, owner.Index, hashes).Current.Spec).Pods
             : null;
 
     private static string Describe(Finding violation) => $"{violation.Field}: {violation.Message}";

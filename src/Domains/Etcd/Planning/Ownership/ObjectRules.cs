@@ -124,7 +124,7 @@ internal static class ObjectRules
             return false;
         }
 
-        var version = context.Accepted.Starting(context.Live, member.Index).Spec.Version;
+        var version = context.Target(member).OnCreation.Spec.Version;
         return context.Live.Members.Any(other => MemberHealth.Status(other)?.StorageVersion?.IsOfNewerMinorThan(version) == true);
     }
 

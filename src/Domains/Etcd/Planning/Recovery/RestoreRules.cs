@@ -94,6 +94,16 @@ internal static class RestoreRules
     private static AcceptedSpec GetRestoringSpec(EtcdPlanningContext context) =>
         context.Record.Successor?.Accepted ?? context.Accepted.Source;
 
+    /// <summary>Deletes the pod and the volume of a canceled restore. Returns null once both are gone.</summary>
+    public static Decision<EtcdStep>? Discard(EtcdPlanningContext context, int seed) =>
+        Over(context)
+        ?? context.Member(seed)?.Claim switch
+        {
+            { Terminating: true } => new Progress($"PVC {context.Names.Claim(seed)} to be deleted"),
+            { Uid: var uid } => new Act(new EtcdStep.DeleteClaim(seed, uid)),
+            null => (Decision<EtcdStep>?)null,
+        };
+
     /// <summary>Deletes the restore pod so that the member can use the volume. Returns null once the pod is gone.</summary>
     public static Decision<EtcdStep>? Over(EtcdPlanningContext context) =>
         context.Live.Restore switch

@@ -143,7 +143,8 @@ internal static class SuccessionRules
             {
                 Successor = successor with { IsRestored = true },
             },
-            $"{from.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped"
+            $"{from.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped",
+            RecordPurpose.Restore
         );
     }
 
@@ -213,13 +214,8 @@ internal static class SuccessionRules
         && successor.Approval != context.Digests.Restore(context.Record.Incarnation, from, snapshot: null);
 
     private static Decision<EtcdStep> Undo(EtcdPlanningContext context, SuccessorCluster successor, string why) =>
-        RestoreRules.Over(context)
-        ?? context.Member(successor.Seed)?.Claim switch
-        {
-            { Terminating: true } => new Progress($"PVC {context.Names.Claim(successor.Seed)} to be deleted"),
-            { Uid: var uid } => new Act(new EtcdStep.DeleteClaim(successor.Seed, uid)),
-            null => Write(context, context.Record with { Successor = null }, $"canceling the restore because {why}"),
-        };
+        RestoreRules.Discard(context, successor.Seed)
+        ?? Write(context, context.Record with { Successor = null }, $"canceling the restore because {why}");
 
     /// <summary>
     /// Takes a snapshot of the surviving member. No writes are possible without quorum, so the snapshot contains the member's final state.

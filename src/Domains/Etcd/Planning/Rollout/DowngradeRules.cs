@@ -43,7 +43,7 @@ internal static class DowngradeRules
     public static Decision<EtcdStep>? ReadyFirst(EtcdPlanningContext context)
     {
         var to = context.Accepted.Spec.Version;
-        if (context.Record.DowngradedFrom is not { Version: var from })
+        if (context.Record is not { DowngradedFrom.Version: var from, Intent: not { IsRepair: true } })
         {
             return null;
         }
@@ -103,7 +103,7 @@ internal static class DowngradeRules
         var accepted = context.Accepted.Spec;
         var isUntouched = context.Live.Members.All(member =>
             !HasAnotherImageWaiting(member)
-            && VersionChangeRules.LastVersionOf(context, member) is { } last
+            && context.Target(member).LastVersion is { } last
             && accepted.Version.IsOfNewerMinorThan(last)
         );
         return isUntouched && context.Record is { Intent: not EtcdIntent.Update, Waiting: { } waiting }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -37,7 +38,7 @@ internal static class FailedRestartRules
             return null;
         }
 
-        var version = context.Accepted.Spec.Version;
+        var version = context.Target(member).OnRestart.Spec.Version;
         if (!MemberHealth.IsUnresponsiveForLong(member))
         {
             return context.Live.Membership is null ? new Progress($"{context.Name(index)} to restart with etcd {version}") : null;
@@ -121,7 +122,7 @@ internal static class FailedRestartRules
                 + "delete the member's StatefulSet and PVC so that the operator replaces the member";
         return new(
             EtcdBlockers.UpdateFailed,
-            $"{context.Name(member.Index)} failed to restart with etcd {context.Accepted.Spec.Version}: "
+            $"{context.Name(member.Index)} failed to restart with etcd {context.Target(member).OnRestart.Spec.Version}: "
                 + $"{Why(member)}. The rollout to the other members is paused"
                 + AcceptanceRules.Waiting(context),
             // The member may be needed for quorum and may be permanently lost, so also offer the recovery options.
@@ -153,7 +154,7 @@ internal static class FailedRestartRules
     /// Recreates a stopped, outdated member from the accepted manifest, because the previous manifest may have prevented the member from
     /// running. The member keeps its volume and its sealed boot ConfigMap. No Raft vote or write can be lost, so the operator needs neither
     /// the quorum safety checks nor the etcd member list. The operator moves on to the next member once this member responds or has failed
-    /// again.
+    /// again. If the rollout of the manifest is postponed, the member gets only the settings that may cure it.
     /// </summary>
     public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) =>
         MayGiveUpIntent(context) ? RecreateStopped(context) : null;
@@ -175,21 +176,34 @@ internal static class FailedRestartRules
             _ => false,
         };
 
-    private static Decision<EtcdStep>? RecreateStopped(EtcdPlanningContext context) =>
-        context.Stopped.FirstOrDefault(member => NeedsRecreation(context, member)) is { } stopped && AreVersionPrerequisitesMet(context)
+    private static Decision<EtcdStep>? RecreateStopped(EtcdPlanningContext context)
+    {
+        if (context.Stopped.FirstOrDefault(member => NeedsRecreation(context, member)) is not { } stopped)
+        {
+            return null;
+        }
+
+        // A stale snapshot cannot be retaken while a member is down, so a version change cannot begin either.
+        var version = context.Target(stopped).LastVersion;
+        if (context.DefersRollout || (!context.Record.HasBegun && context.Live.IsSnapshotOld && version != context.Accepted.Spec.Version))
+        {
+            // This restart is not recorded. If it does not help, the member is handled like any other failed member.
+            var curable = context.Stopped.FirstOrDefault(member =>
+                NeedsRecreation(context, member) && PendingCures.NeededBy(member) != Cures.None && context.Target(member).IsRepairable
+            );
+            return curable is null ? null : new Act(RollingRestartRules.Repair(context, curable));
+        }
+
+        var record = context.Intent is EtcdIntent.Remove { Index: var leaving } ? RetentionRules.NoLonger(context.Record, leaving) : context.Record;
+        return AreVersionPrerequisitesMet(context)
             ? Write(
                 context,
-                (
-                    context.Intent is EtcdIntent.Remove { Index: var leaving }
-                        ? RetentionRules.NoLonger(context.Record, leaving)
-                        : context.Record
-                ) with
-                {
-                    Intent = new EtcdIntent.Update(stopped.Index, VersionChangeRules.LastVersionOf(context, stopped)),
-                },
-                $"{context.Name(stopped.Index)} is not running and will be restarted with the current manifest"
+                record with { Intent = new EtcdIntent.Update(stopped.Index, version), HasBegun = true },
+                $"{context.Name(stopped.Index)} is not running and will be restarted with the current manifest",
+                RecordPurpose.PlannedDisruption
             )
             : null;
+    }
 
     private static bool NeedsRecreation(EtcdPlanningContext context, MemberLive member) =>
         !MemberHealth.IsWiped(member)

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -33,6 +34,11 @@ internal static class RollingRestartRules
             return unhealthy;
         }
 
+        if (context.DefersRollout && RaiseQuota(context) is { } cure)
+        {
+            return cure;
+        }
+
         if ((SnapshotRules.SnapshotFirst(context) ?? SnapshotRules.TakeAgainBeforeVersion(context)) is { } snapshot)
         {
             return snapshot;
@@ -40,12 +46,12 @@ internal static class RollingRestartRules
 
         if (context.Accepted.Spec.Storage is EtcdStorage.Ephemeral)
         {
-            return Exchange(context, outdated);
+            return Exchange(context, outdated, isRepair: false);
         }
 
         if (outdated.Where(m => VolumeRules.NeedsDifferentVolume(context, m)).ToArray() is { Length: > 0 } moving)
         {
-            return Exchange(context, moving);
+            return Exchange(context, moving, isRepair: false);
         }
 
         // In a two-member cluster, any restart loses quorum. Scale down to one member before restarting.
@@ -54,26 +60,32 @@ internal static class RollingRestartRules
             return null;
         }
 
-        if (DowngradeRules.ReadyFirst(context) is { } unready)
+        return DowngradeRules.ReadyFirst(context) ?? RestartNext(context, outdated, isRepair: false);
+    }
+
+    /// <summary>Cures a NOSPACE alarm by rolling out only the larger quota of a postponed change.</summary>
+    private static Decision<EtcdStep>? RaiseQuota(EtcdPlanningContext context)
+    {
+        if (
+            PendingCures.NeededBy(context.Live, context.Accepted) == Cures.None
+            || context.Voters.Where(voter => context.Target(voter).IsRepairable).ToArray() is not { Length: > 0 } full
+        )
         {
-            return unready;
+            return null;
         }
 
+        return full.Any(voter => voter.StatefulSet!.Storage is EtcdStorage.Ephemeral)
+            ? Exchange(context, full, isRepair: true)
+            : RestartNext(context, full, isRepair: true);
+    }
+
+    private static Decision<EtcdStep> RestartNext(EtcdPlanningContext context, MemberLive[] outdated, bool isRepair)
+    {
         var next = outdated.FirstOrDefault(m => m.Index != context.Leader?.Index) ?? outdated[0];
-        return next.Index == context.Leader?.Index && Updated(context, next) is { Entry: { } to } successor
+        var intent = new EtcdIntent.Update(next.Index, MemberHealth.VersionOf(next)) { IsRepair = isRepair };
+        return next.Index == context.Leader?.Index && context.ChooseNextLeader(context.Voters.Except(outdated)) is { Entry: { } to } successor
             ? Gated(context, new EtcdStep.MoveLeader(next.Index, next.Entry!.Id, successor.Index, to.Id))
-            : Gated(
-                context,
-                Update(context, next),
-                () =>
-                    new EtcdStep.WriteRecord(
-                        context.Record with
-                        {
-                            Intent = new EtcdIntent.Update(next.Index, MemberHealth.VersionOf(next)),
-                        },
-                        $"{context.Name(next.Index)} will be restarted"
-                    )
-            );
+            : Gated(context, Update(context, next), () => Announce(context.Record, intent, $"{context.Name(next.Index)} will be restarted"));
     }
 
     /// <summary>
@@ -98,27 +110,10 @@ internal static class RollingRestartRules
     /// Replaces members if a restart cannot apply the change. Ephemeral storage loses its data on a restart, and the storage class of a PVC
     /// is immutable. A new member joins before an old member leaves, so the cluster never drops below its desired size.
     /// </summary>
-    private static Decision<EtcdStep>? Exchange(EtcdPlanningContext context, MemberLive[] outdated)
-    {
-        if (context.Voters.Length <= context.Size)
-        {
-            return ScalingRules.Add(context);
-        }
-
-        var victim = outdated.LastOrDefault(m => m.Index != context.Leader?.Index) ?? outdated[^1];
-        return Gated(
-            context,
-            new EtcdStep.RemoveMember(victim.Index, victim.Entry!.Id),
-            () =>
-                new EtcdStep.WriteRecord(
-                    context.Record with
-                    {
-                        Intent = new EtcdIntent.Remove(victim.Index, victim.Entry!.Id, RemovalReason.Shrink),
-                    },
-                    $"{context.Name(victim.Index)} will be removed"
-                )
-        );
-    }
+    private static Decision<EtcdStep> Exchange(EtcdPlanningContext context, MemberLive[] outdated, bool isRepair) =>
+        context.Voters.Length <= context.Size
+            ? ScalingRules.Add(context, isRepair ? Addition.Repair : Addition.Exchange)
+            : ScalingRules.Remove(context, outdated.LastOrDefault(m => m.Index != context.Leader?.Index) ?? outdated[^1], isRepair);
 
     public static Decision<EtcdStep>? UpdateInFlight(EtcdPlanningContext context)
     {
@@ -127,7 +122,7 @@ internal static class RollingRestartRules
             return null;
         }
 
-        var version = context.Accepted.Spec.Version;
+        var version = context.Target(new(index)).OnRestart.Spec.Version;
         return context.Voters.FirstOrDefault(m => m.Index == index) switch
         {
             null => Write(context, context.Record with { Intent = null }, $"{context.Name(index)} is no longer a voting member"),
@@ -139,7 +134,7 @@ internal static class RollingRestartRules
             var member when !MemberHealth.IsHealthyVoter(member) => new Progress($"{context.Name(index)} to restart with etcd {version}"),
             var member when MemberHealth.VersionOf(member) != version => AnotherVersionAnswers(context, member),
             var member when !context.IsCaughtUp(member) => new Progress($"{context.Name(index)} to catch up with the leader"),
-            _ => Write(context, context.Record with { Intent = null, HasBegun = true }, $"{context.Name(index)} restarted with {version}"),
+            _ => Write(context, context.Record with { Intent = null }, $"{context.Name(index)} restarted with {version}"),
         };
     }
 
@@ -176,11 +171,16 @@ internal static class RollingRestartRules
     /// Returns true if the member is outdated. Also returns true if the cluster record requests a restart of the member's current pod.
     /// </summary>
     public static bool IsToRestart(EtcdPlanningContext context, MemberLive member) =>
-        context.IsOutdated(member)
+        (context.Intent is { IsRepair: true } ? context.Target(member).IsRepairable : context.IsOutdated(member))
         || (context.Intent is EtcdIntent.Update { Pod: { } uid } && member.Pod is { Terminating: false } pod && pod.Uid == uid);
 
     public static EtcdStep.UpdateMember Update(EtcdPlanningContext context, MemberLive member)
     {
+        if (context.Intent is EtcdIntent.Update { IsRepair: true })
+        {
+            return Repair(context, member);
+        }
+
         var from = MemberHealth.VersionOf(member);
         var to = context.Accepted.Spec.Version;
         var others = context.Voters.Where(m => m.Index != member.Index).Select(MemberHealth.VersionOf).OfType<EtcdVersion>();
@@ -191,6 +191,9 @@ internal static class RollingRestartRules
             && others.All(other => !EtcdVersionRules.RaisesClusterVersion(other, to));
         return new(member.Index, from, to, last) { Pod = (context.Intent as EtcdIntent.Update)?.Pod };
     }
+
+    public static EtcdStep.UpdateMember Repair(EtcdPlanningContext context, MemberLive member) =>
+        new(member.Index, MemberHealth.VersionOf(member), context.Target(member).Repaired.Spec.Version, NoReturn: false) { IsRepair = true };
 
     /// <summary>Returns an up-to-date voter that can take over leadership, or null if there is no such voter.</summary>
     private static MemberLive? Updated(EtcdPlanningContext context, MemberLive except) =>

@@ -6,9 +6,7 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>
-/// Rejects manifest changes that are not allowed. Also determines each member's etcd version, which is needed to validate a version change.
-/// </summary>
+/// <summary>Rejects manifest changes that are not allowed.</summary>
 internal static class VersionChangeRules
 {
     /// <summary>
@@ -131,7 +129,7 @@ internal static class VersionChangeRules
     private static MemberLive[] WithoutVersion(EtcdPlanningContext context) =>
         context.Accepted.Spec.Version == context.Desired.Spec.Version
             ? []
-            : [.. Listed(context).Where(m => VersionOfData(context, m) is null)];
+            : [.. Listed(context).Where(m => context.Target(m).DataVersion is null)];
 
     /// <summary>Returns the voters. If the etcd member list is unavailable, returns every member that has Kubernetes objects.</summary>
     public static ImmutableArray<MemberLive> Listed(EtcdPlanningContext context) =>
@@ -156,52 +154,5 @@ internal static class VersionChangeRules
                     .Where(kept => from.Store is not null ? kept.Object == from.File : from.Claim is null && kept.File == from.File)
                     .Select(kept => kept.Of),
             ]
-            : [.. Listed(context).Select(m => VersionOfData(context, m)).OfType<EtcdVersion>()];
-
-    /// <summary>
-    /// Returns the etcd version that the member runs. If the member is restarting and does not respond yet, normally returns the version
-    /// from before the restart. If any member's storage version is newer than that, every member must already have run the accepted
-    /// version. In that case, returns the accepted version.
-    /// </summary>
-    public static EtcdVersion? VersionOfData(EtcdPlanningContext context, MemberLive member)
-    {
-        if (MemberHealth.VersionOf(member) is { } running)
-        {
-            return running;
-        }
-
-        if (context.Intent is not EtcdIntent.Update { Index: var index, From: { } from } || index != member.Index)
-        {
-            return null;
-        }
-
-        var hasBeenBack = context.Live.Members.Any(m => MemberHealth.Status(m)?.StorageVersion?.IsOfNewerMinorThan(from) == true);
-        return hasBeenBack ? context.Accepted.Spec.Version : from;
-    }
-
-    /// <summary>
-    /// Returns the etcd version that the member reports, falling back to the version of the member's image. Returns null if both are
-    /// unknown.
-    /// </summary>
-    public static EtcdVersion? LastVersionOf(EtcdPlanningContext context, MemberLive member) =>
-        MemberHealth.VersionOf(member)
-        ?? (member.StatefulSet?.Image is { } image ? EtcdImage.VersionOf(image) ?? VersionByDocument(context, member, image) : null);
-
-    /// <summary>
-    /// Finds the etcd version of an image whose tag contains no version. The version is taken from the accepted or previous manifest that
-    /// uses the image. Returns null if neither manifest uses the image.
-    /// </summary>
-    private static EtcdVersion? VersionByDocument(EtcdPlanningContext context, MemberLive member, string image)
-    {
-        var accepted = context.Accepted.Spec;
-        if (context.Record.Waiting is not { } waiting)
-        {
-            return accepted.Image == image ? accepted.Version : null;
-        }
-
-        // The tag may have been reassigned to another version, so prefer the manifest that the member runs.
-        var ran = context.Desired.Ran(waiting);
-        EtcdSpec[] documents = waiting.Indexes.Contains(member.Index) ? [ran, accepted] : [accepted, ran];
-        return documents.FirstOrDefault(document => document.Image == image)?.Version;
-    }
+            : [.. Listed(context).Select(m => context.Target(m).DataVersion).OfType<EtcdVersion>()];
 }

@@ -37,7 +37,7 @@ internal static class VolumeRules
     public static Decision<EtcdStep>? OtherTemplate(EtcdPlanningContext context)
     {
         if (
-            context.Intent is EtcdIntent.Update { Pod: null, Index: var index }
+            context.Intent is EtcdIntent.Update { Pod: null, IsRepair: false, Index: var index }
             && context.Member(index) is { } restarted
             && NeedsDifferentVolume(context, restarted)
         )

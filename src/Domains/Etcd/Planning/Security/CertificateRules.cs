@@ -164,11 +164,11 @@ internal static class CertificateRules
 
     /// <summary>
     /// Waits until the members present their new certificates. etcd reads its certificate on every connection, but the kubelet takes up to
-    /// two minutes to update the mounted Secret.
+    /// two minutes to update the mounted Secret. A member that waits for its restart may not mount the Secret yet.
     /// </summary>
     public static Progress? CertificateNotShown(EtcdPlanningContext context) =>
         context.Live.Certificates?.Members.FirstOrDefault(member =>
-            !member.Value.IsTakenUp && context.Member(member.Key) is { } holder && MemberHealth.IsUp(holder)
+            !member.Value.IsTakenUp && context.Member(member.Key) is { } holder && MemberHealth.IsUp(holder) && !context.IsOutdated(holder)
         )
             is { Value: not null } late
             ? new($"{context.Name(late.Key)} to serve its new certificate")

@@ -103,6 +103,8 @@ internal sealed record EtcdExecution(
         || await OwnedObjects.FindAsync(Objects.Kinds.Pods, Key(Names.Pod(index)), cancellationToken) is { } pod
             && EtcdPod.Read(pod, sealedAt: null) is { Ready: true, Terminating: false };
 
+    public MemberTarget Target(int index) => new(Desired, Live, index, EtcdHashes.Rendered);
+
     /// <summary>Starts a member for the first time: applies its boot ConfigMap, then its StatefulSet.</summary>
     public async Task StartAsync(int index, V1ConfigMap boot, CancellationToken cancellationToken)
     {
@@ -117,7 +119,7 @@ internal sealed record EtcdExecution(
     public Task ApplyFirstStatefulSetAsync(int index, CancellationToken cancellationToken) =>
         Objects.ApplyAsync(
             Objects.Kinds.StatefulSets,
-            EtcdRendering.StatefulSet(Desired.Starting(Live, index), index, voter: false),
+            EtcdRendering.StatefulSet(Target(index).OnCreation, index, voter: false),
             cancellationToken
         );
 

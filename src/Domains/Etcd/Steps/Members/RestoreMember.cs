@@ -38,7 +38,7 @@ public abstract partial record EtcdStep
             {
                 await execution.Objects.ApplyAsync(
                     execution.Objects.Kinds.StatefulSets,
-                    EtcdRendering.StatefulSet(execution.Desired.Starting(execution.Live, Index), Index, VoterRole),
+                    EtcdRendering.StatefulSet(execution.Target(Index).OnCreation, Index, VoterRole),
                     cancellationToken
                 );
             }

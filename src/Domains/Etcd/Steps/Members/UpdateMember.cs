@@ -25,6 +25,9 @@ public abstract partial record EtcdStep
         /// <inheritdoc cref="EtcdIntent.Update.Pod"/>
         public string? Pod { get; init; }
 
+        /// <inheritdoc cref="EtcdIntent.IsRepair"/>
+        public bool IsRepair { get; init; }
+
         int? IGatedStep.Subject => Index;
 
         GatedEffect IGatedStep.Effect => GatedEffect.Restarts;
@@ -83,8 +86,8 @@ public abstract partial record EtcdStep
             }
 
             execution.EnsureFresh();
-            var desired = execution.Desired.Moved(Index);
-            if (desired != execution.Desired && member.Entry is { } entry)
+            var desired = TargetOf(execution.Target(Index));
+            if (!IsRepair && desired != execution.Desired && member.Entry is { } entry)
             {
                 // Changing the peer URL does not close the existing peer connections. They last until this member restarts, which happens
                 // next.
@@ -153,15 +156,15 @@ public abstract partial record EtcdStep
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             EtcdModel.Change(
-                model.Move(live, Index),
+                IsRepair ? live : model.Move(live, Index),
                 Index,
                 member =>
                     member with
                     {
                         StatefulSet = model.Set(
                             member.StatefulSet is { } set
-                                ? model.Accepted(live).Moved(Index).WithVolumesOf(set)
-                                : model.Accepted(live).Moved(Index),
+                                ? TargetOf(model.Target(live, Index)).WithVolumesOf(set)
+                                : TargetOf(model.Target(live, Index)),
                             Index,
                             member.StatefulSet is { VoterRole: true }
                         ),
@@ -172,6 +175,8 @@ public abstract partial record EtcdStep
             {
                 Settled = false,
             };
+
+        private EtcdDesired TargetOf(MemberTarget target) => IsRepair ? target.Repaired : target.Accepted.Moved(Index);
 
         /// <summary>
         /// Returns whether the member's data may be too new for the target version. The planner has already checked this, but the storage
@@ -185,6 +190,7 @@ public abstract partial record EtcdStep
             this switch
             {
                 { Pod: not null } => $"restart {name} to re-establish peer connections (data is kept)",
+                { IsRepair: true } => $"restart {name} with only the pending settings that may cure the outage (version and data are kept)",
                 { From: { } from } when from == To => $"restart {name} with the desired configuration (data is kept)",
                 { NoReturn: true } => $"restart {name} with {To}, which permanently raises the cluster version to {To.MinorRelease}",
                 _ => $"restart {name} with {To}",

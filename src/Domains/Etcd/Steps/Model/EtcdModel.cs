@@ -23,7 +23,9 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     /// <summary>Returns the desired state from the last manifest that the operator accepted.</summary>
     internal EtcdDesired Accepted(EtcdLive live) => Desired.InForce(live);
 
-    internal StatefulSetLive Set(EtcdLive live, int index, bool voter) => Set(Accepted(live).Starting(live, index), index, voter);
+    internal MemberTarget Target(EtcdLive live, int index) => new(Accepted(live), live, index, Hashes);
+
+    internal StatefulSetLive Set(EtcdLive live, int index, bool voter) => Set(Target(live, index).OnCreation, index, voter);
 
     internal StatefulSetLive Set(EtcdDesired desired, int index, bool voter) =>
         new($"set-{index}", Hashes.StatefulSet(desired, index), voter, Terminating: false)

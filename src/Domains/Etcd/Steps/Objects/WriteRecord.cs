@@ -16,73 +16,28 @@ public abstract partial record EtcdStep
         /// </summary>
         public string? Contender { get; init; }
 
-        /// <summary>
-        /// True if this update of the cluster record requests a fresh snapshot before a disruptive step. The update then waits for the same
-        /// maintenance window as the disruptive step.
-        /// </summary>
-        public bool PrecedesDisruption { get; init; }
+        public RecordPurpose Purpose { get; init; }
 
-        /// <summary>
-        /// True if this update of the cluster record schedules a member restart with a different etcd version. Also true if the update
-        /// requests the snapshot that precedes such a restart.
-        /// </summary>
-        internal bool BeginsAnotherVersion =>
-            PrecedesDisruption || (Record is { Intent: EtcdIntent.Update { From: { } from }, Accepted.Spec.Version: var to } && from != to);
-
-        public override StepDescription Describe(EtcdLive before)
-        {
-            if (PutsInPlace(before) is { } from)
+        public override StepDescription Describe(EtcdLive before) =>
+            Purpose switch
             {
-                return PutInPlace(before, from);
-            }
-
-            if (Record.Hibernates && before.Record is { Hibernates: false })
-            {
-                return StopMembers(before);
-            }
-
-            // Once a restart is recorded, the planner does not treat the restarting member as lost, even if the member is unresponsive.
-            var announced = Announced(before);
-            return new()
-            {
-                Symbol = StepSymbol.Change,
-                Subject = announced is null ? before.Cluster.Name : Names(before).Member(announced.Index),
-                Sentence = $"update the operator's record: {Why}",
-                ClientImpact = "",
-                Risk = RiskClass.None,
-                Undo = "reapply the previous Kubernetes objects",
-                IsMinor = true,
-                // A restart or removal counts as started once it is recorded, so this write must wait for the maintenance window.
-                IsDisruptive = announced is not null || BeginsDeletion(before) || PrecedesDisruption,
+                RecordPurpose.Restore => PutInPlace(before, Record.Successor!.From!),
+                RecordPurpose.Hibernation => StopMembers(before),
+                _ => new()
+                {
+                    Symbol = StepSymbol.Change,
+                    Subject =
+                        Purpose == RecordPurpose.PlannedDisruption && Record.Intent is EtcdIntent.Update or EtcdIntent.Remove
+                            ? Names(before).Member(Record.Intent.Index)
+                            : before.Cluster.Name,
+                    Sentence = $"update the operator's record: {Why}",
+                    ClientImpact = "",
+                    Risk = RiskClass.None,
+                    Undo = "reapply the previous Kubernetes objects",
+                    IsMinor = true,
+                    IsDisruptive = Purpose != RecordPurpose.Bookkeeping,
+                },
             };
-        }
-
-        /// <summary>Returns whether this write starts the shutdown of a cluster that has quorum.</summary>
-        internal bool StopsCluster(EtcdLive before) =>
-            before.Membership is not null && (BeginsDeletion(before) || PutsInPlace(before) is not null);
-
-        /// <summary>
-        /// Returns the member restart or removal that this write adds to the cluster record, or null if the write adds neither.
-        /// </summary>
-        private EtcdIntent? Announced(EtcdLive before) =>
-            before.Record is { } record
-            && record.Intent != Record.Intent
-            && Record.Intent is EtcdIntent.Update or EtcdIntent.Remove { Reason: RemovalReason.Shrink }
-                ? Record.Intent
-                : null;
-
-        /// <summary>
-        /// Returns whether this write starts the deletion of a cluster. Returns false for a cluster that was never bootstrapped, because
-        /// such a cluster has no clients.
-        /// </summary>
-        private bool BeginsDeletion(EtcdLive before) =>
-            before.Record is { ClusterId: not null, Deleted: null } && Record.Deleted is not null;
-
-        /// <summary>
-        /// If this write starts replacing the cluster's data with a restored snapshot, returns that snapshot. Otherwise returns null.
-        /// </summary>
-        private EtcdRestore? PutsInPlace(EtcdLive before) =>
-            before.Record?.Successor is { IsRestored: false } && Record.Successor is { IsRestored: true } successor ? successor.From : null;
 
         private static StepDescription PutInPlace(EtcdLive before, EtcdRestore from) =>
             new()

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -10,61 +9,32 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// Continues repairs and backups while a restore of the cluster is blocked or postponed. The restore can wait for days. Meanwhile, the
 /// cluster serves clients and runs the accepted manifest.
 /// </summary>
-internal static class UpkeepRules
+internal static class PendingRestoreRules
 {
-    /// <summary>
-    /// The rules that roll out a change. They are skipped while a restore is pending, because the restore will stop the current members
-    /// anyway.
-    /// </summary>
-    internal static readonly ImmutableHashSet<string> Changing = ["hibernate", "roll", "shrink", "reached", "hibernation-awaited"];
-
-    /// <summary>
-    /// Returns the decisions of all rules that follow the <c>successor</c> rule, which performs restores. The decisions are in rule order.
-    /// </summary>
-    public delegate IEnumerable<(Decision<EtcdStep> Decision, string Rule)> LaterRules(EtcdPlanningContext context);
-
-    /// <summary>
-    /// Returns the decision of any other rule that takes precedence over the pending restore, such as a repair of the running cluster.
-    /// Returns null if no rule takes precedence.
-    /// </summary>
-    public static Decision<EtcdStep>? Before(EtcdPlanningContext context, Decision<EtcdStep> restoring, LaterRules rules)
+    /// <summary>Continues the restore. If the restore is blocked, work on the running cluster takes precedence.</summary>
+    public static Decision<EtcdStep>? Decide(EtcdPlanningContext context)
     {
-        // Finish any restart or removal in progress before the restore. A started change may continue outside the maintenance window. The
-        // restore would otherwise inherit this exemption and stop all members outside the window.
-        var wouldSlipIn =
-            restoring is Act { Step: var step }
-            && context.Intent is EtcdIntent.Update or EtcdIntent.Remove
-            && step.Describe(context.Live).IsDisruptive;
-        if (restoring is not Blocked && !wouldSlipIn)
-        {
-            return null;
-        }
-
-        return Next(context, rules) switch
-        {
-            ({ } decision, _) when decision is Act or Progress => decision,
-            ({ } blocked, "removal-in-flight") when wouldSlipIn => blocked,
-            _ => null,
-        };
+        var restoring = SuccessionRules.Succeed(context);
+        return restoring is Blocked && Upkeep(context, SelectionMode.Normal).Decision is { } upkeep and (Act or Progress)
+            ? upkeep
+            : restoring;
     }
 
-    /// <summary>
-    /// Returns the next decision for the running cluster while a restore is pending. Returns null if the cluster needs no action or is not
-    /// running.
-    /// </summary>
-    public static (Decision<EtcdStep> Decision, string Rule)? Next(EtcdPlanningContext context, LaterRules rules)
+    /// <summary>Selects the next decision for the running cluster. Selects nothing if the cluster is not running.</summary>
+    public static Selection Upkeep(EtcdPlanningContext context, SelectionMode mode)
     {
         var record = context.Record;
         if (record is not { ClusterId: not null, Hibernates: false, Successor: { IsRestored: false, OnlyWithoutQuorum: false } successor })
         {
-            return null;
+            return default;
         }
 
-        var next = rules(WithoutRestore(context, successor)).FirstOrDefault(answer => !Changing.Contains(answer.Rule));
-        var isAnotherLife =
+        var rules = PlannerRules.After(PlannerRules.Successor).Where(rule => !rule.HasAny(RuleTraits.RollsOut));
+        var next = mode.Select(WithoutRestore(context, successor), rules);
+        var replacesCluster =
             next.Decision is Act { Step: EtcdStep.WriteRecord { Record: var written } }
             && (written.Successor != successor || written.Deleted != record.Deleted);
-        return next.Decision is null || isAnotherLife ? null : next;
+        return replacesCluster ? default : next;
     }
 
     /// <summary>
@@ -85,7 +55,10 @@ internal static class UpkeepRules
             context.Hashes,
             context.Gate,
             context.Review
-        );
+        )
+        {
+            IsPostponed = context.IsPostponed,
+        };
 
     /// <summary>
     /// Returns an error message if the next snapshot in the rotation would overwrite the file to be restored. Otherwise returns null.

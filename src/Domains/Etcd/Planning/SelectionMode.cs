@@ -1,0 +1,73 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+
+namespace GitOpsOperator.Domains.Etcd.Planning;
+
+/// <summary>Selects the deciding rule. Modes differ in the steps that they withhold, and in how the search then continues.</summary>
+/// <param name="Allows">Returns whether a rule's step may run in this mode.</param>
+/// <param name="AfterWithholding">Returns the mode for the rules after a withheld step, or null to end the search.</param>
+internal sealed record SelectionMode(Func<PlannerRule, EtcdStep, bool> Allows, Func<SelectionMode, PlannerRule, SelectionMode?> AfterWithholding)
+{
+    public static readonly SelectionMode Normal = new((_, _) => true, (_, _) => null);
+
+    /// <summary>
+    /// Runs routine maintenance and withholds all other steps. Drift can persist for months, so it does not block maintenance. Other
+    /// withheld steps, such as the replacement of a member, end the search.
+    /// </summary>
+    /// <param name="isRestarting">Whether a rolling restart may run.</param>
+    public static SelectionMode Report(bool isRestarting) =>
+        new(
+            (rule, _) => rule.HasAny(RuleTraits.Routine) || (isRestarting && rule.HasAny(RuleTraits.Restarts)),
+            (mode, rule) => rule.HasAny(RuleTraits.RevertsDrift) ? mode : null
+        );
+
+    /// <summary>
+    /// Finds the work that can proceed while a step waits, for example for a maintenance window. Scaling up and routine maintenance
+    /// overtake the postponed step, unless a member change or a restore is in progress.
+    /// </summary>
+    /// <param name="mayRun">Returns whether a step may run now.</param>
+    public static SelectionMode Postponed(EtcdRecord record, Func<EtcdStep, bool> mayRun)
+    {
+        // After a failed join, another attempt could delay the restarts when the maintenance window opens.
+        var independent = record.FailedJoins == 0 ? RuleTraits.Routine | RuleTraits.Grows : RuleTraits.Routine;
+        var overtaking = record is { Intent: null, Successor: null }
+            ? new SelectionMode((rule, step) => rule.HasAny(independent) && mayRun(step), (mode, _) => mode)
+            : null;
+        return new((_, step) => mayRun(step), (mode, rule) => rule.HasAny(RuleTraits.StopsCluster) ? mode : overtaking);
+    }
+
+    /// <summary>Evaluates the rules in order, until a rule waits, blocks or returns a step that this mode allows.</summary>
+    public Selection Select(EtcdPlanningContext context, IEnumerable<PlannerRule> rules)
+    {
+        var mode = this;
+        EtcdStep? withheld = null;
+        foreach (var rule in rules)
+        {
+            if (rule.Decide(context) is not { } decision)
+            {
+                continue;
+            }
+
+            if (decision is not Decision<EtcdStep>.Act { Step: var step } || mode.Allows(rule, step))
+            {
+                return new(decision, rule, withheld);
+            }
+
+            withheld ??= step;
+            if (mode.AfterWithholding(mode, rule) is not { } next)
+            {
+                return new(null, rule, withheld);
+            }
+
+            mode = next;
+        }
+
+        return new(null, null, withheld);
+    }
+}
+
+/// <param name="Decision">The selected decision, or null if no rule was selected.</param>
+/// <param name="Rule">The rule at which the search ended, or null if all rules were evaluated.</param>
+/// <param name="Withheld">The first step that the mode did not allow, or null if it withheld no step.</param>
+internal readonly record struct Selection(Decision<EtcdStep>? Decision, PlannerRule? Rule, EtcdStep? Withheld);

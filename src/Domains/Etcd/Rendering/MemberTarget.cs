@@ -1,0 +1,218 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
+
+namespace GitOpsOperator.Domains.Etcd.Rendering;
+
+/// <summary>
+/// Determines which manifest applies to one member. During a rollout, a member keeps the previous manifest until the rollout restarts it.
+/// Neither reverting drift, recreating a StatefulSet nor repairing the member may apply the accepted manifest early.
+/// </summary>
+/// <param name="Accepted">The desired state from the accepted manifest.</param>
+internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live, int Index, EtcdHashes Hashes)
+{
+    private MemberLive Member { get; } = Live.Members.FirstOrDefault(member => member.Index == Index) ?? new MemberLive(Index);
+
+    /// <summary>The manifest from which the member's StatefulSet was rendered. Defaults to the accepted manifest if it is unknown.</summary>
+    public EtcdDesired Current
+    {
+        get
+        {
+            if (Member.StatefulSet is not { } set)
+            {
+                return Accepted;
+            }
+
+            // Volume claim templates are immutable, so a difference in them is never drift.
+            var accepted = Accepted.WithVolumesOf(set);
+            if (Waiting is not { } waiting || IsRenderedFrom(accepted))
+            {
+                return accepted;
+            }
+
+            if (AppliedCures(waiting) is { } cures)
+            {
+                return Previous(waiting, cures).WithVolumesOf(set);
+            }
+
+            var joined = WithPreviousRelease(waiting).WithVolumesOf(set);
+            return IsRenderedFrom(joined) ? joined : accepted;
+        }
+    }
+
+    /// <summary>The manifest from which the operator creates the member's StatefulSet if the StatefulSet is missing.</summary>
+    public EtcdDesired OnCreation => WithoutDowngrade(Intent is { IsRepair: true } ? Repaired : Planned);
+
+    /// <summary>The manifest with which the operator restarts the member at its turn.</summary>
+    public EtcdDesired OnRestart => Intent is { IsRepair: true } ? Repaired : Accepted;
+
+    /// <summary>
+    /// The manifest for a repair while the rollout is postponed. It consists of the previous manifest and those pending settings that may
+    /// cure the member. A repair changes neither the member's version nor its peer URL.
+    /// </summary>
+    public EtcdDesired Repaired
+    {
+        get
+        {
+            var repaired = Waiting is { } waiting && !HasLeft(waiting) ? Cured(waiting) : Accepted;
+            return repaired with { Transport = repaired.Transport with { Moving = [] } };
+        }
+    }
+
+    /// <summary>True if a restart with <see cref="Repaired"/> would change the member's settings and keep its version.</summary>
+    public bool IsRepairable =>
+        Member.StatefulSet is { } set
+        && OutdatedMember.Is(Accepted, Member, Hashes)
+        && Repaired is var repaired
+        && repaired.Spec.Version == LastVersion
+        && OutdatedMember.Is(repaired.WithVolumesOf(set), Member, Hashes);
+
+    /// <summary>The etcd version that the member reports, or else the version of its image. Null if both are unknown.</summary>
+    public EtcdVersion? LastVersion =>
+        MemberHealth.VersionOf(Member)
+        ?? (Member.StatefulSet?.Image is { } image ? EtcdImage.VersionOf(image) ?? VersionInManifest(image) : null);
+
+    /// <summary>
+    /// The etcd version that last wrote the member's data, or null if it is unknown. For a member that is restarting and does not respond
+    /// yet, this is normally the version from before the restart. If any member's storage version is newer than that, every member must
+    /// already have run the accepted version.
+    /// </summary>
+    public EtcdVersion? DataVersion
+    {
+        get
+        {
+            if (MemberHealth.VersionOf(Member) is { } running)
+            {
+                return running;
+            }
+
+            if (Intent is not EtcdIntent.Update { From: { } from })
+            {
+                return null;
+            }
+
+            var hasBeenBack = Live.Members.Any(member => MemberHealth.Status(member)?.StorageVersion?.IsOfNewerMinorThan(from) == true);
+            return hasBeenBack ? Accepted.Spec.Version : from;
+        }
+    }
+
+    private WaitingMembers? Waiting => Live.Record?.Waiting;
+
+    /// <summary>The recorded change, if it concerns this member.</summary>
+    private EtcdIntent? Intent => Live.Record?.Intent is { } intent && intent.Index == Index ? intent : null;
+
+    /// <summary>
+    /// A member that waits for its restart keeps the previous manifest. A new member uses the accepted manifest, but runs the release of
+    /// the other members until the rollout of the new release has started.
+    /// </summary>
+    private EtcdDesired Planned
+    {
+        get
+        {
+            if (Waiting is not { } waiting)
+            {
+                return Accepted;
+            }
+
+            if (IsNew(waiting))
+            {
+                return IsReleaseToCome(waiting) ? WithPreviousRelease(waiting) : Accepted;
+            }
+
+            if (Intent is EtcdIntent.Update { Pod: null })
+            {
+                return Accepted;
+            }
+
+            // If Kubernetes rejects the previous manifest, use the accepted settings, because only a newer commit can fix the error.
+            var previous = Previous(waiting, Cures.None);
+            return Member.IsSetRefused ? WithPreviousRelease(waiting).WithStorage(previous.Spec.Storage) : previous;
+        }
+    }
+
+    private bool IsNew(WaitingMembers waiting) => Intent is EtcdIntent.Add || !waiting.Indexes.Contains(Index);
+
+    /// <summary>Returns whether an earlier, interrupted rollout has already changed the member's version.</summary>
+    private bool HasLeft(WaitingMembers waiting) => LastVersion is { } version && version != Accepted.Ran(waiting).Version;
+
+    private bool IsRenderedFrom(EtcdDesired desired) =>
+        Member.StatefulSet is { } set && Hashes.Desired(desired.WithVolumesOf(set), Index) == set.DesiredHash;
+
+    /// <summary>
+    /// Returns the previous manifest with the given cures. New storage settings apply immediately if they do not require a new volume, so
+    /// that the volume can be expanded before the restart.
+    /// </summary>
+    private EtcdDesired Previous(WaitingMembers waiting, Cures cures)
+    {
+        var spec = PendingCures.Apply(Accepted.Ran(waiting), Accepted.Spec, cures);
+        var storage = EtcdVolume.Keeps(Member.Claim, spec.Storage, Accepted.Spec.Storage) ? Accepted.Spec.Storage : spec.Storage;
+        return Accepted.Under(waiting.Run with { Spec = spec with { Storage = storage } }, Live);
+    }
+
+    /// <summary>Returns the previous manifest with the cures that the member already has, and those that it needs now.</summary>
+    private EtcdDesired Cured(WaitingMembers waiting)
+    {
+        // A member with unknown settings may depend on the pod settings of an intermediate commit, such as a node selector.
+        var applied = Member.StatefulSet is null ? Cures.None : AppliedCures(waiting) ?? Cures.Pod;
+        var isJoining = IsNew(waiting) && Member.Entry is not { IsLearner: false };
+        var retried = isJoining && Live.Record!.FailedJoins > 0 ? Cures.Pod : Cures.None;
+        var cures = applied | retried | PendingCures.NeededBy(Member) | PendingCures.NeededBy(Live, Accepted);
+        var cured = Previous(waiting, cures);
+        return isJoining && cures.HasFlag(Cures.Pod) ? cured.WithStorage(Accepted.Spec.Storage) : cured;
+    }
+
+    /// <summary>Returns the cures in the member's StatefulSet, or null if it was not rendered from the previous manifest.</summary>
+    private Cures? AppliedCures(WaitingMembers waiting)
+    {
+        foreach (var cures in PendingCures.Combinations)
+        {
+            if (IsRenderedFrom(Previous(waiting, cures)))
+            {
+                return cures;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Returns true if the rollout of the new release has not started, because the release is untested or restarts are postponed. Members
+    /// with ephemeral storage are upgraded by replacing them, so their replacements use the new release. A member with the previous release
+    /// may also be unable to join once a voter runs a newer minor release.
+    /// </summary>
+    private bool IsReleaseToCome(WaitingMembers waiting)
+    {
+        var (spec, previous) = (Accepted.Spec, Accepted.Ran(waiting).Version);
+        var running = Live.Voters.Select(MemberHealth.VersionOf).ToArray();
+        var isGrowing = spec.Storage is EtcdStorage.Persistent && running.Length < spec.Size && !running.Contains(spec.Version);
+        return (Live.Record!.SnapshotDue || isGrowing) && !running.Any(version => version?.IsOfNewerMinorThan(previous) == true);
+    }
+
+    private EtcdDesired WithPreviousRelease(WaitingMembers waiting) =>
+        Accepted.Ran(waiting) is var ran && ran.Version == Accepted.Spec.Version ? Accepted : With(Accepted, FormerRelease.FromSpec(ran));
+
+    /// <summary>
+    /// Keeps the newer release if a downgrade is pending and no voter has been downgraded yet. At that stage, the older release could
+    /// neither open a member's data nor join the cluster.
+    /// </summary>
+    private EtcdDesired WithoutDowngrade(EtcdDesired desired) =>
+        Live.Record?.DowngradedFrom is { } former
+        && !Live.Voters.Any(voter => MemberHealth.VersionOf(voter) is { } runs && former.Version.IsOfNewerMinorThan(runs))
+            ? With(desired, former)
+            : desired;
+
+    private static EtcdDesired With(EtcdDesired desired, FormerRelease release) =>
+        desired with
+        {
+            Source = desired.Source with { Spec = release.In(desired.Spec) },
+        };
+
+    /// <summary>Returns the version of an image whose tag contains no version, or null if no known manifest uses the image.</summary>
+    private EtcdVersion? VersionInManifest(string image)
+    {
+        // The tag may have been reassigned to another version, so prefer the manifest that the member runs.
+        var accepted = Accepted.Spec;
+        var ran = Waiting is { } waiting ? Accepted.Ran(waiting) : accepted;
+        EtcdSpec[] manifests = Waiting?.Indexes.Contains(Index) == true ? [ran, accepted] : [accepted, ran];
+        return manifests.FirstOrDefault(manifest => manifest.Image == image)?.Version;
+    }
+}

@@ -1,0 +1,92 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
+
+namespace GitOpsOperator.Domains.Etcd.Rendering;
+
+/// <summary>The groups of pending settings that a repair may apply outside the maintenance window.</summary>
+[Flags]
+internal enum Cures
+{
+    None = 0,
+
+    /// <summary>The pod settings, the resources and the source of the image. These settings decide whether Kubernetes runs a pod.</summary>
+    Pod = 1,
+
+    /// <summary>The database quota.</summary>
+    Quota = 2,
+
+    /// <summary>All etcd options.</summary>
+    Options = 4,
+}
+
+/// <summary>Selects the settings of a postponed rollout that may cure a current outage. The etcd version is never such a setting.</summary>
+internal static class PendingCures
+{
+    /// <summary>Every distinct combination that successive repairs of one member can produce.</summary>
+    public static readonly ImmutableArray<Cures> Combinations =
+    [
+        Cures.None,
+        Cures.Pod,
+        Cures.Quota,
+        Cures.Pod | Cures.Quota,
+        Cures.Pod | Cures.Options,
+    ];
+
+    /// <summary>Returns the cures for a member that has been stopped for a long time. The options matter only if etcd itself exits.</summary>
+    public static Cures NeededBy(MemberLive member)
+    {
+        if (!MemberHealth.IsUnresponsiveForLong(member) || !MemberHealth.RunsNowhere(member))
+        {
+            return Cures.None;
+        }
+
+        if (member.Pod is not { Fault: not null, WaitingReason: null })
+        {
+            return Cures.Pod;
+        }
+
+        // A container also shows an exit after a node outage, so it must keep failing for a full grace period.
+        return MemberHealth.IsUnresponsiveBeyondGrace(member) ? Cures.Pod | Cures.Options : Cures.None;
+    }
+
+    /// <summary>Returns the cure for a NOSPACE alarm, if the accepted manifest raises the quota.</summary>
+    public static Cures NeededBy(EtcdLive live, EtcdDesired accepted) =>
+        live.Record?.Waiting is { } waiting
+        && live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace)
+        && EtcdVolumeSizing.QuotaOf(accepted.Spec) > EtcdVolumeSizing.QuotaOf(accepted.Ran(waiting))
+            ? Cures.Quota
+            : Cures.None;
+
+    /// <summary>Returns the previous spec with the selected settings of the accepted spec.</summary>
+    public static EtcdSpec Apply(EtcdSpec previous, EtcdSpec accepted, Cures cures)
+    {
+        var spec = previous;
+        if (cures.HasFlag(Cures.Pod))
+        {
+            // An image that is pinned by tag or digest contains the accepted version.
+            var isPinned = accepted.ImageDetails is { Tag: not null } or { Digest: not null };
+            var image = isPinned && accepted.Version != previous.Version ? previous : accepted;
+            spec = spec with
+            {
+                Pods = accepted.Pods,
+                Resources = accepted.Resources,
+                ImageRepository = image.ImageRepository,
+                ImageDetails = image.ImageDetails,
+            };
+        }
+
+        if (cures.HasFlag(Cures.Options))
+        {
+            var supported = EtcdFlags.TakenBy(spec.Version, accepted.Options.ExtraFlags);
+            return spec with { Options = accepted.Options with { ExtraFlags = supported } };
+        }
+
+        return cures.HasFlag(Cures.Quota)
+            ? spec with
+            {
+                Options = spec.Options with { QuotaBackendBytes = accepted.Options.QuotaBackendBytes },
+            }
+            : spec;
+    }
+}

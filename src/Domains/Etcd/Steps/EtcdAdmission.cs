@@ -1,0 +1,49 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Reconcile.Loop;
+
+namespace GitOpsOperator.Domains.Etcd.Steps;
+
+/// <summary>Determines whether a disruptive step must wait for a maintenance window.</summary>
+internal static class EtcdAdmission
+{
+    /// <returns>The values of <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasBegun"/> for the step.</returns>
+    public static (bool Urgent, bool? HasBegun) Classify(EtcdLive live, EtcdStep step) =>
+        step switch
+        {
+            // A fault never makes a pending change urgent. The planner offers a limited repair instead.
+            EtcdStep.WriteRecord { Purpose: RecordPurpose.PlannedDisruption } or EtcdStep.EnableDowngrade => IsRollingOut(live)
+                ? (IsDegraded(live), true)
+                : (false, false),
+            // Stopping the cluster needs its own maintenance window, even during a rollout. A restore can also cure the loss of quorum.
+            EtcdStep.WriteRecord { Purpose: RecordPurpose.Deletion or RecordPurpose.Hibernation } => (false, false),
+            EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore } or EtcdStep.EndRestore => (HasLostQuorum(live), false),
+            EtcdStep.UpdateMember { IsRepair: true } => (true, false),
+            // A restart or removal passed the maintenance window when it was recorded.
+            _ when live.Record is { Intent: EtcdIntent.Update or EtcdIntent.Remove } or { HasBegun: true } => (IsDegraded(live), true),
+            _ => (IsDegraded(live), null),
+        };
+
+    /// <summary>Returns true if another failure could cause a loss of quorum, or if an alarm blocks writes.</summary>
+    public static bool IsDegraded(EtcdLive live) =>
+        live.Voters.Any(member => !MemberHealth.IsHealthyVoter(member))
+        || live.ForeignVoters.Any(member => !member.IsHealthy)
+        || live.Alarms.Any();
+
+    /// <summary>A downgrade starts with the migration of the data, before the first restart is recorded.</summary>
+    private static bool IsRollingOut(EtcdLive live) =>
+        live.Record is { HasBegun: true }
+        || (live.Record?.DowngradedFrom is not null && live.Voters.Any(voter => MemberHealth.Status(voter)?.DowngradeTarget is not null));
+
+    /// <summary>A member with a ready pod is not counted, because it may serve clients although the operator cannot reach it.</summary>
+    private static bool HasLostQuorum(EtcdLive live)
+    {
+        if (live is not { Membership: null, Record.Successor: { } successor })
+        {
+            return false;
+        }
+
+        var members = live.Members.Where(member => member.Index != successor.Seed).ToArray();
+        var down = members.Count(member => MemberHealth.IsUnresponsiveForLong(member) && !MemberHealth.IsOutOfReach(member));
+        return successor.OnlyWithoutQuorum || members.Length - down < Quorum.Majority(members.Length);
+    }
+}
