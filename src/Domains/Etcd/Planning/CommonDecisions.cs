@@ -21,7 +21,7 @@ internal static class CommonDecisions
         {
             { Open: true } => new Act(then?.Invoke() ?? step),
             { FirstBlocker: { Passes: true } soon } => new Progress($"safety checks to pass: {soon.Says} (next step: {sentence})"),
-            _ when context.Hindered is { IsEmpty: false } held => UnrunnableMemberRules.Hindered(context, held),
+            _ when UnrunnableMemberRules.FindBlocker(context) is { } unrunnable => unrunnable,
             { FirstBlocker: { } blocker } => new Blocked(blocker.Rule, $"cannot {sentence}: {blocker.Says}", Remediation(blocker)),
             _ => throw new InvalidOperationException("The quorum gate is closed but reports no blocker"),
         };

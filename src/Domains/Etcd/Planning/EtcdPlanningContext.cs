@@ -63,7 +63,7 @@ internal sealed record EtcdPlanningContext(
     public ImmutableArray<MemberLive> Learners { get; } =
     [.. Live.Members.Where(m => m.Entry is { IsLearner: true }).OrderBy(m => m.Index)];
 
-    public int HealthyVoters => Voters.Count(MemberHealth.IsHealthyVoter);
+    public MemberLive[] UnhealthyVoters => [.. Voters.Where(m => !MemberHealth.IsHealthyVoter(m))];
 
     /// <summary>The original voters of the cluster that is being imported.</summary>
     public ImmutableArray<ForeignMemberLive> ForeignVoters => Live.ForeignVoters;
@@ -71,7 +71,9 @@ internal sealed record EtcdPlanningContext(
     /// <summary>The total number of voters in etcd, including the original voters of a cluster that is being imported.</summary>
     public int VoterCount => Voters.Length + ForeignVoters.Length;
 
-    public int HealthyCount => HealthyVoters + ForeignVoters.Count(m => m.IsHealthy);
+    public int HealthyCount => Voters.Count(MemberHealth.IsHealthyVoter) + ForeignVoters.Count(m => m.IsHealthy);
+
+    public bool HasHealthyQuorum => HealthyCount >= Quorum.Majority(VoterCount);
 
     /// <summary>
     /// The leader that all responding etcd members agree on. Null if the members disagree or no member responds. Also null if the leader is
@@ -112,17 +114,7 @@ internal sealed record EtcdPlanningContext(
 
     public EtcdApprovals Digests => new(Desired.Cluster);
 
-    /// <summary>
-    /// The comma-separated names of the unhealthy voters, including the original voters of a cluster that is being imported.
-    /// </summary>
-    public string NamesOfSilent =>
-        string.Join(
-            ", ",
-            Voters
-                .Where(m => !MemberHealth.IsHealthyVoter(m))
-                .Select(m => Name(m.Index))
-                .Concat(ForeignVoters.Where(m => !m.IsHealthy).Select(m => m.Member.Name))
-        );
+    public bool IsApproved(string digest) => Desired.Approvals.Contains(digest);
 
     public string NamesOf(IEnumerable<MemberLive> members) => string.Join(", ", members.Select(m => Name(m.Index)));
 
@@ -157,45 +149,19 @@ internal sealed record EtcdPlanningContext(
             .FirstOrDefault();
 
     /// <summary>
-    /// The voter that counts as lost, or null if no voter does. A voter counts as lost if it is the only unhealthy voter, has been
-    /// unresponsive for a long time, and is not ready according to its kubelet.
-    /// </summary>
-    public MemberLive? Lost =>
-        Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToArray() is [var lost]
-        && ForeignVoters.All(m => m.IsHealthy)
-        && MemberHealth.IsUnresponsiveForLong(lost)
-        && !MemberHealth.IsOutOfReach(lost)
-            ? lost
-            : null;
-
-    /// <summary>
     /// The voters that have been unresponsive for a long time because Kubernetes cannot run their pods. The result is empty if another
     /// voter is unhealthy for a different reason. The result is also empty if several voters are down and quorum is lost.
     /// </summary>
-    public ImmutableArray<MemberLive> Hindered =>
-        Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToImmutableArray() is var down
-        && down.All(m =>
-            MemberHealth.IsUnresponsiveForLong(m)
-            && !MemberHealth.IsOutOfReach(m)
-            && MemberHealth.GetNotRunningReason(m) is not null
-            && !MemberHealth.IsWiped(m)
-        )
-        && (down.Length == 1 || HealthyCount >= Quorum.Majority(VoterCount))
-            ? down
-            : [];
+    public MemberLive[] UnrunnableVoters =>
+        UnhealthyVoters is var down && down.All(MemberHealth.IsUnrunnable) && (down.Length == 1 || HasHealthyQuorum) ? down : [];
 
     /// <summary>
     /// The voters that have been unresponsive for a long time and have no running process. If the etcd member list is unavailable, every
     /// member that has ever started counts as a voter.
     /// </summary>
-    public ImmutableArray<MemberLive> Stopped =>
-        [
-            .. Live.Members.Where(m =>
-                MemberHealth.IsUnresponsiveForLong(m)
-                && MemberHealth.RunsNowhere(m)
-                && (Live.Membership is null ? m.Boot is { Sealed: true } : m.Entry is { IsLearner: false })
-            ),
-        ];
+    public IEnumerable<MemberLive> StoppedVoters =>
+        Live.Members.Where(m => Live.Membership is null ? m.Boot is { Sealed: true } : m.Entry is { IsLearner: false })
+            .Where(MemberHealth.IsStopped);
 
     /// <summary>
     /// True if the member change in the cluster record has not affected etcd yet and can safely be canceled. An addition can be canceled

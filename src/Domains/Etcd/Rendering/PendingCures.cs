@@ -36,7 +36,7 @@ internal static class PendingCures
     /// <summary>Returns the cures for a member that has been stopped for a long time. The options matter only if etcd itself exits.</summary>
     public static Cures NeededBy(MemberLive member)
     {
-        if (!MemberHealth.IsUnresponsiveForLong(member) || !MemberHealth.RunsNowhere(member))
+        if (!MemberHealth.IsStopped(member))
         {
             return Cures.None;
         }

@@ -43,7 +43,7 @@ internal static class EtcdAdmission
         }
 
         var members = live.Members.Where(member => member.Index != successor.Seed).ToArray();
-        var down = members.Count(member => MemberHealth.IsUnresponsiveForLong(member) && !MemberHealth.IsOutOfReach(member));
+        var down = members.Count(MemberHealth.IsDown);
         return successor.OnlyWithoutQuorum || members.Length - down < Quorum.Majority(members.Length);
     }
 }

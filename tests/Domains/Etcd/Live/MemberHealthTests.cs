@@ -44,6 +44,42 @@ public sealed class MemberHealthTests
         Assert.False(MemberHealth.IsWiped(wiped with { Endpoint = Voter.Endpoint }));
     }
 
+    [Theory]
+    [InlineData("ready", MemberState.Unreachable, false, false)]
+    [InlineData("unscheduled", MemberState.Unscheduled, true, true)]
+    [InlineData("on a lost node", MemberState.NodeLost, false, true)]
+    [InlineData("stuck terminating", MemberState.NodeLost, false, true)]
+    [InlineData("missing", MemberState.CannotStart, true, true)]
+    [InlineData("pulling its image", MemberState.CannotStart, true, true)]
+    [InlineData("terminating", MemberState.Stopping, false, true)]
+    [InlineData("crashing", MemberState.Crashing, true, false)]
+    [InlineData("running", MemberState.Hung, false, false)]
+    public void Pod_determines_the_state_of_a_member_after_the_grace_period(string pod, MemberState state, bool isStopped, bool isUnrunnable)
+    {
+        var running = Voter.Pod! with { Ready = false, Node = "node-1" };
+        var member = Voter with
+        {
+            Endpoint = new EndpointLive.Unreachable(false) { CannotStart = true },
+            Pod = pod switch
+            {
+                "ready" => running with { Ready = true },
+                "unscheduled" => running with { Node = null, Phase = PodPhase.Pending, NodeNotReadyReason = "no node fits" },
+                "on a lost node" => running with { NodeNotReadyReason = "its node is lost" },
+                "stuck terminating" => running with { Terminating = true, StuckOn = "node-1" },
+                "missing" => null,
+                "pulling its image" => running with { WaitingReason = "its container has not started" },
+                "terminating" => running with { Terminating = true, WaitingReason = "its pod is terminating" },
+                "crashing" => running with { Fault = "etcd exited with code 1" },
+                _ => running,
+            },
+        };
+
+        Assert.Equal(state, MemberHealth.StateOf(member));
+        Assert.Equal((isStopped, isUnrunnable), (MemberHealth.IsStopped(member), MemberHealth.IsUnrunnable(member)));
+        Assert.Equal(MemberState.Starting, MemberHealth.StateOf(member with { Endpoint = new EndpointLive.Unreachable(false) }));
+        Assert.Equal(MemberState.Responding, MemberHealth.StateOf(member with { Endpoint = Voter.Endpoint }));
+    }
+
     private static MemberLive Answering(Func<EndpointStatus, EndpointStatus> otherwise) =>
         Voter with
         {

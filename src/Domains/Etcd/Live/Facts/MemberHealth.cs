@@ -7,6 +7,30 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </summary>
 public static class MemberHealth
 {
+    public static MemberState StateOf(MemberLive member) =>
+        member switch
+        {
+            _ when !IsUnresponsive(member) => MemberState.Responding,
+            _ when !IsUnresponsiveForLong(member) => MemberState.Starting,
+            _ when IsOutOfReach(member) => MemberState.Unreachable,
+            _ when NodeNotReadyReason(member) is not null => RunsNowhere(member) ? MemberState.Unscheduled : MemberState.NodeLost,
+            _ when GetNotRunningReason(member) is not null => RunsNowhere(member) ? MemberState.CannotStart : MemberState.Stopping,
+            _ => RunsNowhere(member) ? MemberState.Crashing : MemberState.Hung,
+        };
+
+    /// <summary>Returns true if the member has been down for a long time and certainly has no process, so a restart is safe.</summary>
+    public static bool IsStopped(MemberLive member) =>
+        StateOf(member) is MemberState.Unscheduled or MemberState.CannotStart or MemberState.Crashing;
+
+    /// <summary>Returns true if the member has been down for a long time because of Kubernetes, and may still have its data.</summary>
+    public static bool IsUnrunnable(MemberLive member) =>
+        StateOf(member) is MemberState.Unscheduled or MemberState.NodeLost or MemberState.CannotStart or MemberState.Stopping
+        && !IsWiped(member);
+
+    /// <summary>Returns true if the member has been unresponsive for a long time and its pod is not ready either.</summary>
+    public static bool IsDown(MemberLive member) =>
+        StateOf(member) is not (MemberState.Responding or MemberState.Starting or MemberState.Unreachable);
+
     /// <summary>
     /// Returns the etcd version that the member reports. Returns null if the member is unresponsive or the version cannot be parsed.
     /// </summary>

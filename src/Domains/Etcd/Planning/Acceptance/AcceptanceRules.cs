@@ -69,7 +69,7 @@ internal static class AcceptanceRules
     /// previous configuration is rejected or cannot be applied. In that case, only a newer manifest can recover the members.
     /// </summary>
     private static bool IsQuorumAwaited(EtcdPlanningContext context) =>
-        (context.Live.Membership is null || context.HealthyCount < Quorum.Majority(context.VoterCount))
+        (context.Live.Membership is null || !context.HasHealthyQuorum)
         && !context.Live.Members.Any(member => member.IsSetRefused)
         && ObjectRules.NetworkPolicy(context) is not Decision<EtcdStep>.Blocked
         && CertificateRules.Certificates(context) is not Decision<EtcdStep>.Blocked
@@ -143,7 +143,7 @@ internal static class AcceptanceRules
         }
 
         return
-            !context.Stopped.IsEmpty
+            context.StoppedVoters.Any()
             && context.Live.Members.Select(m => context.Target(m).LastVersion).Distinct().ToArray() is [{ } all]
             ? all
             : accepted;
@@ -198,7 +198,7 @@ internal static class AcceptanceRules
         var asked = context.Desired.Spec.Storage;
         return was == asked
             || (was is EtcdStorage.Persistent small && asked is EtcdStorage.Persistent large && IsLarger(small, large))
-            || (context.Live.Membership is not null && IsAtRest(context) && context.Stopped.IsEmpty);
+            || (context.Live.Membership is not null && IsAtRest(context) && !context.StoppedVoters.Any());
     }
 
     private static bool IsLarger(EtcdStorage.Persistent was, EtcdStorage.Persistent asked) =>
@@ -210,7 +210,7 @@ internal static class AcceptanceRules
     /// </summary>
     private static EtcdStorage GetInterimStorage(EtcdPlanningContext context)
     {
-        var templates = context.Stopped.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass));
+        var templates = context.StoppedVoters.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass));
         return templates.Distinct().ToArray() is [({ } size, var storageClass)]
             ? new EtcdStorage.Persistent(size, storageClass)
             : context.Accepted.Spec.Storage;

@@ -49,7 +49,7 @@ internal static class HibernationRules
         && context.Live.Membership is not null
         && context.Leader is not null
         && context.Voters.Length == context.Size
-        && context.HealthyVoters == context.Size
+        && context.UnhealthyVoters.Length == 0
         && context.Learners.IsEmpty
         && !context.Voters.Any(context.IsOutdated);
 

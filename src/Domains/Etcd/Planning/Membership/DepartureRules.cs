@@ -81,7 +81,7 @@ internal static class DepartureRules
         var silent = HistoryChoice.CreateUnresponsiveSide(context.Live);
         if (
             !context.Live.Settled
-            || known.Any(m => m.Entry is { IsLearner: false } && MemberHealth.IsUnresponsive(m) && !MemberHealth.IsUnresponsiveForLong(m))
+            || known.Any(m => m.Entry is { IsLearner: false } && MemberHealth.StateOf(m) == MemberState.Starting)
         )
         {
             return new Progress($"a quorum of the known members to confirm the removal of {name}");

@@ -96,25 +96,25 @@ internal static class QuorumGateChecks
         // Before 3.5.30, 3.6.11 and 3.7, etcd rejects a new member while any member is down, so the failed member must be removed first.
         // While a member is down, no other member is restarted and no healthy member is removed. The member that is down may be restarted
         // or removed.
-        var silent = context.Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToArray();
+        var unhealthy = context.UnhealthyVoters;
         var foreign = context.ForeignVoters.Where(m => !m.IsHealthy).ToArray();
         var did = step.Effect switch
         {
             GatedEffect.AddsLearner => "added",
-            GatedEffect.Restarts when silent.Any(m => m.Index != step.Subject) || foreign.Length > 0 => "restarted",
+            GatedEffect.Restarts when unhealthy.Any(m => m.Index != step.Subject) || foreign.Length > 0 => "restarted",
             GatedEffect.Removes when context.Voters.Any(m => m.Index == step.Subject && MemberHealth.IsHealthyVoter(m)) => "removed",
             GatedEffect.RemovesForeign when foreign.All(m => m.Id != step.ForeignSubject) => "removed",
             _ => null,
         };
-        return did is null || silent.Length + foreign.Length == 0
-            ? Ok(EtcdBlockers.VotersAnswer, $"{context.HealthyCount} of {Count(context.VoterCount, "voting member")} responding")
-            : new(
-                EtcdBlockers.VotersAnswer,
-                false,
-                !silent.Any(MemberHealth.IsUnresponsiveForLong) && !foreign.Any(m => m.IsUnresponsiveForLong),
-                $"no {(did == "added" ? "new" : "healthy")} member can be {did} while {context.NamesOfSilent} "
-                    + $"{(silent.Length + foreign.Length == 1 ? "is" : "are")} unresponsive"
-            );
+        string[] names = [.. unhealthy.Select(m => context.Name(m.Index)), .. foreign.Select(m => m.Member.Name)];
+        if (did is null || names.Length == 0)
+        {
+            return Ok(EtcdBlockers.VotersAnswer, $"{context.HealthyCount} of {Count(context.VoterCount, "voting member")} responding");
+        }
+
+        var isTransient = !unhealthy.Any(MemberHealth.IsUnresponsiveForLong) && !foreign.Any(m => m.IsUnresponsiveForLong);
+        var cause = $"{string.Join(", ", names)} {(names.Length == 1 ? "is" : "are")} unresponsive";
+        return new(EtcdBlockers.VotersAnswer, false, isTransient, $"no {(did == "added" ? "new" : "healthy")} member can be {did} while {cause}");
     }
 
     private static GateCheck QuorumAfter(EtcdPlanningContext context, IGatedStep step)
@@ -130,7 +130,7 @@ internal static class QuorumGateChecks
         }
 
         var known =
-            context.Voters.All(m => MemberHealth.IsHealthyVoter(m) || MemberHealth.IsUnresponsiveForLong(m) || MemberHealth.IsWiped(m))
+            context.UnhealthyVoters.All(m => MemberHealth.IsUnresponsiveForLong(m) || MemberHealth.IsWiped(m))
             && context.ForeignVoters.All(m => m.IsHealthy || m.IsUnresponsiveForLong);
         return voters > 0 && healthy >= Quorum.Majority(voters)
             ? Ok(EtcdBlockers.QuorumAfter, says)

@@ -35,15 +35,21 @@ internal static class RepairRules
     // the operator. If Kubernetes cannot run the pod, the member has had no chance to respond, so a replacement requires an approval.
     public static Decision<EtcdStep>? ReplaceLost(EtcdPlanningContext context)
     {
-        if (context.Hindered is { IsEmpty: false } hindered)
+        if (context.UnrunnableVoters is [_, ..] unrunnable)
         {
-            return hindered.FirstOrDefault(held => UnrunnableMemberRules.IsReplacementApproved(context, held)) is { } given
-                ? Replace(context, given, RemovalReason.Lost, UnrunnableMemberRules.ForGood(given), isGivenUp: true)
-                : null;
+            if (unrunnable.FirstOrDefault(m => UnrunnableMemberRules.IsReplacementApproved(context, m)) is not { } approved)
+            {
+                return null;
+            }
+
+            var fate = UnrunnableMemberRules.LacksNode(approved) ? "has permanently lost its node" : "is permanently unable to start";
+            return Replace(context, approved, RemovalReason.Lost, $"{fate} (confirmed by an approval)", isGivenUp: true);
         }
 
         return
-            context.Lost is { } lost
+            context.UnhealthyVoters is [var lost]
+            && context.ForeignVoters.All(m => m.IsHealthy)
+            && MemberHealth.IsDown(lost)
             && MemberHealth.IsUnresponsiveBeyondGrace(lost)
             && !(context.Intent is EtcdIntent.Update { Index: var restarted } && restarted == lost.Index)
             ? Replace(context, lost, RemovalReason.Lost, "did not respond within the grace period")
@@ -89,37 +95,36 @@ internal static class RepairRules
 
     public static Decision<EtcdStep>? VotersAnswer(EtcdPlanningContext context)
     {
-        var silent = context.Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToArray();
-        if (silent.Length == 0)
+        var unhealthy = context.UnhealthyVoters;
+        if (unhealthy.Length == 0)
         {
             return null;
         }
 
-        if (context.Hindered is { IsEmpty: false } held)
+        if (UnrunnableMemberRules.FindBlocker(context) is { } unrunnable)
         {
-            return UnrunnableMemberRules.Hindered(context, held);
+            return unrunnable;
         }
 
-        if (silent.Length > 1 && silent.Any(MemberHealth.IsUnresponsiveForLong))
+        if (unhealthy.Length > 1 && unhealthy.Any(MemberHealth.IsUnresponsiveForLong))
         {
             return new Blocked(
                 EtcdBlockers.SeveralMembersSilent,
-                $"{context.NamesOf(silent)} are unresponsive at the same time, which suggests a node or network outage",
+                $"{context.NamesOf(unhealthy)} are unresponsive at the same time, which suggests a node or network outage",
                 "Recover the members. The operator replaces a member only while all other members respond"
             );
         }
 
-        return silent.Where(m => MemberHealth.IsUnresponsiveForLong(m) && MemberHealth.IsOutOfReach(m)).ToArray() is { Length: > 0 } cut
-            ? OutOfReach(context, cut)
-            : new Progress($"{context.NamesOf(silent)} to respond again");
+        return MemberHealth.StateOf(unhealthy[0]) == MemberState.Unreachable ? OutOfReach(context, unhealthy)
+            : new Progress($"{context.NamesOf(unhealthy)} to respond again");
     }
 
-    public static Decision<EtcdStep>.Blocked OutOfReach(EtcdPlanningContext context, MemberLive[] cut) =>
+    public static Decision<EtcdStep>.Blocked OutOfReach(EtcdPlanningContext context, MemberLive[] members) =>
         new(
             EtcdBlockers.MemberOutOfReach,
-            $"cannot reach {context.NamesOf(cut)}, although the kubelet reports the {(cut.Length == 1 ? "pod" : "pods")} as ready. "
+            $"cannot reach {context.NamesOf(members)}, although the kubelet reports the {(members.Length == 1 ? "pod" : "pods")} as ready. "
                 + "This indicates a network problem, so the operator does not replace any member",
-            $"Allow the operator to reach port 2379 on {string.Join(", ", cut.Select(m => $"pod {context.Names.Pod(m.Index)}"))} (check "
+            $"Allow the operator to reach port 2379 on {string.Join(", ", members.Select(m => $"pod {context.Names.Pod(m.Index)}"))} (check "
                 + "network policies and routes). If a member has actually failed, delete its pod"
         );
 }

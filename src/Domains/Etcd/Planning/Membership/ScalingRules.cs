@@ -103,8 +103,8 @@ internal static class ScalingRules
         }
 
         // The repair rules have already removed dead members. Remove an unresponsive member before a healthy member.
-        var victim = context.Voters.LastOrDefault(m => !MemberHealth.IsHealthyVoter(m)) ?? context.Voters[^1];
-        return (MemberHealth.IsUnresponsive(victim) || victim.Pod is { Terminating: true }) && !MemberHealth.IsUnresponsiveForLong(victim)
+        var victim = context.UnhealthyVoters.LastOrDefault() ?? context.Voters[^1];
+        return !MemberHealth.IsUp(victim) && MemberHealth.StateOf(victim) is MemberState.Responding or MemberState.Starting
             ? new Progress($"{context.Name(victim.Index)} to respond or for the grace period to expire")
             : Remove(context, victim, isRepair: false);
     }

@@ -19,72 +19,72 @@ internal static class UnrunnableMemberRules
         context.Desired.Approvals.Contains(context.Digests.ReplaceMember(context.Record.Incarnation, lost))
         || (NodeDigest(lost) is { } node && context.Desired.Approvals.Concat(context.Desired.RepositoryApprovals).Contains(node));
 
-    public static string ForGood(MemberLive held) =>
-        MemberHealth.NodeNotReadyReason(held) is not null
-            ? "has permanently lost its node (confirmed by an approval)"
-            : "is permanently unable to start (confirmed by an approval)";
+    public static bool LacksNode(MemberLive member) => MemberHealth.StateOf(member) is MemberState.Unscheduled or MemberState.NodeLost;
 
-    /// <summary>
-    /// Returns the blocker for members whose pods Kubernetes cannot run. These members are unresponsive but may still have their data.
-    /// </summary>
-    public static Blocked Hindered(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
+    /// <summary>Returns the blocker for the voters whose pods Kubernetes cannot run, or null if there are no such voters.</summary>
+    public static Blocked? FindBlocker(EtcdPlanningContext context)
     {
-        var isNode = held.Any(member => MemberHealth.NodeNotReadyReason(member) is not null);
-        var names = context.NamesOf(held);
-        var one = held.Length == 1;
-        var reasons = string.Join("; ", held.Select(member => MemberHealth.GetNotRunningReason(member)).Distinct());
+        if (context.UnrunnableVoters is not [_, ..] members)
+        {
+            return null;
+        }
+
+        var isNode = members.Any(LacksNode);
+        var names = context.NamesOf(members);
+        var one = members.Length == 1;
+        var reasons = string.Join("; ", members.Select(member => MemberHealth.GetNotRunningReason(member)).Distinct());
         return new(
             isNode ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
             $"{names} {(one ? "is" : "are")} not running: {reasons}. The operator does not replace "
                 + (one ? "this member, because its data " : "these members, because their data ")
                 + (isNode ? "will be available again when the node recovers" : "has not been lost")
                 + AcceptanceRules.Waiting(context),
-            isNode ? BringNodeBack(context, held) : FixStart(context, held)
+            isNode ? BringNodeBack(context, members) : FixStart(context, members)
         );
     }
 
-    private static Remedy BringNodeBack(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
+    private static Remedy BringNodeBack(EtcdPlanningContext context, MemberLive[] members)
     {
-        if (held.All(member => member.Pod is { Node: null }))
+        if (members.All(member => member.Pod is { Node: null }))
         {
             return "If the manifest makes the pod unschedulable (nodeSelector, affinity, tolerations or resources), correct it in Git. "
                 + "The operator then restarts the member. Replacing the member would not help in that case. If the member's volume is "
                 + "on an unavailable node, recover the node. As a last resort, if the node is permanently lost, "
-                + Approve(context, held);
+                + Approve(context, members);
         }
 
         return "Recover the node, or allow the pod to run on another node, for example by changing nodeSelector, tolerations or "
             + "resources in Git. If the node is permanently lost, "
-            + Approve(context, held);
+            + Approve(context, members);
     }
 
-    private static Remedy FixStart(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
+    private static Remedy FixStart(EtcdPlanningContext context, MemberLive[] members)
     {
-        var events = string.Join(", ", held.Select(member => MemberDiagnostics.Evented(context, member)));
+        var events = string.Join(", ", members.Select(member => MemberDiagnostics.Evented(context, member)));
         return $"Check the events for {events} and fix the reported problem (image, registry, volume or quota). The operator then resumes "
             + $"automatically. If you correct the manifest instead, the operator restarts the affected members. "
-            + $"As a last resort, {Approve(context, held)}";
+            + $"As a last resort, {Approve(context, members)}";
     }
 
     /// <summary>
     /// Returns the instructions for approving the replacement of the members. One approval for a lost node covers all members on that node,
     /// in all clusters.
     /// </summary>
-    private static Remedy Approve(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
+    private static Remedy Approve(EtcdPlanningContext context, MemberLive[] members)
     {
-        ImmutableArray<string> names = [.. held.Select(member => context.Name(member.Index))];
-        if (held.Select(NodeDigest).Distinct().ToArray() is [{ } node])
+        ImmutableArray<string> names = [.. members.Select(member => context.Name(member.Index))];
+        if (members.Select(NodeDigest).Distinct().ToArray() is [{ } node])
         {
             return $"add the annotation {new BlockerFix.Approve(node) { Members = names }} to the manifest in "
                 + $"{context.Desired.Source.Path} "
-                + $"or to any other manifest in the repository. This approves replacing all members on node {held[0].Pod!.Node}, "
+                + $"or to any other manifest in the repository. This approves replacing all members on node {members[0].Pod!.Node}, "
                 + $"including members of other clusters, and deleting their volumes";
         }
 
-        var digests = string.Join(", ", held.Select(member => context.Digests.ReplaceMember(context.Record.Incarnation, member)));
+        var digests = string.Join(", ", members.Select(member => context.Digests.ReplaceMember(context.Record.Incarnation, member)));
         return $"add the annotation {new BlockerFix.Approve(digests) { Members = names }} to the manifest in "
             + $"{context.Desired.Source.Path}. "
-            + $"This approves replacing {context.NamesOf(held)} and deleting {(held.Length == 1 ? "its volume" : "their volumes")}";
+            + $"This approves replacing {context.NamesOf(members)} and deleting {(members.Length == 1 ? "its volume" : "their volumes")}";
     }
 
     /// <summary>

@@ -289,7 +289,7 @@ internal static class SafetyRules
             return new Progress("a linearizable read of the member list");
         }
 
-        if (silent.All(MemberHealth.IsOutOfReach))
+        if (!silent.Any(MemberHealth.IsDown))
         {
             return RepairRules.OutOfReach(context, silent);
         }

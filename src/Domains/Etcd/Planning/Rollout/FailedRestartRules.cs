@@ -26,7 +26,8 @@ internal static class FailedRestartRules
             return null;
         }
 
-        if (!MemberHealth.IsUnresponsive(member))
+        var state = MemberHealth.StateOf(member);
+        if (state == MemberState.Responding)
         {
             return IsAtFormerAddress(context, member) ? new Act(RollingRestartRules.Update(context, member)) : null;
         }
@@ -39,7 +40,7 @@ internal static class FailedRestartRules
         }
 
         var version = context.Target(member).OnRestart.Spec.Version;
-        if (!MemberHealth.IsUnresponsiveForLong(member))
+        if (state == MemberState.Starting)
         {
             return context.Live.Membership is null ? new Progress($"{context.Name(index)} to restart with etcd {version}") : null;
         }
@@ -70,27 +71,15 @@ internal static class FailedRestartRules
             return refused;
         }
 
-        if (MemberHealth.IsOutOfReach(member))
+        var isUnrunnable = context.UnrunnableVoters.Any(voter => voter.Index == index);
+        return state switch
         {
-            return context.Live.Membership is null ? null : RepairRules.OutOfReach(context, [member]);
-        }
-
-        if (IsUnrunnable(context, index) && UnrunnableMemberRules.IsReplacementApproved(context, member))
-        {
-            return null;
-        }
-
-        if (IsUnrunnable(context, index) && MemberHealth.NodeNotReadyReason(member) is not null)
-        {
-            return UnrunnableMemberRules.Hindered(context, context.Hindered);
-        }
-
-        if (member.Pod is { Terminating: true, StuckOn: null })
-        {
-            return new Progress($"pod {context.Names.Pod(index)} to terminate");
-        }
-
-        return context.Live.Membership is null && LostQuorumRules.Approved(context) is { } on ? on : NotBack(context, member);
+            MemberState.Unreachable => context.Live.Membership is null ? null : RepairRules.OutOfReach(context, [member]),
+            _ when isUnrunnable && UnrunnableMemberRules.IsReplacementApproved(context, member) => null,
+            MemberState.Unscheduled or MemberState.NodeLost when isUnrunnable => UnrunnableMemberRules.FindBlocker(context),
+            _ when member.Pod is { Terminating: true, StuckOn: null } => new Progress($"pod {context.Names.Pod(index)} to terminate"),
+            _ => (context.Live.Membership is null ? LostQuorumRules.Approved(context) : null) ?? NotBack(context, member),
+        };
     }
 
     /// <summary>
@@ -137,10 +126,10 @@ internal static class FailedRestartRules
     /// </summary>
     private static Decision<EtcdStep>? RestartUnresponsive(EtcdPlanningContext context, MemberLive member)
     {
-        var isLost = member.Pod is { Terminating: false, Node: not null, NodeNotReadyReason: not null };
+        var isOnLostNode = member.Pod is { Terminating: false, Node: not null, NodeNotReadyReason: not null };
         var isFree =
-            MemberHealth.RunsNowhere(member)
-            || (context.Live.Membership is null && !isLost && (!MemberHealth.IsOutOfReach(member) || context.Live.Members.Length == 1));
+            MemberHealth.IsStopped(member)
+            || (context.Live.Membership is null && !isOnLostNode && (MemberHealth.IsDown(member) || context.Live.Members.Length == 1));
         if (isFree && DowngradeRules.Unready(context).Length == 0)
         {
             return new Act(RollingRestartRules.Update(context, member));
@@ -178,7 +167,7 @@ internal static class FailedRestartRules
 
     private static Decision<EtcdStep>? RecreateStopped(EtcdPlanningContext context)
     {
-        if (context.Stopped.FirstOrDefault(member => NeedsRecreation(context, member)) is not { } stopped)
+        if (context.StoppedVoters.FirstOrDefault(member => NeedsRecreation(context, member)) is not { } stopped)
         {
             return null;
         }
@@ -188,7 +177,7 @@ internal static class FailedRestartRules
         if (context.DefersRollout || (!context.Record.HasBegun && context.Live.IsSnapshotOld && version != context.Accepted.Spec.Version))
         {
             // This restart is not recorded. If it does not help, the member is handled like any other failed member.
-            var curable = context.Stopped.FirstOrDefault(member =>
+            var curable = context.StoppedVoters.FirstOrDefault(member =>
                 NeedsRecreation(context, member) && PendingCures.NeededBy(member) != Cures.None && context.Target(member).IsRepairable
             );
             return curable is null ? null : new Act(RollingRestartRules.Repair(context, curable));
@@ -236,5 +225,5 @@ internal static class FailedRestartRules
         return $"{why}{MemberDiagnostics.FormatLastLogMessage([member])}";
     }
 
-    private static bool IsUnrunnable(EtcdPlanningContext context, int index) => context.Hindered.Any(member => member.Index == index);
+    
 }
