@@ -48,6 +48,15 @@ internal static class CommonDecisions
             : "The operator resumes automatically when the members are reachable and healthy";
     }
 
+    /// <summary>Deletes a member's PVC and waits for the deletion. Returns null once the PVC is gone.</summary>
+    public static Decision<EtcdStep>? DeleteClaim(EtcdPlanningContext context, int index, ClaimLive? claim) =>
+        claim switch
+        {
+            null => null,
+            { Terminating: true } => new Progress($"PVC {context.Names.Claim(index)} to be deleted"),
+            _ => new Act(new EtcdStep.DeleteClaim(index, claim.Uid)),
+        };
+
     /// <summary>Returns the blocker that pauses a data deletion while the operator cannot read the user's approval from Git.</summary>
     /// <param name="what">A sentence that describes the approved action. The text has no trailing period.</param>
     public static Blocked ApprovalUnread(EtcdPlanningContext context, string what) =>

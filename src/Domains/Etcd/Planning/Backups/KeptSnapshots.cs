@@ -11,69 +11,45 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class KeptSnapshots
 {
     /// <summary>Takes, verifies and records a snapshot that a pending change depends on.</summary>
-    /// <param name="file">The snapshot's logical file name, which identifies its purpose.</param>
     /// <param name="what">The text that describes the snapshot in messages.</param>
     /// <param name="or">An alternative fix to suggest if the snapshot fails, such as "or revert spec.version".</param>
-    /// <param name="noted">Returns the cluster record with the verified snapshot added.</param>
+    /// <param name="complete">Updates the cluster record, to which the verified snapshot has already been added.</param>
     public static Decision<EtcdStep> Keep(
         EtcdPlanningContext context,
-        string file,
+        EtcdStep.TakeSnapshot take,
         string what,
         string or,
-        EtcdStep.TakeSnapshot take,
-        Func<SnapshotLive, EtcdRecord> noted
+        Func<EtcdRecord, EtcdRecord> complete
     )
     {
-        var pod = context.Live.Snapshot;
-        var names = context.Names;
-        if (EndStuck(pod) is { } end)
+        const string Note = ". The members are not affected";
+        var (pod, live, claim) = (ToolPod.Snapshot(context), context.Live.Snapshot, context.Names.SnapshotClaim);
+        if (pod.State == ToolPodState.Terminating || context.Live.SnapshotClaim is { Terminating: true })
         {
-            return end;
+            return EndStuck(live) ?? pod.DeleteAndWait() ?? new Progress($"PVC {claim} to be deleted");
         }
 
-        if (pod is { Terminating: true })
+        if (live is null || live.File != take.File)
         {
-            return new Progress($"pod {names.SnapshotPod} to terminate");
+            return live is null ? Begin(context, take) : FinishOther(context, live);
         }
 
-        if (context.Live.SnapshotClaim is { Terminating: true })
+        if (pod.State == ToolPodState.Verified)
         {
-            return pod is null ? new Progress($"PVC {names.SnapshotClaim} to be deleted") : new Act(new EtcdStep.EndSnapshot(pod.Uid));
+            var record = complete(WithKept(context, live, take.Of));
+            return Write(context, record, $"{what} was saved as {record.Snapshot!.File} on PVC {claim}");
         }
 
-        if (pod is null)
+        Remedy fixes = $"{or}{AnotherClaim(context)}";
+        return pod.State switch
         {
-            return Begin(context, take);
-        }
-
-        if (pod.File != file)
-        {
-            return FinishOther(context, pod);
-        }
-
-        return pod switch
-        {
-            { State: SnapshotState.Verified } when noted(pod) is { Snapshot: { File: var place } } record => Write(
-                context,
-                record,
-                $"{what} was saved as {place} on PVC {names.SnapshotClaim}"
-            ),
-            { State: SnapshotState.Failed } => ReplaceClaim(context) ?? (Decision<EtcdStep>)Failed(context, what, or, pod),
-            { CannotStart: true, WaitingReason: { } reason } => ReplaceClaim(context)
-                ?? (Decision<EtcdStep>)CannotStart(context, what, or, reason),
-            { WaitingReason: { } reason } => new Progress($"{what}: {reason}"),
-            _ => new Progress($"{what} to be saved and verified{Doing(context.Names.SnapshotPod, pod)}"),
+            ToolPodState.Running when live.WaitingReason is { } reason => new Progress($"{what}: {reason}"),
+            ToolPodState.Running => pod.Await($"{what} to be saved and verified"),
+            _ when ReplaceClaim(context) is { } replacement => replacement,
+            ToolPodState.Failed => pod.Block(EtcdBlockers.SnapshotFailed, $"take or verify {what}", fixes, Note),
+            _ => pod.Block(EtcdBlockers.SnapshotCannotStart, $"take {what}", "correct the manifest, " + fixes, Note),
         };
     }
-
-    /// <summary>
-    /// Returns a message suffix that names the pod's running container and the container's start time, so that users can see which phase is
-    /// slow. Returns an empty string if no running container is known.
-    /// </summary>
-    public static string Doing(string name, SnapshotLive pod) =>
-        pod.Running is var (container, since)
-            ? $" (for progress, see the log for container {container} in pod {name}, running since {RestoreRequest.Shown(since)})"
-            : "";
 
     /// <summary>
     /// Force-deletes a terminating snapshot pod if its node does not confirm the termination. Returns null if the pod is not stuck.
@@ -86,28 +62,16 @@ internal static class KeptSnapshots
     /// is deleted.
     /// </summary>
     private static Decision<EtcdStep> FinishOther(EtcdPlanningContext context, SnapshotLive pod) =>
-        RequestedSnapshotRules.IsRequested(context) && pod.File == context.Live.AskedSnapshot
+        RequestedSnapshotRules.OwnsPod(context)
             ? RequestedSnapshotRules.TakeRequestedSnapshot(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
             : new Act(new EtcdStep.EndSnapshot(pod.Uid));
 
-    private static Blocked Failed(EtcdPlanningContext context, string what, string or, SnapshotLive pod) =>
-        new(
-            EtcdBlockers.SnapshotFailed,
-            $"cannot take or verify {what}: {MemberDiagnostics.FatalLine(pod.Fault) ?? "the pod failed"}. The members are not affected",
-            $"Fix the error and retry with {new BlockerFix.DeletePod(context.Names.Cluster.Namespace, context.Names.SnapshotPod)}, "
-                + $"{or}{AnotherClaim(context)}"
-        );
-
-    private static Blocked CannotStart(EtcdPlanningContext context, string what, string or, string reason) =>
-        new(
-            EtcdBlockers.SnapshotCannotStart,
-            $"cannot take {what}, because pod {context.Names.SnapshotPod} cannot start: {reason}. The members are not affected",
-            $"The operator resumes automatically when the pod starts. You can fix the reported problem, correct the manifest, "
-                + $"{or}{AnotherClaim(context)}"
-        );
-
-    public static EtcdStep.TakeSnapshot Take(EtcdPlanningContext context, string file, int index, EtcdVersion of, string image) =>
-        new(file, KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots), index, of, image);
+    /// <summary>Returns the step that takes a snapshot of the member, or null if the member's version or image is unknown.</summary>
+    /// <param name="file">The snapshot's logical file name, which identifies its purpose.</param>
+    public static EtcdStep.TakeSnapshot? Take(EtcdPlanningContext context, string file, MemberLive? member) =>
+        member is { Pod.Image: { } image } && MemberHealth.VersionOf(member) is { } of
+            ? new(file, KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots), member.Index, of, image)
+            : null;
 
     /// <summary>
     /// Starts a snapshot. If the new snapshot will overwrite an older one, the older snapshot is first removed from the cluster record. The
@@ -116,15 +80,9 @@ internal static class KeptSnapshots
     public static Decision<EtcdStep> Begin(EtcdPlanningContext context, EtcdStep.TakeSnapshot take)
     {
         var earlier = context.Record.Earlier?.Files ?? [];
+        var record = context.Record with { Earlier = Without(earlier, take.Place) };
         return earlier.Any(kept => kept.File == take.Place)
-            ? Write(
-                context,
-                context.Record with
-                {
-                    Earlier = Without(earlier, take.Place),
-                },
-                $"{take.Place} on PVC {context.Names.SnapshotClaim} will be overwritten"
-            )
+            ? Write(context, record, $"{take.Place} on PVC {context.Names.SnapshotClaim} will be overwritten")
             : new Act(take);
     }
 

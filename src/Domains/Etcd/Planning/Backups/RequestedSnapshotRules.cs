@@ -17,6 +17,9 @@ internal static class RequestedSnapshotRules
     public static bool IsRequested(EtcdPlanningContext context) =>
         context.Live.AskedSnapshot is { } file && !HasResult(context.Record, file);
 
+    /// <summary>Returns whether the snapshot pod is taking a requested snapshot.</summary>
+    public static bool OwnsPod(EtcdPlanningContext context) => IsRequested(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
+
     public static bool HasResult(EtcdRecord record, string file) =>
         BackupSchedule.TimeOf(file) is { } begun ? record.Scheduled?.Tried == begun : record.Answered?.File == file;
 
@@ -44,7 +47,7 @@ internal static class RequestedSnapshotRules
             null when context.Live.AskedSnapshotFault is { } fault => RecordResult(context, context.Record, file, fault),
             null => Begin(context, file),
             { Terminating: true } pod => KeptSnapshots.EndStuck(pod),
-            { Uid: var uid } when context.Live.SnapshotClaim is { Terminating: true } => new Act(new EtcdStep.EndSnapshot(uid)),
+            _ when context.Live.SnapshotClaim is { Terminating: true } => ToolPod.Snapshot(context).Delete(),
             { File: var other } pod when other != file => DeleteOtherSnapshotPod(context, pod),
             var pod => Follow(context, file, pod),
         };
@@ -55,9 +58,7 @@ internal static class RequestedSnapshotRules
     /// etcd process on a full copy of the data.
     /// </summary>
     private static Act? DeleteFinishedPod(EtcdPlanningContext context) =>
-        context.Live.Snapshot is { Terminating: false, File: { } file, Uid: var uid } && HasResult(context.Record, file)
-            ? new(new EtcdStep.EndSnapshot(uid))
-            : null;
+        context.Live.Snapshot?.File is { } file && HasResult(context.Record, file) ? ToolPod.Snapshot(context).Delete() : null;
 
     /// <summary>
     /// Replaces the snapshot PVC if the last backup failed and a user has approved the replacement. Without this rule, the PVC would not be
@@ -76,11 +77,8 @@ internal static class RequestedSnapshotRules
             .OrderBy(voter => voter.Index == context.Leader?.Index)
             .ThenBy(context.IsOutdated)
             .FirstOrDefault();
-        return
-            member is { Pod.Image: { } image }
-            && MemberHealth.VersionOf(member) is { } of
-            && context.Live.SnapshotClaim is not { Terminating: true }
-            ? KeptSnapshots.Begin(context, KeptSnapshots.Take(context, file, member.Index, of, image))
+        return KeptSnapshots.Take(context, file, member) is { } take && context.Live.SnapshotClaim is not { Terminating: true }
+            ? KeptSnapshots.Begin(context, take)
             : null;
     }
 
@@ -109,57 +107,22 @@ internal static class RequestedSnapshotRules
             return RecordResult(context, KeptSnapshots.WithKept(context, pod, of), file, fault: null);
         }
 
-        return Fault(pod) is not { } fault
-            ? null
-            : KeptSnapshots.ReplaceClaim(context) ?? RecordResult(context, context.Record, file, fault);
+        var tool = ToolPod.Snapshot(context);
+        var fault = tool.State == ToolPodState.CannotStart ? tool.Fault?.TrimEnd('.') : tool.Fault;
+        return fault is null ? null : KeptSnapshots.ReplaceClaim(context) ?? RecordResult(context, context.Record, file, fault);
     }
 
-    /// <summary>Returns the reason that the snapshot failed, or null if it can still succeed.</summary>
-    private static string? Fault(SnapshotLive pod) =>
-        pod switch
+    private static Decision<EtcdStep> RecordResult(EtcdPlanningContext context, EtcdRecord record, string file, string? fault)
+    {
+        var saved = $"snapshot {record.Snapshot?.File} was saved to PVC {context.Names.SnapshotClaim}";
+        if (BackupSchedule.TimeOf(file) is { } begun)
         {
-            { CannotStart: true, WaitingReason: { } reason } => reason.TrimEnd('.'),
-            { State: SnapshotState.Failed } => MemberDiagnostics.FatalLine(pod.Fault) ?? "the snapshot pod failed",
-            _ => null,
-        };
+            var scheduled = record with { Scheduled = new(begun, fault is null ? begun : context.Record.Scheduled?.Kept, fault) };
+            return Write(context, scheduled, fault is null ? $"scheduled {saved}" : $"the scheduled snapshot failed: {fault}");
+        }
 
-    private static Decision<EtcdStep> RecordResult(EtcdPlanningContext context, EtcdRecord record, string file, string? fault) =>
-        BackupSchedule.TimeOf(file) is { } begun
-            ? RecordScheduledResult(context, record, begun, fault)
-            : RecordOnDemandResult(context, record, file, fault);
-
-    private static Decision<EtcdStep> RecordScheduledResult(
-        EtcdPlanningContext context,
-        EtcdRecord record,
-        DateTimeOffset begun,
-        string? fault
-    )
-    {
-        var kept = fault is null ? begun : context.Record.Scheduled?.Kept;
-        return Write(
-            context,
-            record with
-            {
-                Scheduled = new(begun, kept, fault),
-            },
-            fault is null
-                ? $"scheduled snapshot {record.Snapshot?.File} was saved to PVC {context.Names.SnapshotClaim}"
-                : $"the scheduled snapshot failed: {fault}"
-        );
-    }
-
-    private static Decision<EtcdStep> RecordOnDemandResult(EtcdPlanningContext context, EtcdRecord record, string file, string? fault)
-    {
         var place = fault is null && record.Snapshot?.File != file ? record.Snapshot?.File : null;
-        return Write(
-            context,
-            record with
-            {
-                Answered = new(file, fault) { Place = place },
-            },
-            fault is null
-                ? $"on-demand snapshot {record.Snapshot?.File} was saved to PVC {context.Names.SnapshotClaim}"
-                : $"on-demand snapshot {file} failed: {fault}"
-        );
+        var answered = record with { Answered = new(file, fault) { Place = place } };
+        return Write(context, answered, fault is null ? $"on-demand {saved}" : $"on-demand snapshot {file} failed: {fault}");
     }
 }

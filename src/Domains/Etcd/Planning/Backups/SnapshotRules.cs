@@ -18,23 +18,19 @@ internal static class SnapshotRules
     /// Deletes a snapshot pod that is no longer needed. Also cancels a pending snapshot if the change that required the snapshot is no
     /// longer planned.
     /// </summary>
-    public static Decision<EtcdStep>? SnapshotOver(EtcdPlanningContext context) =>
-        context switch
+    public static Decision<EtcdStep>? SnapshotOver(EtcdPlanningContext context)
+    {
+        if (!context.Record.SnapshotDue)
         {
-            { Record.SnapshotDue: false, Live.Snapshot: { Terminating: false, Uid: var uid } snapshot }
-                when !RequestedSnapshotRules.IsRequested(context) || snapshot.File != context.Live.AskedSnapshot => new Act(
-                new EtcdStep.EndSnapshot(uid)
-            ),
-            { Record.SnapshotDue: true, Intent: null } when !context.Voters.Any(context.IsOutdated) || GoesBack(context) => Write(
-                context,
-                context.Record with
-                {
-                    SnapshotDue = false,
-                },
-                "the pending snapshot is no longer needed"
-            ),
-            _ => null,
-        };
+            return RequestedSnapshotRules.OwnsPod(context) ? null : ToolPod.Snapshot(context).Delete();
+        }
+
+        return context.Intent is null && (!context.Voters.Any(context.IsOutdated) || GoesBack(context))
+            ? Write(context, NoLongerDue(context.Record), "the pending snapshot is no longer needed")
+            : null;
+    }
+
+    public static EtcdRecord NoLongerDue(EtcdRecord record) => record with { SnapshotDue = false };
 
     private static bool GoesBack(EtcdPlanningContext context) =>
         context.Voters.Select(MemberHealth.VersionOf).OfType<EtcdVersion>().ToArray() is { Length: > 0 } running
@@ -42,40 +38,24 @@ internal static class SnapshotRules
 
     public static Decision<EtcdStep>? SnapshotFirst(EtcdPlanningContext context)
     {
-        if (
-            !context.Record.SnapshotDue
-            || (
-                context.Voters.FirstOrDefault(m => context.IsOutdated(m) && m.Index != context.Leader?.Index)
-                ?? context.Voters.FirstOrDefault(context.IsOutdated)
-            )
-                is not { } member
-            || MemberHealth.VersionOf(member) is not { } of
-            || member.Pod?.Image is not { } image
-        )
+        if (!context.Record.SnapshotDue)
         {
             return null;
         }
 
-        var accepted = context.Accepted.Source;
-        var version = accepted.Spec.Version;
-        var file = $"{PlanText.ShortCommit(accepted.Commit)}-before-{accepted.Spec.Version}.db";
-        return
-            version >= of
-            && context.Live.Snapshot is { Terminating: false } taken
-            && taken.File == file
-            && Unfit(context, accepted.Spec, taken) is { } unfit
-            ? unfit
-            : KeptSnapshots.Keep(
-                context,
-                file,
-                $"the snapshot required before switching to etcd {accepted.Spec.Version}",
-                "or revert spec.version",
-                KeptSnapshots.Take(context, file, member.Index, of, image) with
-                {
-                    ServedBy = version >= of ? accepted.Spec.Image : null,
-                },
-                kept => KeptSnapshots.WithKept(context, kept, of) with { SnapshotDue = false }
-            );
+        var spec = context.Accepted.Spec;
+        var file = $"{PlanText.ShortCommit(context.Accepted.Source.Commit)}-before-{spec.Version}.db";
+        var member = context.Voters.Where(context.IsOutdated).OrderBy(m => m.Index == context.Leader?.Index).FirstOrDefault();
+        if (KeptSnapshots.Take(context, file, member) is not { } take)
+        {
+            return null;
+        }
+
+        var isTested = spec.Version >= take.Of;
+        take = take with { ServedBy = isTested ? spec.Image : null };
+        var what = $"the snapshot required before switching to etcd {spec.Version}";
+        var unfit = isTested && context.Live.Snapshot is { Terminating: false } pod && pod.File == file ? Unfit(context, spec, pod) : null;
+        return unfit ?? KeptSnapshots.Keep(context, take, what, "or revert spec.version", NoLongerDue);
     }
 
     /// <summary>Retakes the snapshot for a version change if the snapshot becomes stale before the first member restarts.</summary>
@@ -98,9 +78,9 @@ internal static class SnapshotRules
         }
 
         // Delete the pod of the old snapshot first, or the planner would mistake it for the pod of the new snapshot.
-        if (context.Live.Snapshot is { State: SnapshotState.Verified, Terminating: false, Uid: var uid })
+        if (ToolPod.Snapshot(context) is { State: ToolPodState.Verified } pod)
         {
-            return new(new EtcdStep.EndSnapshot(uid));
+            return pod.Delete();
         }
 
         const string Why = "the last snapshot is stale, so a new snapshot will be taken just before the change";

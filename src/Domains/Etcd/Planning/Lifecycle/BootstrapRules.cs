@@ -101,7 +101,7 @@ internal static class BootstrapRules
                     ? null
                     : RestoreSeed(context, seed, founding, from)
             )
-            ?? RestoreRules.Over(context)
+            ?? ToolPod.Restore(context).DeleteAndWait()
             ?? Begin(context, seed, founding);
 
         // A newer manifest might fix the problem, so also report why that manifest is rejected.

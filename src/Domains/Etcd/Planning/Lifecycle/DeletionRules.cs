@@ -114,12 +114,7 @@ internal static class DeletionRules
             return new Act(new EtcdStep.DeleteShared(Peers: false));
         }
 
-        if (context.Live.Snapshot is { Terminating: false, Uid: var snapshot })
-        {
-            return new Act(new EtcdStep.EndSnapshot(snapshot));
-        }
-
-        var next = RestoreRules.Over(context) ?? ObjectRules.DeleteObjects(context, members, withVolumes);
+        var next = ToolPod.Snapshot(context).Delete() ?? ToolPod.Restore(context).DeleteAndWait() ?? ObjectRules.DeleteObjects(context, members, withVolumes);
         return next is null && context.Live.Shared.PeerServiceHash is not null ? new Act(new EtcdStep.DeleteShared(Peers: true)) : next;
     }
 

@@ -19,17 +19,15 @@ internal static class HibernationRules
         {
             (false, false) => null,
             (false, true) => Wake(context),
-            (true, true) when context.Live.Snapshot is { Terminating: false, Uid: var done } => new Act(new EtcdStep.EndSnapshot(done)),
-            (true, true) => ObjectRules.DeleteObjects(
-                context,
-                context.Live.Members.OrderByDescending(member => member.Index),
-                withClaims: false
-            )
-                ?? (Decision<EtcdStep>?)RestoreRequest.RestoreRefused(context)
-                ?? new Converged(),
-
+            (true, true) => Stop(context),
             _ => MayBegin(context) ? Begin(context) : null,
         };
+
+    private static Decision<EtcdStep> Stop(EtcdPlanningContext context) =>
+        ToolPod.Snapshot(context).Delete()
+        ?? ObjectRules.DeleteObjects(context, context.Live.Members.OrderByDescending(member => member.Index), withClaims: false)
+        ?? (Decision<EtcdStep>?)RestoreRequest.RestoreRefused(context)
+        ?? new Converged();
 
     /// <summary>
     /// Reports that hibernation has been requested but cannot start yet. This rule applies only if no other rule has work to do.
@@ -91,28 +89,14 @@ internal static class HibernationRules
         var purpose = $"{PlanText.ShortCommit(context.Desired.Source.Commit)}-before-hibernation";
         if (context.Record.Snapshot?.For == purpose && !context.Record.SnapshotDue)
         {
-            return SnapshotRules.TakeAgain(context)
-                ?? Write(
-                    context,
-                    context.Record with
-                    {
-                        Hibernates = true,
-                    },
-                    "the members will be stopped for hibernation, and their volumes will be kept",
-                    RecordPurpose.Hibernation
-                );
+            const string Why = "the members will be stopped for hibernation, and their volumes will be kept";
+            var hibernating = context.Record with { Hibernates = true };
+            return SnapshotRules.TakeAgain(context) ?? Write(context, hibernating, Why, RecordPurpose.Hibernation);
         }
 
         var member = context.Voters.OrderBy(voter => voter.Index == context.Leader?.Index).First();
-        return member is { Pod.Image: { } image } && MemberHealth.VersionOf(member) is { } of
-            ? KeptSnapshots.Keep(
-                context,
-                $"{purpose}.db",
-                "the pre-hibernation snapshot",
-                "or revert spec.hibernate",
-                KeptSnapshots.Take(context, $"{purpose}.db", member.Index, of, image),
-                kept => KeptSnapshots.WithKept(context, kept, of) with { SnapshotDue = false }
-            )
+        return KeptSnapshots.Take(context, $"{purpose}.db", member) is { } take
+            ? KeptSnapshots.Keep(context, take, "the pre-hibernation snapshot", "or revert spec.hibernate", SnapshotRules.NoLongerDue)
             : null;
     }
 }

@@ -51,13 +51,8 @@ internal static class RetentionRules
             return new Progress("the cluster to stabilize before deleting the replaced members' volumes");
         }
 
-        if (context.Live.RetainedVolumes.FirstOrDefault() is not { } kept)
-        {
-            return Write(context, context.Record with { Retained = null }, "the replaced members' volumes have been deleted");
-        }
-
-        return kept.Claim.Terminating
-            ? new Progress($"PVC {context.Names.Claim(kept.Index)} to be deleted")
-            : new Act(new EtcdStep.DeleteClaim(kept.Index, kept.Claim.Uid));
+        return context.Live.RetainedVolumes.FirstOrDefault() is { } kept
+            ? DeleteClaim(context, kept.Index, kept.Claim)
+            : Write(context, context.Record with { Retained = null }, "the replaced members' volumes have been deleted");
     }
 }

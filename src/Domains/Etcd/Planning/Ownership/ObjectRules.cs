@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -162,9 +163,7 @@ internal static class ObjectRules
                     + $"{new BlockerFix.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index), IsForced: true)}"
             ),
             { StatefulSet: not null } or { Pod: not null } => new Progress($"pod {context.Names.Pod(member.Index)} to terminate"),
-            { Claim: { Terminating: false } claim } => withClaim ? new Act(new EtcdStep.DeleteClaim(member.Index, claim.Uid)) : null,
-            { Claim: not null } => new Progress($"PVC {context.Names.Claim(member.Index)} to be deleted"),
-            _ => null,
+            _ => withClaim || member.Claim is { Terminating: true } ? DeleteClaim(context, member.Index, member.Claim) : null,
         };
 
     /// <summary>Deletes the objects of several members, one member at a time. Returns null if no object remains to be deleted.</summary>

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -23,62 +24,38 @@ internal static class RestoreRules
         Func<Decision<EtcdStep>> done
     )
     {
-        var claim = context.Member(seed)?.Claim;
-        var pod = context.Names.RestorePod;
+        var (pod, claim) = (ToolPod.Restore(context), context.Member(seed)?.Claim);
         var what = from.Describe(context.Names.SnapshotClaim);
-        if (context.Live.Restore is null && Unfit(context, from) is { } unfit)
+        var start = new Act(new EtcdStep.RestoreSnapshot(seed, incarnation, from));
+        return pod.State switch
         {
-            return new Blocked(
-                unfit with
-                {
-                    Reason = $"cannot restore {what}: {unfit.Reason}",
-                    Remediation = $"{unfit.Remediation}, {or}",
-                }
-            );
-        }
-
-        return context.Live.Restore switch
-        {
-            { Terminating: true } => new Progress($"pod {pod} to terminate"),
-            null when claim is { Terminating: true } => new Progress($"PVC {context.Names.Claim(seed)} to be deleted"),
+            ToolPodState.Absent when Unfit(context, from) is { } unfit => new Blocked(
+                unfit with { Reason = $"cannot restore {what}: {unfit.Reason}", Remediation = $"{unfit.Remediation}, {or}" }
+            ),
 
             // The volume may contain a partial restore, and etcd's restore tool requires an empty directory.
-            null when claim is not null => new Act(new EtcdStep.DeleteClaim(seed, claim.Uid)),
-            null => new Act(new EtcdStep.RestoreSnapshot(seed, incarnation, from)),
-            { File: var other, Uid: var uid } when other != EtcdRendering.RestoredAs(context.Live.Cluster, seed, from) => new Act(
-                new EtcdStep.EndRestore(uid)
-            ),
-
-            // Restore again if the image has changed. etcd cannot start on data that a newer release has opened. The new image may also be
-            // able to read a snapshot that the old image could not.
-            { RestoredBy: { } image, Uid: var uid } when image != GetRestoringSpec(context).Spec.Image => new Act(
-                new EtcdStep.EndRestore(uid)
-            ),
-
-            // Retry with a newer manifest, which may specify a different node, volume or credential.
-            { Commit: { } commit, Uid: var uid } restore
-                when commit != GetRestoringSpec(context).Commit
-                    && (restore is { State: SnapshotState.Failed } or { CannotStart: true } || claim is null) => new Act(
-                new EtcdStep.EndRestore(uid)
-            ),
+            ToolPodState.Absent => DeleteClaim(context, seed, claim) ?? start,
+            _ when pod.State == ToolPodState.Terminating || IsObsolete(context, seed, from) => pod.DeleteAndWait()!,
+            ToolPodState.Verified => claim is { Terminating: false } ? done() : pod.Delete()!,
 
             // The operator stopped after creating the pod and before creating the PVC.
-            { State: SnapshotState.UnderWay } when claim is null => new Act(new EtcdStep.RestoreSnapshot(seed, incarnation, from)),
-            { State: SnapshotState.Verified } when claim is { Terminating: false } => done(),
-            { State: SnapshotState.Verified, Uid: var uid } => new Act(new EtcdStep.EndRestore(uid)),
-            { State: SnapshotState.Failed, Fault: var fault } => new Blocked(
-                EtcdBlockers.RestoreFailed,
-                $"cannot restore {what}: {MemberDiagnostics.FatalLine(fault) ?? "the restore pod failed"}",
-                $"Fix the error and retry with {new BlockerFix.DeletePod(context.Names.Cluster.Namespace, pod)}, {or}"
-            ),
-            { CannotStart: true, WaitingReason: { } reason } => new Blocked(
-                EtcdBlockers.RestoreFailed,
-                $"cannot restore {what}, because pod {pod} cannot start: {reason}",
-                $"The operator resumes automatically when the pod starts. You can fix the reported problem, {or}"
-            ),
-            { WaitingReason: { } reason } => new Progress($"{what} to be restored: {reason}"),
-            { } restoring => new Progress($"{what} to be restored{KeptSnapshots.Doing(pod, restoring)}"),
+            not ToolPodState.Failed when claim is null => start,
+            ToolPodState.Running => pod.Await($"{what} to be restored"),
+            _ => pod.Block(EtcdBlockers.RestoreFailed, $"restore {what}", $"{or}"),
         };
+    }
+
+    /// <summary>Returns whether the existing restore pod must be replaced, because its snapshot or manifest is no longer current.</summary>
+    private static bool IsObsolete(EtcdPlanningContext context, int seed, EtcdRestore from)
+    {
+        var (pod, wanted) = (context.Live.Restore!, GetRestoringSpec(context));
+        var isStalled = pod is { State: SnapshotState.Failed } or { CannotStart: true } || context.Member(seed)?.Claim is null;
+        return pod.File != EtcdRendering.RestoredAs(context.Live.Cluster, seed, from)
+            // Restore again if the image has changed. etcd cannot start on data that a newer release has opened. The new image may also be
+            // able to read a snapshot that the old image could not.
+            || (pod.RestoredBy is { } image && image != wanted.Spec.Image)
+            // Retry with a newer manifest, which may specify a different node, volume or credential.
+            || (pod.Commit is { } commit && commit != wanted.Commit && isStalled);
     }
 
     /// <summary>
@@ -96,20 +73,5 @@ internal static class RestoreRules
 
     /// <summary>Deletes the pod and the volume of a canceled restore. Returns null once both are gone.</summary>
     public static Decision<EtcdStep>? Discard(EtcdPlanningContext context, int seed) =>
-        Over(context)
-        ?? context.Member(seed)?.Claim switch
-        {
-            { Terminating: true } => new Progress($"PVC {context.Names.Claim(seed)} to be deleted"),
-            { Uid: var uid } => new Act(new EtcdStep.DeleteClaim(seed, uid)),
-            null => (Decision<EtcdStep>?)null,
-        };
-
-    /// <summary>Deletes the restore pod so that the member can use the volume. Returns null once the pod is gone.</summary>
-    public static Decision<EtcdStep>? Over(EtcdPlanningContext context) =>
-        context.Live.Restore switch
-        {
-            null => null,
-            { Terminating: true } => new Progress($"pod {context.Names.RestorePod} to terminate"),
-            { Uid: var uid } => new Act(new EtcdStep.EndRestore(uid)),
-        };
+        ToolPod.Restore(context).DeleteAndWait() ?? DeleteClaim(context, seed, context.Member(seed)?.Claim);
 }

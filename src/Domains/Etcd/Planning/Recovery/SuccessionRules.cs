@@ -46,8 +46,8 @@ internal static class SuccessionRules
             .Live.Members.Where(member => member.Index != successor.Seed && MemberHealth.HasObjects(member))
             .OrderByDescending(member => member.Index)
             .ToArray();
-        return RestoreRules.Over(context)
-            ?? EndSnapshot(context)
+        return ToolPod.Restore(context).DeleteAndWait()
+            ?? ToolPod.Snapshot(context).Delete()
             ?? ObjectRules.DeleteObjects(context, members, withClaims: false)
             ?? TakeOver(context, successor, members);
     }
@@ -79,9 +79,9 @@ internal static class SuccessionRules
             return null;
         }
 
-        if (spec.Storage != was.Storage && context.Live.Restore is { } restoring)
+        if (spec.Storage != was.Storage && context.Live.Restore is not null)
         {
-            return restoring.Terminating ? null : new Act(new EtcdStep.EndRestore(restoring.Uid));
+            return ToolPod.Restore(context).Delete();
         }
 
         return Write(
@@ -117,12 +117,11 @@ internal static class SuccessionRules
         // The snapshot PVC may be mountable on only one node at a time, so a backup continues only while the restore is not reading the
         // PVC.
         var isReading = next is Progress or Act { Step: EtcdStep.RestoreSnapshot };
-        var isBackup = RequestedSnapshotRules.IsRequested(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
-        return isBackup && !isReading && !successor.OnlyWithoutQuorum ? next : EndSnapshot(context) ?? next;
+        var isBackup = RequestedSnapshotRules.OwnsPod(context);
+        return isBackup && !isReading && !successor.OnlyWithoutQuorum ? next : ToolPod.Snapshot(context).Delete() ?? next;
     }
 
-    private static Act? EndSnapshot(EtcdPlanningContext context) =>
-        context.Live.Snapshot is { Terminating: false, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid)) : null;
+    
 
     private static Decision<EtcdStep> PutInPlace(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore from)
     {
@@ -220,23 +219,15 @@ internal static class SuccessionRules
     /// <summary>
     /// Takes a snapshot of the surviving member. No writes are possible without quorum, so the snapshot contains the member's final state.
     /// </summary>
-    private static Decision<EtcdStep> SaveSurvivor(EtcdPlanningContext context, SuccessorCluster successor, int index) =>
-        context.Member(index) is { Pod.Image: { } image } survivor && MemberHealth.VersionOf(survivor) is { } of
-            ? KeptSnapshots.Keep(
-                context,
-                $"{context.Name(index)}-alone-{successor.Seed}.db",
-                $"the snapshot of {context.Name(index)}",
-                "or cancel the recovery by removing the approval",
-                KeptSnapshots.Take(context, $"{context.Name(index)}-alone-{successor.Seed}.db", index, of, image),
-                kept =>
-                    KeptSnapshots.WithKept(context, kept, of) is { Snapshot: { } newest } record
-                        ? record with
-                        {
-                            Successor = successor with { From = new(null, newest.File) },
-                        }
-                        : context.Record
-            )
-            : new Progress($"{context.Name(index)} to respond so that the operator can take a snapshot");
+    private static Decision<EtcdStep> SaveSurvivor(EtcdPlanningContext context, SuccessorCluster successor, int index)
+    {
+        var name = context.Name(index);
+        return KeptSnapshots.Take(context, $"{name}-alone-{successor.Seed}.db", context.Member(index)) is { } take
+            ? KeptSnapshots.Keep(context, take, $"the snapshot of {name}", "or cancel the recovery by removing the approval", AsSource)
+            : new Progress($"{name} to respond so that the operator can take a snapshot");
+
+        EtcdRecord AsSource(EtcdRecord record) => record with { Successor = successor with { From = new(null, record.Snapshot!.File) } };
+    }
 
     private static Decision<EtcdStep> TakeOver(EtcdPlanningContext context, SuccessorCluster successor, MemberLive[] members)
     {

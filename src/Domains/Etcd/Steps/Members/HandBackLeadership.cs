@@ -16,17 +16,7 @@ public abstract partial record EtcdStep
         GatedEffect IGatedStep.Effect => GatedEffect.MovesLeader;
 
         public override StepDescription Describe(EtcdLive before) =>
-            new()
-            {
-                Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(FromIndex),
-                Sentence = $"move leadership from {Names(before).Member(FromIndex)} back to {To.Name}",
-                ClientImpact = "writes pause during the leadership transfer, usually for much less than a second",
-                Risk = RiskClass.Availability,
-                Undo = "move leadership back",
-                IsMinor = false,
-                IsDisruptive = true,
-            };
+            DescribeLeadershipMove(Names(before).Member(FromIndex), $"from {Names(before).Member(FromIndex)} back to {To.Name}");
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

@@ -16,15 +16,8 @@ public abstract partial record EtcdStep
         GatedEffect IGatedStep.Effect => GatedEffect.MovesLeader;
 
         public override StepDescription Describe(EtcdLive before) =>
-            new()
+            DescribeLeadershipMove(Names(before).Member(FromIndex), $"from {Names(before).Member(FromIndex)} to {Names(before).Member(ToIndex)}") with
             {
-                Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(FromIndex),
-                Sentence = $"move leadership from {Names(before).Member(FromIndex)} to {Names(before).Member(ToIndex)}",
-                ClientImpact = "writes pause during the leadership transfer, usually for much less than a second",
-                Risk = RiskClass.Availability,
-                Undo = "move leadership back",
-                IsMinor = false,
                 // The manifest's maintenance schedule counts as a maintenance window, as it does for the defragmentation itself.
                 IsDisruptive = !IsMaintenance,
             };
@@ -38,4 +31,17 @@ public abstract partial record EtcdStep
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => EtcdModel.HandOver(live, ToId);
     }
+
+    private static StepDescription DescribeLeadershipMove(string subject, string direction) =>
+        new()
+        {
+            Symbol = StepSymbol.Change,
+            Subject = subject,
+            Sentence = $"move leadership {direction}",
+            ClientImpact = "writes pause during the leadership transfer, usually for much less than a second",
+            Risk = RiskClass.Availability,
+            Undo = "move leadership back",
+            IsMinor = false,
+            IsDisruptive = true,
+        };
 }

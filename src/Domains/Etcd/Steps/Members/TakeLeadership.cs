@@ -17,17 +17,7 @@ public abstract partial record EtcdStep
         GatedEffect IGatedStep.Effect => GatedEffect.MovesLeader;
 
         public override StepDescription Describe(EtcdLive before) =>
-            new()
-            {
-                Symbol = StepSymbol.Change,
-                Subject = Names(before).Member(ToIndex),
-                Sentence = $"move leadership from {From.Name} to {Names(before).Member(ToIndex)}",
-                ClientImpact = "writes pause during the leadership transfer, usually for much less than a second",
-                Risk = RiskClass.Availability,
-                Undo = "move leadership back",
-                IsMinor = false,
-                IsDisruptive = true,
-            };
+            DescribeLeadershipMove(Names(before).Member(ToIndex), $"from {From.Name} to {Names(before).Member(ToIndex)}");
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

@@ -1,0 +1,74 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
+
+namespace GitOpsOperator.Domains.Etcd.Planning;
+
+internal enum ToolPodState
+{
+    Absent,
+    Running,
+    CannotStart,
+    Failed,
+    Verified,
+    Terminating,
+}
+
+/// <summary>The life cycle of the snapshot pod or the restore pod. Such a pod runs once, and a retry requires deleting the pod.</summary>
+internal sealed class ToolPod(string kind, string space, string name, SnapshotLive? live, Func<string, EtcdStep> delete)
+{
+    public static ToolPod Snapshot(EtcdPlanningContext context) =>
+        new("snapshot", context.Live.Cluster.Namespace, context.Names.SnapshotPod, context.Live.Snapshot, uid => new EtcdStep.EndSnapshot(uid));
+
+    public static ToolPod Restore(EtcdPlanningContext context) =>
+        new("restore", context.Live.Cluster.Namespace, context.Names.RestorePod, context.Live.Restore, uid => new EtcdStep.EndRestore(uid));
+
+    public ToolPodState State =>
+        live switch
+        {
+            null => ToolPodState.Absent,
+            { Terminating: true } => ToolPodState.Terminating,
+            { State: SnapshotState.Verified } => ToolPodState.Verified,
+            { State: SnapshotState.Failed } => ToolPodState.Failed,
+            { CannotStart: true, WaitingReason: not null } => ToolPodState.CannotStart,
+            _ => ToolPodState.Running,
+        };
+
+    /// <summary>The reason why the pod has failed or cannot start. Null in all other states.</summary>
+    public string? Fault =>
+        State switch
+        {
+            ToolPodState.Failed => MemberDiagnostics.FatalLine(live!.Fault) ?? $"the {kind} pod failed",
+            ToolPodState.CannotStart => live!.WaitingReason,
+            _ => null,
+        };
+
+    /// <summary>Deletes the pod. Returns null if the pod is absent or already terminating.</summary>
+    public Act? Delete() => live is { Terminating: false } ? new(delete(live.Uid)) : null;
+
+    /// <summary>Deletes the pod and waits for it to terminate. Returns null once the pod is gone.</summary>
+    public Decision<EtcdStep>? DeleteAndWait() => State == ToolPodState.Terminating ? new Progress($"pod {name} to terminate") : Delete();
+
+    /// <summary>Waits for the pod. The message names the running container, so that users can see which phase is slow.</summary>
+    public Progress Await(string goal) =>
+        live switch
+        {
+            { WaitingReason: { } reason } => new($"{goal}: {reason}"),
+            { Running: (var container, var since) } => new(
+                $"{goal} (for progress, see the log for container {container} in pod {name}, running since {RestoreRequest.Shown(since)})"
+            ),
+            _ => new(goal),
+        };
+
+    /// <summary>Returns the blocker for a pod that has a <see cref="Fault"/>.</summary>
+    /// <param name="or">The alternative fixes, such as "or revert spec.version".</param>
+    public Blocked Block(BlockerRule rule, string action, Remedy or, string note = "") =>
+        State == ToolPodState.Failed
+            ? new(rule, $"cannot {action}: {Fault}{note}", $"Fix the error and retry with {new BlockerFix.DeletePod(space, name)}, {or}")
+            : new(
+                rule,
+                $"cannot {action}, because pod {name} cannot start: {Fault}{note}",
+                "The operator resumes automatically when the pod starts. You can fix the reported problem, " + or
+            );
+}
