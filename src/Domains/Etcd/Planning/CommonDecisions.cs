@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -10,16 +11,16 @@ internal static class CommonDecisions
 {
     /// <summary>
     /// Runs the quorum safety checks for <paramref name="step"/>. If all checks pass, returns a decision to run that step. If
-    /// <paramref name="then"/> is set, the step that it returns runs instead.
+    /// <paramref name="preparation"/> is set, it runs instead.
     /// </summary>
-    public static Decision<EtcdStep> Gated<TGated>(EtcdPlanningContext context, TGated step, Func<EtcdStep>? then = null)
+    public static Decision<EtcdStep> Gated<TGated>(EtcdPlanningContext context, TGated step, EtcdStep? preparation = null)
         where TGated : EtcdStep, IGatedStep
     {
         var result = context.Gate(context, step);
         var sentence = step.Describe(context.Live).Sentence;
         return result switch
         {
-            { Open: true } => new Act(then?.Invoke() ?? step),
+            { Open: true } => new Act(preparation ?? step),
             { FirstBlocker: { Passes: true } soon } => new Progress($"safety checks to pass: {soon.Says} (next step: {sentence})"),
             _ when UnrunnableMemberRules.FindBlocker(context) is { } unrunnable => unrunnable,
             { FirstBlocker: { } blocker } => new Blocked(blocker.Rule, $"cannot {sentence}: {blocker.Says}", Remediation(blocker)),
@@ -31,22 +32,23 @@ internal static class CommonDecisions
     /// Returns the suggested fix for a failed quorum safety check. An etcd alarm remains active until it is disarmed, even if the affected
     /// member has left. Most other conditions clear on their own.
     /// </summary>
-    private static string Remediation(GateCheck blocker)
-    {
-        if (blocker.Rule == EtcdBlockers.NoAlarm)
+    private static string Remediation(GateCheck blocker) =>
+        blocker.Rule switch
         {
-            return "The operator resumes automatically when the corrupt member has been replaced";
-        }
+            var rule when rule == EtcdBlockers.NoAlarm => "The operator resumes automatically when the corrupt member has been replaced",
+            var rule when rule == EtcdBlockers.OneClusterId =>
+                "Find and remove the source of the other cluster ID, such as a restored or copied volume",
+            var rule when rule == EtcdBlockers.NoOtherLearner =>
+                "The operator resumes automatically when the learner has been promoted or removed",
+            _ => "The operator resumes automatically when the members are reachable and healthy",
+        };
 
-        if (blocker.Rule == EtcdBlockers.OneClusterId)
-        {
-            return "Find and remove the source of the other cluster ID, such as a restored or copied volume";
-        }
+    public static Progress AwaitRecreation(EtcdPlanningContext context, MemberLive member) =>
+        new($"StatefulSet {context.Name(member.Index)} to be deleted so that it can be recreated");
 
-        return blocker.Rule == EtcdBlockers.NoOtherLearner
-            ? "The operator resumes automatically when the learner has been promoted or removed"
-            : "The operator resumes automatically when the members are reachable and healthy";
-    }
+    /// <summary>Returns the instruction for adding an approval to the cluster's manifest, as part of a sentence.</summary>
+    public static Remedy AddApproval(EtcdPlanningContext context, string digest, params ImmutableArray<string> members) =>
+        $"add the annotation {new BlockerFix.Approve(digest) { Members = members }} to the manifest in {context.Desired.Source.Path}";
 
     /// <summary>Deletes a member's PVC and waits for the deletion. Returns null once the PVC is gone.</summary>
     public static Decision<EtcdStep>? DeleteClaim(EtcdPlanningContext context, int index, ClaimLive? claim) =>
@@ -97,6 +99,12 @@ internal static class CommonDecisions
 
         return new Act(new EtcdStep.WriteRecord(WaitingRules.Note(context, record), why) { Purpose = purpose });
     }
+
+    public static Decision<EtcdStep> WriteIntent(EtcdPlanningContext context, EtcdIntent intent, string why) =>
+        Write(context, context.Record with { Intent = intent }, why);
+
+    public static Decision<EtcdStep> ClearIntent(EtcdPlanningContext context, string why) =>
+        Write(context, context.Record with { Intent = null }, why);
 
     /// <summary>
     /// Returns the write that announces the next member change of a rollout. The write marks the rollout as begun, so that the rollout can

@@ -95,19 +95,7 @@ public static class EtcdPlanner
             return null;
         }
 
-        return PlanReview.WorseThan(
-            reviewed,
-            EtcdForecast.Unfold(
-                context.Desired with
-                {
-                    Reviewed = null,
-                },
-                context.Live with
-                {
-                    Record = context.Record with { Held = null },
-                },
-                context.Hashes
-            )
-        );
+        var unheld = context.Live with { Record = context.Record with { Held = null } };
+        return PlanReview.WorseThan(reviewed, EtcdForecast.Unfold(context.Desired with { Reviewed = null }, unheld, context.Hashes));
     }
 }

@@ -120,6 +120,11 @@ internal sealed record EtcdPlanningContext(
 
     public MemberLive? Member(int index) => Live.Members.FirstOrDefault(m => m.Index == index);
 
+    /// <summary>Returns whether the cluster record shows that the operator is removing the member.</summary>
+    public bool IsLeaving(MemberLive member) => Intent is EtcdIntent.Remove && Intent.Index == member.Index;
+
+    public bool IsDiscarded(MemberLive member) => HistoryChoice.IsDiscarded(Desired, Record, member);
+
     public MemberTarget Target(MemberLive member) => new(Accepted, Live, member.Index, Hashes);
 
     /// <inheritdoc cref="OutdatedMember.Is"/>
@@ -160,7 +165,8 @@ internal sealed record EtcdPlanningContext(
     /// member that has ever started counts as a voter.
     /// </summary>
     public IEnumerable<MemberLive> StoppedVoters =>
-        Live.Members.Where(m => Live.Membership is null ? m.Boot is { Sealed: true } : m.Entry is { IsLearner: false })
+        Live
+            .Members.Where(m => Live.Membership is null ? m.Boot is { Sealed: true } : m.Entry is { IsLearner: false })
             .Where(MemberHealth.IsStopped);
 
     /// <summary>

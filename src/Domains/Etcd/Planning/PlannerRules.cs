@@ -18,7 +18,7 @@ internal enum RuleTraits
 {
     None = 0,
 
-    /// <summary>While the rule blocks, certificates are not renewed either, for example because another operator owns the cluster.</summary>
+    /// <summary>While the rule blocks, certificates are not renewed, for example because another operator owns the cluster.</summary>
     StopsRenewal = 1,
 
     /// <summary>The rule maintains certificates, backups or database files. Neither drift nor a postponed step stops this work.</summary>
@@ -95,7 +95,7 @@ internal static class PlannerRules
         new("authentication-enabled", SafetyRules.AuthenticationEnabled),
         new(EtcdBlockers.ImportNotAsked.Id, ImportRules.GoesOn),
         new(EtcdBlockers.ImportUnreachable.Id, ForeignMemberRules.Unreachable),
-        new("membership-unknown", SafetyRules.MembershipUnknown),
+        new("membership-unknown", LostQuorumRules.MembershipUnknown),
         new("foreign-member-departed", ForeignMemberRules.Departed),
         new("departure-unconfirmed", DepartureRules.DepartureUnconfirmed),
         new("older-history", HistoryRules.OlderHistory),

@@ -7,7 +7,10 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Selects the deciding rule. Modes differ in the steps that they withhold, and in how the search then continues.</summary>
 /// <param name="Allows">Returns whether a rule's step may run in this mode.</param>
 /// <param name="AfterWithholding">Returns the mode for the rules after a withheld step, or null to end the search.</param>
-internal sealed record SelectionMode(Func<PlannerRule, EtcdStep, bool> Allows, Func<SelectionMode, PlannerRule, SelectionMode?> AfterWithholding)
+internal sealed record SelectionMode(
+    Func<PlannerRule, EtcdStep, bool> Allows,
+    Func<SelectionMode, PlannerRule, SelectionMode?> AfterWithholding
+)
 {
     public static readonly SelectionMode Normal = new((_, _) => true, (_, _) => null);
 

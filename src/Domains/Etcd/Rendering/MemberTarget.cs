@@ -12,7 +12,7 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
 {
     private MemberLive Member { get; } = Live.Members.FirstOrDefault(member => member.Index == Index) ?? new MemberLive(Index);
 
-    /// <summary>The manifest from which the member's StatefulSet was rendered. Defaults to the accepted manifest if it is unknown.</summary>
+    /// <summary>The manifest from which the member's StatefulSet was rendered, or the accepted manifest if that is unknown.</summary>
     public EtcdDesired Current
     {
         get

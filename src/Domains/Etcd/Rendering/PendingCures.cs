@@ -33,7 +33,7 @@ internal static class PendingCures
         Cures.Pod | Cures.Options,
     ];
 
-    /// <summary>Returns the cures for a member that has been stopped for a long time. The options matter only if etcd itself exits.</summary>
+    /// <summary>Returns the cures for a member that has been stopped for a long time. Options matter only if etcd itself exits.</summary>
     public static Cures NeededBy(MemberLive member)
     {
         if (!MemberHealth.IsStopped(member))

@@ -54,7 +54,12 @@ public sealed class MemberHealthTests
     [InlineData("terminating", MemberState.Stopping, false, true)]
     [InlineData("crashing", MemberState.Crashing, true, false)]
     [InlineData("running", MemberState.Hung, false, false)]
-    public void Pod_determines_the_state_of_a_member_after_the_grace_period(string pod, MemberState state, bool isStopped, bool isUnrunnable)
+    public void Pod_determines_the_state_of_a_member_after_the_grace_period(
+        string pod,
+        MemberState state,
+        bool isStopped,
+        bool isUnrunnable
+    )
     {
         var running = Voter.Pod! with { Ready = false, Node = "node-1" };
         var member = Voter with

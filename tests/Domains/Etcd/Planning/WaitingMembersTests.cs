@@ -134,7 +134,13 @@ public sealed class WaitingMembersTests
 
         var corrected = Growing("""{"nodeSelector":{"pool":"free"}}""");
         var leaves = Scene.Until(corrected, pending, live => live.Record!.Intent is EtcdIntent.Remove { Index: 1 }, EtcdHashes.Rendered);
-        Assert.Equal(corrected.Spec with { Version = Scene.Desired(1).Spec.Version }, EtcdPlanner.Context(corrected, leaves).Target(new(2)).OnCreation.Spec);
+        Assert.Equal(
+            corrected.Spec with
+            {
+                Version = Scene.Desired(1).Spec.Version,
+            },
+            EtcdPlanner.Context(corrected, leaves).Target(new(2)).OnCreation.Spec
+        );
     }
 
     private static EtcdStep Next(EtcdDesired desired, EtcdLive live) =>

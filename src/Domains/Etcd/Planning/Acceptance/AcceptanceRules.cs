@@ -137,14 +137,11 @@ internal static class AcceptanceRules
         var accepted = context.Accepted.Spec.Version;
         if (context.Intent is EtcdIntent.Update { Index: var index } && context.Member(index) is { } restarted)
         {
-            return MemberHealth.IsUnresponsiveForLong(restarted)
-                ? context.Target(restarted).DataVersion ?? accepted
-                : accepted;
+            return MemberHealth.IsUnresponsiveForLong(restarted) ? context.Target(restarted).DataVersion ?? accepted : accepted;
         }
 
         return
-            context.StoppedVoters.Any()
-            && context.Live.Members.Select(m => context.Target(m).LastVersion).Distinct().ToArray() is [{ } all]
+            context.StoppedVoters.Any() && context.Live.Members.Select(m => context.Target(m).LastVersion).Distinct().ToArray() is [{ } all]
             ? all
             : accepted;
     }
@@ -157,23 +154,14 @@ internal static class AcceptanceRules
     {
         var asked = context.Desired.Spec;
         var former = DocumentOf(context, version);
-        var spec = asked.ImageDetails is { Tag: null, Digest: null } or null
-            ? asked with
-            {
-                Version = version,
-            }
-            : asked with
-            {
-                Version = former.Version,
-                ImageRepository = former.ImageRepository,
-                ImageDetails = former.ImageDetails,
-            };
-        return EtcdFlags.TakenBy(spec.Version, spec.Options.ExtraFlags).Count == spec.Options.ExtraFlags.Count
-            ? spec
-            : spec with
-            {
-                Options = spec.Options with { ExtraFlags = former.Options.ExtraFlags },
-            };
+        var spec = asked with { Version = version };
+        if (asked.ImageDetails is { Tag: not null } or { Digest: not null })
+        {
+            spec = asked with { Version = former.Version, ImageRepository = former.ImageRepository, ImageDetails = former.ImageDetails };
+        }
+
+        var isSupported = EtcdFlags.TakenBy(spec.Version, spec.Options.ExtraFlags).Count == spec.Options.ExtraFlags.Count;
+        return isSupported ? spec : spec with { Options = spec.Options with { ExtraFlags = former.Options.ExtraFlags } };
     }
 
     /// <summary>

@@ -54,14 +54,8 @@ internal static class ReviewRules
             return null;
         }
 
-        return Write(
-            context,
-            context.Record with
-            {
-                Held = new(context.Desired.Spec, Reviewed(context)!) { Commit = context.Desired.Source.Commit },
-            },
-            $"postponing commit {PlanText.ShortCommit(context.Desired.Source.Commit)} because its current plan is riskier than the "
-                + $"reviewed plan: {worse}"
-        );
+        var commit = context.Desired.Source.Commit;
+        var why = $"postponing commit {PlanText.ShortCommit(commit)} because its current plan is riskier than the reviewed plan: {worse}";
+        return Write(context, context.Record with { Held = new(context.Desired.Spec, Reviewed(context)!) { Commit = commit } }, why);
     }
 }

@@ -134,7 +134,7 @@ internal static class KeptSnapshots
 
     /// <summary>Deletes the snapshot PVC if a user has approved its replacement. Otherwise returns null.</summary>
     public static Act? ReplaceClaim(EtcdPlanningContext context) =>
-        context.Live.SnapshotClaim is { } claim && context.Desired.Approvals.Contains(context.Digests.ReplaceSnapshotVolume(claim.Uid))
+        context.Live.SnapshotClaim is { } claim && context.IsApproved(context.Digests.ReplaceSnapshotVolume(claim.Uid))
             ? new(new EtcdStep.DeleteSnapshots(claim.Uid))
             : null;
 
@@ -151,7 +151,6 @@ internal static class KeptSnapshots
         }
 
         return $". If the volume for PVC {context.Names.SnapshotClaim} is lost or full, you can replace the PVC, which deletes all its "
-            + $"snapshots. To approve this, add the annotation {new BlockerFix.Approve(context.Digests.ReplaceSnapshotVolume(claim.Uid))} "
-            + $"to the manifest in {context.Desired.Source.Path}";
+            + $"snapshots. To approve this, {AddApproval(context, context.Digests.ReplaceSnapshotVolume(claim.Uid))}";
     }
 }

@@ -18,7 +18,8 @@ internal static class RequestedSnapshotRules
         context.Live.AskedSnapshot is { } file && !HasResult(context.Record, file);
 
     /// <summary>Returns whether the snapshot pod is taking a requested snapshot.</summary>
-    public static bool OwnsPod(EtcdPlanningContext context) => IsRequested(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
+    public static bool OwnsPod(EtcdPlanningContext context) =>
+        IsRequested(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
 
     public static bool HasResult(EtcdRecord record, string file) =>
         BackupSchedule.TimeOf(file) is { } begun ? record.Scheduled?.Tried == begun : record.Answered?.File == file;

@@ -19,7 +19,13 @@ internal enum ToolPodState
 internal sealed class ToolPod(string kind, string space, string name, SnapshotLive? live, Func<string, EtcdStep> delete)
 {
     public static ToolPod Snapshot(EtcdPlanningContext context) =>
-        new("snapshot", context.Live.Cluster.Namespace, context.Names.SnapshotPod, context.Live.Snapshot, uid => new EtcdStep.EndSnapshot(uid));
+        new(
+            "snapshot",
+            context.Live.Cluster.Namespace,
+            context.Names.SnapshotPod,
+            context.Live.Snapshot,
+            uid => new EtcdStep.EndSnapshot(uid)
+        );
 
     public static ToolPod Restore(EtcdPlanningContext context) =>
         new("restore", context.Live.Cluster.Namespace, context.Names.RestorePod, context.Live.Restore, uid => new EtcdStep.EndRestore(uid));

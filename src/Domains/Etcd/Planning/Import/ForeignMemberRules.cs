@@ -71,51 +71,32 @@ internal static class ForeignMemberRules
             return null;
         }
 
-        var gone = Unlisted(context);
+        var gone = import.Members.Where(m => !IsListed(context, m)).ToArray();
         if (gone.Length == 0)
         {
             return null;
         }
 
-        var own = context.Live.Members.Where(m => !HistoryChoice.IsDiscarded(context.Desired, context.Record, m)).ToArray();
-        var (known, confirming) = Witnesses(context);
-        known += own.Length;
-        confirming += own.Count(m => MemberHealth.IsHealthyVoter(m) && context.Live.OtherLists.All(other => other.Index != m.Index));
+        var (known, confirming) = DepartureRules.CountWitnesses(context);
         var names = string.Join(", ", gone.Select(m => m.Name));
         var quorum = Quorum.Majority(known);
         var digest = context.Digests.ImportWithout(context.Record.Incarnation, gone.Select(member => member.Id));
-        if (confirming < quorum && !context.Desired.Approvals.Contains(digest))
+        if (confirming < quorum && !context.IsApproved(digest))
         {
             return context.Live.Settled
                 ? new Blocked(
                     EtcdBlockers.DepartureUnconfirmed,
                     $"the etcd member list no longer includes {names}, but only {confirming} of {known} known members "
                         + $"confirmed the removal ({quorum} required). The other members may have a different Raft history",
-                    $"Recover the other members. If the removal of {names} was intentional, add the annotation "
-                        + $"{new BlockerFix.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
+                    $"Recover the other members. If the removal of {names} was intentional, {AddApproval(context, digest)}"
                 )
                 : new Progress($"a quorum of the known members to confirm the removal of {names}");
         }
 
         ForeignMember[] left = [.. import.Members.Except(gone)];
-        return Write(
-            context,
-            context.Record with
-            {
-                Import = left.Length == 0 ? null : import with { Members = left, Leaving = null },
-            },
-            $"{names} left the cluster" + (left.Length == 0 ? ", and the import is complete" : "")
-        );
+        var record = context.Record with { Import = left.Length == 0 ? null : import with { Members = left, Leaving = null } };
+        return Write(context, record, $"{names} left the cluster" + (left.Length == 0 ? ", and the import is complete" : ""));
     }
-
-    /// <summary>
-    /// Returns two counts for the original members of the imported cluster: how many are known, and how many confirm the etcd member list.
-    /// A member that is missing from that list still counts as known, unless the operator removed the member.
-    /// </summary>
-    public static (int Known, int Confirming) Witnesses(EtcdPlanningContext context) =>
-        context.Record.Import is { } import
-            ? (import.Members.Count(m => m.Id != import.Leaving || IsListed(context, m)), context.ForeignVoters.Count(m => m.IsHealthy))
-            : (0, 0);
 
     /// <summary>
     /// Removes the original members of the imported cluster once the operator has added the desired number of voters. Unhealthy members are
@@ -135,25 +116,18 @@ internal static class ForeignMemberRules
                 .ThenBy(m => m.Id == context.ForeignLeader?.Id)
                 .ThenBy(m => m.Member.Name)
                 .First();
-        return Gated(context, new EtcdStep.RemoveForeignMember(next.Member), NextStep);
-
-        EtcdStep NextStep()
+        var removal = new EtcdStep.RemoveForeignMember(next.Member);
+        if (import.Leaving != next.Id)
         {
-            if (import.Leaving != next.Id)
-            {
-                var announced = context.Record with { Import = import with { Leaving = next.Id } };
-                return new EtcdStep.WriteRecord(announced, $"original member {next.Member.Name} will be removed");
-            }
-
-            return next.Id == context.ForeignLeader?.Id && context.ChooseNextLeader(context.Voters) is { Entry: { } entry } heir
-                ? new EtcdStep.TakeLeadership(next.Member, next.Url, heir.Index, entry.Id)
-                : new EtcdStep.RemoveForeignMember(next.Member);
+            var announced = context.Record with { Import = import with { Leaving = next.Id } };
+            return Gated(context, removal, new EtcdStep.WriteRecord(announced, $"original member {next.Member.Name} will be removed"));
         }
+
+        return next.Id == context.ForeignLeader?.Id && context.ChooseNextLeader(context.Voters) is { Entry: { } entry } heir
+            ? Gated(context, removal, new EtcdStep.TakeLeadership(next.Member, next.Url, heir.Index, entry.Id))
+            : Gated(context, removal);
     }
 
-    private static ForeignMember[] Unlisted(EtcdPlanningContext context) =>
-        [.. context.Record.Import!.Members.Where(m => !IsListed(context, m))];
-
-    private static bool IsListed(EtcdPlanningContext context, ForeignMember member) =>
+    public static bool IsListed(EtcdPlanningContext context, ForeignMember member) =>
         context.Live.Membership?.Entries.Any(entry => entry.Id == member.Id) == true;
 }

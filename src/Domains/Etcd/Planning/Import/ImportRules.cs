@@ -65,18 +65,15 @@ internal static class ImportRules
             return new Progress($"the source cluster at {from.Endpoint} to stabilize");
         }
 
-        return new Act(
-            new EtcdStep.WriteRecord(
-                record with
-                {
-                    ClusterId = context.Live.Membership.ClusterId,
-                    Intent = null,
-                    NextIndex = Math.Max(record.Intent!.Index, FreeIndex(context, import)),
-                    Import = new(from, [.. import.Members.Select(m => m.Member)]),
-                },
-                $"importing cluster {context.Live.Membership.ClusterId:x} (members: {NamesOf(import.Members)})"
-            )
-        );
+        var importing = record with
+        {
+            ClusterId = context.Live.Membership.ClusterId,
+            Intent = null,
+            NextIndex = Math.Max(record.Intent!.Index, FreeIndex(context, import)),
+            Import = new(from, [.. import.Members.Select(m => m.Member)]),
+        };
+        var members = NamesOf(import.Members);
+        return new Act(new EtcdStep.WriteRecord(importing, $"importing cluster {importing.ClusterId:x} (members: {members})"));
     }
 
     /// <summary>
@@ -233,36 +230,21 @@ internal static class ImportRules
     /// stopped member that remained in the etcd member list would make quorum harder to reach.
     /// </summary>
     /// <returns>An update of the cluster record that prepares the revert, or null if no update is needed.</returns>
-    public static Decision<EtcdStep>? GiveBack(EtcdPlanningContext context)
-    {
-        if (context.Record.Import is { IsGivenBack: false } import && context.Intent is not EtcdIntent.Remove)
-        {
-            return Write(
-                context,
-                context.Record with
-                {
-                    Import = import with { IsGivenBack = true },
-                },
-                "reverting the import because a tombstone was added"
-            );
-        }
-
-        return context is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var joining }, IntentIsUntouched: true }
-            ? Write(context, context.Record with { Intent = null }, $"{context.Name(joining)} will not join: the import is being reverted")
-            : null;
-    }
+    public static Decision<EtcdStep>? GiveBack(EtcdPlanningContext context) =>
+        SetDirection(context, isGivenBack: true, "reverting the import because a tombstone was added")
+        ?? (
+            context is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var joining }, IntentIsUntouched: true }
+                ? ClearIntent(context, $"{context.Name(joining)} will not join: the import is being reverted")
+                : null
+        );
 
     /// <summary>Resumes the import if a user removes the tombstone annotation before the import has been fully reverted.</summary>
     public static Decision<EtcdStep>? Continue(EtcdPlanningContext context) =>
-        context.Record.Import is { IsGivenBack: true } import && context.Intent is not EtcdIntent.Remove
-            ? Write(
-                context,
-                context.Record with
-                {
-                    Import = import with { IsGivenBack = false },
-                },
-                "resuming the import because the tombstone was removed"
-            )
+        SetDirection(context, isGivenBack: false, "resuming the import because the tombstone was removed");
+
+    private static Decision<EtcdStep>? SetDirection(EtcdPlanningContext context, bool isGivenBack, string why) =>
+        context.Record is { Import: { } import, Intent: not EtcdIntent.Remove } && import.IsGivenBack != isGivenBack
+            ? Write(context, context.Record with { Import = import with { IsGivenBack = isGivenBack } }, why)
             : null;
 
     /// <summary>Describes the progress of the import for the cluster's status report. Returns null if no import is in progress.</summary>

@@ -32,13 +32,8 @@ internal static class BootstrapRules
     {
         // Skip the member indexes of earlier clusters with this name, because their retained PVCs still use those indexes.
         var seed = context.Live.Record is { Former: not null } record ? record.NextIndex : SeedIndex;
-        var founding = Founded(
-            context,
-            context.Desired.Source,
-            context.Desired.NewIncarnation,
-            new(seed) { From = context.Desired.Spec.Restore },
-            context.Live.Record?.Former
-        );
+        var intent = new EtcdIntent.Bootstrap(seed) { From = context.Desired.Spec.Restore };
+        var founding = Founded(context, context.Desired.Source, context.Desired.NewIncarnation, intent, context.Live.Record?.Former);
         return context.Desired.Spec.ImportFrom is { } from
             ? ImportRules.Begin(context, from, founding)
             : new Act(new EtcdStep.WriteRecord(founding, $"{why}. The first member is {context.Name(seed)}"));
@@ -93,14 +88,7 @@ internal static class BootstrapRules
         var seed = Seed(context, founding);
         var next =
             (HasStarted(seed, founding) ? RestartSeed(context, seed) : StartOver(context, seed, founding))
-            ?? (
-                // Never restore over a running member. A stale cluster record may show a pending restore although the member serves
-                // clients.
-                founding is not { From: { } from, IsRestored: false }
-                || (seed.Claim is not null && HasStarted(seed, founding))
-                    ? null
-                    : RestoreSeed(context, seed, founding, from)
-            )
+            ?? RestoreSeed(context, seed, founding)
             ?? ToolPod.Restore(context).DeleteAndWait()
             ?? Begin(context, seed, founding);
 
@@ -110,23 +98,24 @@ internal static class BootstrapRules
             : next;
     }
 
-    private static Decision<EtcdStep> RestoreSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding, EtcdRestore from)
+    private static Decision<EtcdStep>? RestoreSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding)
     {
+        // Never restore over a running member. A stale cluster record may show a pending restore although the member serves clients.
+        if (founding is not { From: { } from, IsRestored: false } || (seed.Claim is not null && HasStarted(seed, founding)))
+        {
+            return null;
+        }
+
         if (IsRestoreWithdrawn(founding, context.Accepted.Spec))
         {
             return RestoreRules.Discard(context, seed.Index)
-                ?? Write(context, context.Record with { Intent = founding with { From = null } }, "spec.restore was removed, so the cluster will start empty");
+                ?? WriteIntent(context, founding with { From = null }, "spec.restore was removed, so the cluster will start empty");
         }
 
-        var restored = context.Record with { Intent = founding with { IsRestored = true } };
-        return RestoreRules.Restore(
-            context,
-            seed.Index,
-            context.Record.Incarnation,
-            from,
-            founding.IsSuccessor ? "or specify another snapshot in spec.restore" : "or change or remove spec.restore",
-            () => Write(context, restored, $"{from.Describe(context.Names.SnapshotClaim)} was restored to PVC {context.Names.Claim(seed.Index)}")
-        );
+        var or = founding.IsSuccessor ? "or specify another snapshot in spec.restore" : "or change or remove spec.restore";
+        var why = $"{from.Describe(context.Names.SnapshotClaim)} was restored to PVC {context.Names.Claim(seed.Index)}";
+        var done = WriteIntent(context, founding with { IsRestored = true }, why);
+        return RestoreRules.Restore(context, seed.Index, context.Record.Incarnation, from, or, done);
     }
 
     /// <summary>A cluster that replaces an existing cluster keeps its approved snapshot, even if the manifest no longer names it.</summary>
@@ -135,14 +124,12 @@ internal static class BootstrapRules
     private static Decision<EtcdStep> Begin(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding) =>
         seed switch
         {
-            { StatefulSet.Terminating: true } => new Progress(
-                $"StatefulSet {context.Name(seed.Index)} to be deleted so that it can be recreated"
-            ),
-            { StatefulSet: null, Claim: null or { Terminating: true } } when founding.IsRestored => Write(
+            { StatefulSet.Terminating: true } => AwaitRecreation(context, seed),
+            { StatefulSet: null, Claim: null or { Terminating: true } } when founding.IsRestored => WriteIntent(
                 context,
-                context.Record with
+                founding with
                 {
-                    Intent = founding with { IsRestored = false },
+                    IsRestored = false,
                 },
                 $"{context.Name(seed.Index)}'s volume was deleted, so the snapshot will be restored again"
             ),
@@ -216,20 +203,16 @@ internal static class BootstrapRules
         }
 
         var seed = Seed(context, founding);
+        var manifest = $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)}";
         if (HasStarted(seed, founding))
         {
-            return IsShut(seed) && AcceptanceRules.Taken(context) is var taken && taken.Spec != context.Accepted.Spec
-                ? Write(
-                    context,
-                    context.Record with
-                    {
-                        Accepted = taken,
-                        Intent = founding with { EmptyClaim = null, HasRun = true },
-                    },
-                    $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} was accepted, although the first "
-                        + "member is still unreachable"
-                )
-                : null;
+            if (!IsShut(seed) || AcceptanceRules.Taken(context) is not { } taken || taken.Spec == context.Accepted.Spec)
+            {
+                return null;
+            }
+
+            var record = context.Record with { Accepted = taken, Intent = founding with { EmptyClaim = null, HasRun = true } };
+            return Write(context, record, $"{manifest} was accepted, although the first member is still unreachable");
         }
 
         // Continue with the current snapshot unless spec.restore names a new one. The current snapshot does not necessarily come from
@@ -240,25 +223,21 @@ internal static class BootstrapRules
                 ? asked
                 : founding.From;
         var isOutdated = OutdatedMember.Is(context.Desired.Under(context.Desired.Source, context.Live), seed, context.Hashes);
-        var isKept = founding.IsRestored && !IsRestoreWithdrawn(founding, context.Desired.Spec) && from?.IsSameDataAs(founding.From) == true && (!isOutdated || SuitsRestored(context));
+        var isKept =
+            founding.IsRestored
+            && !IsRestoreWithdrawn(founding, context.Desired.Spec)
+            && from?.IsSameDataAs(founding.From) == true
+            && (!isOutdated || SuitsRestored(context));
 
         // If the first member has already started on the restored data, it may keep responding until the operator stops it.
         var isMadeAnew = !isKept && (isOutdated || (founding.IsRestored && seed is { StatefulSet: not null } or { Pod: not null }));
-        return Write(
-            context,
-            context.Record with
-            {
-                Accepted = context.Desired.Source,
-                Unreached = context.Desired.Mode == DriftMode.Report,
-                Intent = founding with
-                {
-                    EmptyClaim = isMadeAnew ? seed.Claim?.Uid : founding.EmptyClaim,
-                    From = from,
-                    IsRestored = isKept,
-                },
-            },
-            $"the manifest from commit {PlanText.ShortCommit(context.Desired.Source.Commit)} will be used to bootstrap the cluster"
-        );
+        var accepted = context.Record with
+        {
+            Accepted = context.Desired.Source,
+            Unreached = context.Desired.Mode == DriftMode.Report,
+            Intent = founding with { EmptyClaim = isMadeAnew ? seed.Claim?.Uid : founding.EmptyClaim, From = from, IsRestored = isKept },
+        };
+        return Write(context, accepted, $"{manifest} will be used to bootstrap the cluster");
     }
 
     /// <summary>
@@ -284,12 +263,9 @@ internal static class BootstrapRules
             return null;
         }
 
-        return Seed(context, founding) is { Claim: { } claim } seed && !founding.IsRestored && !HasStarted(seed, founding)
-            ? founding with
-            {
-                EmptyClaim = claim.Uid,
-            }
-            : founding;
+        var seed = Seed(context, founding);
+        var isEmpty = seed.Claim is not null && !founding.IsRestored && !HasStarted(seed, founding);
+        return isEmpty ? founding with { EmptyClaim = seed.Claim!.Uid } : founding;
     }
 
     private static MemberLive Seed(EtcdPlanningContext context, EtcdIntent.Bootstrap founding) =>

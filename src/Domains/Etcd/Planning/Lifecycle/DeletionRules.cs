@@ -26,7 +26,7 @@ internal static class DeletionRules
             {
                 null => ImportRules.Continue(context),
                 { BeginsAnew: true } => StartOver(context),
-                _ => Live(context),
+                _ => Undelete(context),
             };
         }
 
@@ -114,7 +114,10 @@ internal static class DeletionRules
             return new Act(new EtcdStep.DeleteShared(Peers: false));
         }
 
-        var next = ToolPod.Snapshot(context).Delete() ?? ToolPod.Restore(context).DeleteAndWait() ?? ObjectRules.DeleteObjects(context, members, withVolumes);
+        var next =
+            ToolPod.Snapshot(context).Delete()
+            ?? ToolPod.Restore(context).DeleteAndWait()
+            ?? ObjectRules.DeleteObjects(context, members, withVolumes);
         return next is null && context.Live.Shared.PeerServiceHash is not null ? new Act(new EtcdStep.DeleteShared(Peers: true)) : next;
     }
 
@@ -123,7 +126,7 @@ internal static class DeletionRules
     /// restarts with its data. Otherwise a new cluster is created. A new cluster is also created if the original bootstrap never completed
     /// and cannot be resumed from the cluster record.
     /// </summary>
-    private static Decision<EtcdStep> Live(EtcdPlanningContext context)
+    private static Decision<EtcdStep> Undelete(EtcdPlanningContext context)
     {
         if (!context.Live.Members.Any(MemberHealth.HasObjects) || context.Record is { ClusterId: null, Intent: null, Former: null })
         {
@@ -131,16 +134,13 @@ internal static class DeletionRules
         }
 
         // If any field of the manifest is rejected, the whole manifest is ignored and the cluster remains deleted.
+        var record = context.Record with
+        {
+            Deleted = null,
+            Unreached = context.Desired.Mode == DriftMode.Report,
+        };
         return VersionChangeRules.ChangeRefused(context)
-            ?? Write(
-                context,
-                context.Record with
-                {
-                    Deleted = null,
-                    Unreached = context.Desired.Mode == DriftMode.Report,
-                },
-                "the tombstone annotation was removed, so the cluster will restart from its existing volumes"
-            );
+            ?? Write(context, record, "the tombstone annotation was removed, so the cluster will restart from its existing volumes");
     }
 
     private static IEnumerable<string> Union(IEnumerable<string>? before, IEnumerable<string> now) =>

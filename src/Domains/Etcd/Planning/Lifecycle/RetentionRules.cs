@@ -11,27 +11,22 @@ internal static class RetentionRules
 {
     /// <summary>Returns the cluster record with the replaced member's volume marked as retained.</summary>
     public static EtcdRecord Retaining(EtcdRecord record, MemberLive replaced) =>
-        replaced.Claim is not { Uid: var uid }
-            ? record
-            : record with
-            {
-                Retained = new([
-                    .. (record.Retained?.Members ?? []).Where(volume => volume.Index != replaced.Index),
-                    new MemberVolume(replaced.Index, uid),
-                ]),
-            };
+        replaced.Claim is { Uid: var uid } ? Retain(record, [.. Others(record, replaced.Index), new(replaced.Index, uid)]) : record;
 
     /// <summary>
     /// Returns the cluster record with the member's volume no longer marked as retained. Used when a replacement is canceled and the member
     /// keeps its volume.
     /// </summary>
-    public static EtcdRecord NoLonger(EtcdRecord record, int index) =>
-        record.Retained?.Members.Where(volume => volume.Index != index).ToArray() is not { } left
-            ? record
-            : record with
-            {
-                Retained = left.Length == 0 ? null : new(left),
-            };
+    public static EtcdRecord NoLonger(EtcdRecord record, int index) => Retain(record, [.. Others(record, index)]);
+
+    private static IEnumerable<MemberVolume> Others(EtcdRecord record, int index) =>
+        (record.Retained?.Members ?? []).Where(volume => volume.Index != index);
+
+    private static EtcdRecord Retain(EtcdRecord record, MemberVolume[] volumes) =>
+        record with
+        {
+            Retained = volumes.Length == 0 ? null : new(volumes),
+        };
 
     public static bool IsRetained(EtcdPlanningContext context, MemberLive member) =>
         context.Record.Retained is { } retained && member.Claim is not null && retained.Members.Any(volume => volume.IsOf(member));

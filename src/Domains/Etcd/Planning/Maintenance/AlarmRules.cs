@@ -39,15 +39,10 @@ internal static class AlarmRules
     /// </summary>
     public static Decision<EtcdStep>? CorruptMember(EtcdPlanningContext context)
     {
-        if (context.Intent is EtcdIntent.Remove { Reason: RemovalReason.Corrupt })
+        var corrupt = context.Voters.Where(IsCorrupt).ToArray();
+        if (context.Intent is EtcdIntent.Remove { Reason: RemovalReason.Corrupt } || DescribeCorruptMember(context) is null)
         {
             return null;
-        }
-
-        var corrupt = context.Voters.Where(IsCorrupt).ToArray();
-        if (corrupt.Length == 0)
-        {
-            return IsUnknownMemberCorrupt(context) ? CorruptSomewhere(context) : null;
         }
 
         if (!context.ForeignVoters.IsEmpty)
@@ -56,7 +51,8 @@ internal static class AlarmRules
         }
 
         var others = context.Voters.Except(corrupt).ToArray();
-        if (corrupt is not [var one] || others.Length < Quorum.Majority(context.Voters.Length))
+        var quorum = Quorum.Majority(context.Voters.Length);
+        if (corrupt.Length > 1 || (corrupt.Length == 1 && others.Length < quorum))
         {
             return ByHand(context, corrupt, "The operator cannot determine which data is correct, because too few members are intact");
         }
@@ -66,13 +62,18 @@ internal static class AlarmRules
             return awaited;
         }
 
+        if (corrupt is not [var one])
+        {
+            return CorruptSomewhere(context, others, quorum);
+        }
+
         var same = others.Where(HasReportedHash(context)).GroupBy(m => context.Live.Hashes!.ByIndex[m.Index]).ToArray();
         if (same.Length > 1)
         {
             return ByHand(context, corrupt, "The other members' data hashes also differ from each other");
         }
 
-        return same.Length == 1 && same[0].Count() >= Quorum.Majority(context.Voters.Length)
+        return same.Length == 1 && same[0].Count() >= quorum
             ? RepairRules.Replace(context, one, RemovalReason.Corrupt, "has corrupt data (the other members have matching data hashes)")
             : Refusing(context, others, corrupt) ?? ByHand(context, corrupt, "Too few members responded to show which data is correct");
     }
@@ -81,29 +82,18 @@ internal static class AlarmRules
     /// Handles a corruption alarm that does not name a member. A member counts as corrupt if its data hash differs from the hash that a
     /// majority of the voters report. The alarm is disarmed once all remaining members report the same hash.
     /// </summary>
-    private static Decision<EtcdStep>? CorruptSomewhere(EtcdPlanningContext context)
+    private static Decision<EtcdStep>? CorruptSomewhere(EtcdPlanningContext context, MemberLive[] voters, int quorum)
     {
-        if (!context.ForeignVoters.IsEmpty)
-        {
-            return ByHand(context, [], "The operator cannot compare the members' data during an import");
-        }
-
-        if (Awaited(context, [.. context.Voters]) is { } awaited)
-        {
-            return awaited;
-        }
-
-        var answering = context.Voters.Where(HasReportedHash(context)).ToArray();
+        var answering = voters.Where(HasReportedHash(context)).ToArray();
         var right = answering.GroupBy(m => context.Live.Hashes!.ByIndex[m.Index]).MaxBy(same => same.Count());
-        if (right is null || right.Count() < Quorum.Majority(context.Voters.Length))
+        if (right is null || right.Count() < quorum)
         {
-            return Refusing(context, [.. context.Voters], []) ?? ByHand(context, [], "Too few members report matching data hashes");
+            return Refusing(context, voters, []) ?? ByHand(context, [], "Too few members report matching data hashes");
         }
 
         return answering.Except(right).FirstOrDefault() is { } wrong
             ? RepairRules.Replace(context, wrong, RemovalReason.Corrupt, "has different data from the majority of members")
-            : Refusing(context, [.. context.Voters], [])
-                ?? (Decision<EtcdStep>)new Act(new EtcdStep.DisarmAlarm(MemberAlarm.CorruptSomewhere, null));
+            : Refusing(context, voters, []) ?? (Decision<EtcdStep>)new Act(new EtcdStep.DisarmAlarm(MemberAlarm.CorruptSomewhere, null));
     }
 
     /// <summary>
@@ -204,6 +194,14 @@ internal static class AlarmRules
     }
 
     public static bool IsCorrupt(MemberLive member) => Has(member, MemberAlarm.Corrupt);
+
+    /// <summary>Names the corrupt voter for a message. Returns null if no corruption alarm concerns a voter.</summary>
+    public static string? DescribeCorruptMember(EtcdPlanningContext context) =>
+        context.Voters.FirstOrDefault(IsCorrupt) switch
+        {
+            { Index: var index } => $"the corrupt member {context.Name(index)}",
+            null => IsUnknownMemberCorrupt(context) ? "a corrupt member" : null,
+        };
 
     /// <summary>Returns whether etcd reports corruption without naming the corrupt member.</summary>
     public static bool IsUnknownMemberCorrupt(EtcdPlanningContext context) => context.Live.Alarms.Contains(MemberAlarm.CorruptSomewhere);

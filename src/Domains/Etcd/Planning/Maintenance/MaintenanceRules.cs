@@ -96,15 +96,8 @@ internal static class MaintenanceRules
 
         if (LeaderLast(context, member => IsWasteful(member) && !HadTurn(context, member)) is not { } next)
         {
-            return Write(
-                context,
-                context.Record with
-                {
-                    Maintained = due,
-                    Defragmented = null,
-                },
-                "no more members need defragmentation in this maintenance run"
-            );
+            var finished = context.Record with { Maintained = due, Defragmented = null };
+            return Write(context, finished, "no more members need defragmentation in this maintenance run");
         }
 
         return

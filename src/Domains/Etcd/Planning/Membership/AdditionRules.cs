@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -20,57 +19,35 @@ internal static class AdditionRules
             return null;
         }
 
-        return (context.Member(index) ?? new MemberLive(index)) switch
+        var member = context.Member(index) ?? new MemberLive(index);
+        var joined = context.Record with { Intent = null, FailedJoins = 0, Reconnects = 0, Voters = context.Voters.Length };
+        const string Dropped = "was dropped from the etcd member list by another client while joining";
+        return member.Entry switch
         {
-            { Entry: null } gone when MemberHealth.HasObjects(gone) => AbortJoin(
-                context,
-                gone,
-                RemovalReason.Departed,
-                "was dropped from the etcd member list by another client while joining"
-            ),
-            { Entry: null } => Gated(context, new EtcdStep.AddLearner(index)),
-            { Entry.IsLearner: false } => Write(
-                context,
-                context.Record with
-                {
-                    Intent = null,
-                    FailedJoins = 0,
-                    Reconnects = 0,
-                    Voters = context.Voters.Length,
-                },
-                $"{context.Name(index)} is now a voting member"
-            ),
-            var learner => Join(context, learner, learner.Entry!),
+            null when MemberHealth.HasObjects(member) => AbortJoin(context, member, Dropped, RemovalReason.Departed),
+            null => Gated(context, new EtcdStep.AddLearner(index)),
+            { IsLearner: false } => Write(context, joined, $"{context.Name(index)} is now a voting member"),
+            var entry => Join(context, member, entry),
         };
     }
 
     private static Decision<EtcdStep> Join(EtcdPlanningContext context, MemberLive learner, MemberEntry entry) =>
         learner switch
         {
-            _ when MemberHealth.IsWiped(learner) => AbortJoin(context, learner, RemovalReason.Wiped, "lost its data while joining"),
-            _ when context.Voters.FirstOrDefault(AlarmRules.IsCorrupt) is { } corrupt => AbortJoin(
+            _ when MemberHealth.IsWiped(learner) => AbortJoin(context, learner, "lost its data while joining", RemovalReason.Wiped),
+            _ when AlarmRules.DescribeCorruptMember(context) is { } corrupt => AbortJoin(
                 context,
                 learner,
-                RemovalReason.Lost,
-                $"could replicate data from the corrupt member {context.Name(corrupt.Index)}"
-            ),
-            _ when AlarmRules.IsUnknownMemberCorrupt(context) => AbortJoin(
-                context,
-                learner,
-                RemovalReason.Lost,
-                "could replicate data from a corrupt member"
+                $"could replicate data from {corrupt}"
             ),
             _ when MemberHealth.IsUnresponsiveBeyondGrace(learner) => AbortJoin(
                 context,
                 learner,
-                RemovalReason.Lost,
                 $"failed to join the cluster{MemberDiagnostics.Circumstances([learner])}"
             ),
-            { StatefulSet.Terminating: true } => new Progress(
-                $"StatefulSet {context.Name(learner.Index)} to be deleted so that it can be recreated"
-            ),
+            { StatefulSet.Terminating: true } => AwaitRecreation(context, learner),
             { StatefulSet: null } or { Boot: null } when !entry.Started => new Act(
-                new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? ImmutableArray<MemberEntry>.Empty)
+                new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? [])
             ),
             _ when IsBootUnseen(context, learner) && !MustAbortJoin(context, learner) => new Progress(
                 $"the kubelet to detect the new boot ConfigMap and start {context.Name(learner.Index)}"
@@ -98,7 +75,7 @@ internal static class AdditionRules
     /// </summary>
     private static Decision<EtcdStep> NewcomerCannotStart(EtcdPlanningContext context, MemberLive learner, string reason) =>
         MustAbortJoin(context, learner)
-            ? AbortJoin(context, learner, RemovalReason.Lost, $"cannot start and is blocking other changes: {reason}")
+            ? AbortJoin(context, learner, $"cannot start and is blocking other changes: {reason}")
             : new Blocked(
                 MemberHealth.NodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
                 $"cannot start new member {context.Name(learner.Index)}: {reason}",
@@ -122,8 +99,7 @@ internal static class AdditionRules
     /// </summary>
     private static bool IsMadeFromFormer(EtcdPlanningContext context, MemberLive learner) =>
         context.IsOutdated(learner)
-        && learner.StatefulSet?.DesiredHash
-            != context.Hashes.Desired(context.Target(learner).OnCreation, learner.Index);
+        && learner.StatefulSet?.DesiredHash != context.Hashes.Desired(context.Target(learner).OnCreation, learner.Index);
 
     /// <summary>Returns true if the learner is no longer needed: the cluster already has enough voters, and no voter is outdated.</summary>
     private static bool IsSurplus(EtcdPlanningContext context) =>
@@ -141,14 +117,18 @@ internal static class AdditionRules
         && (context.Leader is { } leader ? MemberHealth.Status(leader) : context.ForeignLeader?.Status) is { } leading
         && own.RaftIndex >= leading.RaftIndex / 10.0 * 9;
 
-    private static Decision<EtcdStep> AbortJoin(EtcdPlanningContext context, MemberLive learner, RemovalReason reason, string because) =>
-        Write(
-            context,
-            context.Record with
-            {
-                Intent = new EtcdIntent.Remove(learner.Index, learner.Entry?.Id ?? 0, reason),
-                FailedJoins = Math.Min(context.Record.FailedJoins + 1, EtcdRecord.MaxFailedJoins),
-            },
-            $"{context.Name(learner.Index)} will be removed because it {because}"
-        );
+    private static Decision<EtcdStep> AbortJoin(
+        EtcdPlanningContext context,
+        MemberLive learner,
+        string why,
+        RemovalReason reason = RemovalReason.Lost
+    )
+    {
+        var record = context.Record with
+        {
+            Intent = new EtcdIntent.Remove(learner.Index, learner.Entry?.Id ?? 0, reason),
+            FailedJoins = Math.Min(context.Record.FailedJoins + 1, EtcdRecord.MaxFailedJoins),
+        };
+        return Write(context, record, $"{context.Name(learner.Index)} will be removed because it {why}");
+    }
 }

@@ -39,16 +39,13 @@ internal static class ConnectionRules
             return new Progress($"the voting members to reconnect so that a new member can be added: {Named(context, pairs)}");
         }
 
-        if (NotRestarted(context) is { } why)
-        {
-            return new Blocked(
+        return NotRestarted(context) is { } why
+            ? new Blocked(
                 EtcdBlockers.VotersDisconnected,
                 $"cannot add a member: {Named(context, pairs)}. {why}",
                 Remediation(context, pairs)
-            );
-        }
-
-        return Restart(context, pairs);
+            )
+            : Restart(context, pairs);
     }
 
     /// <summary>
@@ -101,22 +98,11 @@ internal static class ConnectionRules
     {
         var followers = Followers(context, pairs);
         var next = followers[context.Record.Reconnects % followers.Length];
-        return Gated(
-            context,
-            RollingRestartRules.Update(context, next),
-            () =>
-                new EtcdStep.WriteRecord(
-                    context.Record with
-                    {
-                        Intent = new EtcdIntent.Update(next.Index, MemberHealth.VersionOf(next)) { Pod = next.Pod?.Uid },
-                        Reconnects = context.Record.Reconnects + 1,
-                    },
-                    $"{context.Name(next.Index)} will be restarted to restore peer connections: {Named(context, pairs)}"
-                )
-                {
-                    Purpose = RecordPurpose.PlannedDisruption,
-                }
-        );
+        var intent = new EtcdIntent.Update(next.Index, MemberHealth.VersionOf(next)) { Pod = next.Pod?.Uid };
+        var record = context.Record with { Intent = intent, Reconnects = context.Record.Reconnects + 1 };
+        var why = $"{context.Name(next.Index)} will be restarted to restore peer connections: {Named(context, pairs)}";
+        var announcement = new EtcdStep.WriteRecord(record, why) { Purpose = RecordPurpose.PlannedDisruption };
+        return Gated(context, RollingRestartRules.Update(context, next), announcement);
     }
 
     private static string Named(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>

@@ -26,20 +26,16 @@ internal static class DepartureRules
             .FirstOrDefault(answer => answer is not null);
 
     private static bool IsUnlisted(EtcdPlanningContext context, MemberLive member) =>
-        MemberHealth.IsUnlisted(member) && !HistoryChoice.IsDiscarded(context.Desired, context.Record, member);
+        MemberHealth.IsUnlisted(member) && !context.IsDiscarded(member);
 
     private static bool IsRemovalAnnounced(EtcdPlanningContext context, MemberLive gone) =>
-        context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0, Index: var leaving }
-        && leaving == gone.Index;
+        context.IsLeaving(gone) && context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0 };
 
     public static Decision<EtcdStep>? DepartedMember(EtcdPlanningContext context) =>
         context.Intent is null && context.Live.Members.FirstOrDefault(m => IsUnlisted(context, m)) is { } departed
-            ? Write(
+            ? WriteIntent(
                 context,
-                context.Record with
-                {
-                    Intent = new EtcdIntent.Remove(departed.Index, 0, RemovalReason.Departed),
-                },
+                new EtcdIntent.Remove(departed.Index, 0, RemovalReason.Departed),
                 $"{context.Name(departed.Index)} is no longer in the etcd member list, so its remaining resources will be deleted"
             )
             : null;
@@ -57,32 +53,17 @@ internal static class DepartureRules
             return null;
         }
 
-        var known = context
-            .Live.Members.Where(m =>
-                (!announced || m.Index != gone.Index) && !HistoryChoice.IsDiscarded(context.Desired, context.Record, m)
-            )
-            .ToArray();
-        var confirming = known
-            .Where(m => MemberHealth.IsHealthyVoter(m) && context.Live.OtherLists.All(other => other.Index != m.Index))
-            .ToArray();
-        var foreign = ForeignMemberRules.Witnesses(context);
-        var all = known.Length + foreign.Known;
-        var witnesses = confirming.Length + foreign.Confirming;
+        var (all, witnesses) = CountWitnesses(context, except: announced ? gone.Index : null);
         var quorum = Quorum.Majority(all);
-        if (
-            (witnesses >= quorum && (announced || MemberHealth.IsUnresponsive(gone)))
-            || (IsDepartureApproved(context, gone) && !IsBehind(context))
-        )
+        var isApproved = context.IsApproved(DigestOf(context, gone)) && !IsBehind(context);
+        if (isApproved || (witnesses >= quorum && (announced || MemberHealth.IsUnresponsive(gone))))
         {
             return null;
         }
 
         var name = context.Name(gone.Index);
         var silent = HistoryChoice.CreateUnresponsiveSide(context.Live);
-        if (
-            !context.Live.Settled
-            || known.Any(m => m.Entry is { IsLearner: false } && MemberHealth.StateOf(m) == MemberState.Starting)
-        )
+        if (!context.Live.Settled || context.Voters.Any(m => !context.IsDiscarded(m) && MemberHealth.StateOf(m) == MemberState.Starting))
         {
             return new Progress($"a quorum of the known members to confirm the removal of {name}");
         }
@@ -101,6 +82,23 @@ internal static class DepartureRules
             "Recover the other members. "
                 + Remedy.Join(". ", new[] { RemovedOnPurpose(context, gone), ForcedToBeAlone(context, silent) }.OfType<Remedy>())
         );
+    }
+
+    /// <summary>
+    /// Counts the known members and the members that confirm the etcd member list. An original member of an imported cluster counts as
+    /// known even if it is missing from that list, unless the operator removed the member.
+    /// </summary>
+    public static (int Known, int Confirming) CountWitnesses(EtcdPlanningContext context, int? except = null)
+    {
+        var own = context.Live.Members.Where(m => m.Index != except && !context.IsDiscarded(m)).ToArray();
+        var confirming = own.Count(m => MemberHealth.IsHealthyVoter(m) && context.Live.OtherLists.All(other => other.Index != m.Index));
+        if (context.Record.Import is not { } import)
+        {
+            return (own.Length, confirming);
+        }
+
+        var foreign = import.Members.Count(m => m.Id != import.Leaving || ForeignMemberRules.IsListed(context, m));
+        return (own.Length + foreign, confirming + context.ForeignVoters.Count(m => m.IsHealthy));
     }
 
     /// <summary>
@@ -134,12 +132,9 @@ internal static class DepartureRules
             return null;
         }
 
-        var approve = new BlockerFix.Approve(context.Digests.DeleteUnlistedMember(context.Record.Incarnation, gone))
-        {
-            Members = [context.Name(gone.Index)],
-        };
-        return $"If {context.Name(gone.Index)} was removed intentionally, add the annotation {approve} to the manifest in "
-            + $"{context.Desired.Source.Path}. This approves deleting the member's remaining resources, including its volume";
+        var name = context.Name(gone.Index);
+        return $"If {name} was removed intentionally, {AddApproval(context, DigestOf(context, gone), name)}. "
+            + $"This approves deleting the member's remaining resources, including its volume";
     }
 
     private static Remedy? ForcedToBeAlone(EtcdPlanningContext context, HistoryChoice.Side silent)
@@ -154,6 +149,6 @@ internal static class DepartureRules
             + $"{context.NamesOf(silent.Followers)}{HistoryRules.Loss(context, silent)}";
     }
 
-    private static bool IsDepartureApproved(EtcdPlanningContext context, MemberLive gone) =>
-        context.Desired.Approvals.Contains(context.Digests.DeleteUnlistedMember(context.Record.Incarnation, gone));
+    private static string DigestOf(EtcdPlanningContext context, MemberLive gone) =>
+        context.Digests.DeleteUnlistedMember(context.Record.Incarnation, gone);
 }

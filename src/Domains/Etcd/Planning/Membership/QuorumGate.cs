@@ -63,29 +63,21 @@ internal static class QuorumGateChecks
         // A NOSPACE alarm does not block steps, because the fix is a restart with a larger quota and other changes are harmless. A corrupt
         // member could replicate its data to a new member, so the corrupt member must be removed first. A dead member may be removed even
         // during a corruption alarm.
-        var raised = context
-            .Voters.Concat(context.Learners)
-            .Where(m =>
-                step.Effect != GatedEffect.Removes
-                && m.Index != step.Subject
-                && MemberHealth.Status(m)?.Alarms.Contains(MemberAlarm.Corrupt) == true
-            )
-            .Select(m => $"{context.Name(m.Index)} {MemberAlarm.Corrupt}")
-            .Concat(
-                context
-                    .ForeignVoters.Where(m =>
-                        step.Effect is not (GatedEffect.Removes or GatedEffect.RemovesForeign)
-                        && m.Status?.Alarms.Contains(MemberAlarm.Corrupt) == true
-                    )
-                    .Select(m => $"{m.Member.Name} {MemberAlarm.Corrupt}")
-            )
-            .Concat(
-                AlarmRules.IsUnknownMemberCorrupt(context)
-                && step.Effect is GatedEffect.AddsLearner or GatedEffect.Promotes or GatedEffect.Restarts
-                    ? [$"{MemberAlarm.Corrupt} on an unidentified member"]
-                    : []
-            )
-            .ToArray();
+        var isRemoval = step.Effect is GatedEffect.Removes or GatedEffect.RemovesForeign;
+        var startsMember = step.Effect is GatedEffect.AddsLearner or GatedEffect.Promotes or GatedEffect.Restarts;
+        string[] raised =
+        [
+            .. context
+                .Voters.Concat(context.Learners)
+                .Where(m => step.Effect != GatedEffect.Removes && m.Index != step.Subject && AlarmRules.IsCorrupt(m))
+                .Select(m => $"{context.Name(m.Index)} {MemberAlarm.Corrupt}"),
+            .. context
+                .ForeignVoters.Where(m => !isRemoval && m.Status?.Alarms.Contains(MemberAlarm.Corrupt) == true)
+                .Select(m => $"{m.Member.Name} {MemberAlarm.Corrupt}"),
+            .. startsMember && AlarmRules.IsUnknownMemberCorrupt(context)
+                ? [$"{MemberAlarm.Corrupt} on an unidentified member"]
+                : Array.Empty<string>(),
+        ];
         return raised.Length == 0
             ? Ok(EtcdBlockers.NoAlarm, "no corruption alarm blocks this step")
             : Stops(EtcdBlockers.NoAlarm, $"etcd has active alarms: {string.Join(", ", raised)}");
@@ -114,7 +106,12 @@ internal static class QuorumGateChecks
 
         var isTransient = !unhealthy.Any(MemberHealth.IsUnresponsiveForLong) && !foreign.Any(m => m.IsUnresponsiveForLong);
         var cause = $"{string.Join(", ", names)} {(names.Length == 1 ? "is" : "are")} unresponsive";
-        return new(EtcdBlockers.VotersAnswer, false, isTransient, $"no {(did == "added" ? "new" : "healthy")} member can be {did} while {cause}");
+        return new(
+            EtcdBlockers.VotersAnswer,
+            false,
+            isTransient,
+            $"no {(did == "added" ? "new" : "healthy")} member can be {did} while {cause}"
+        );
     }
 
     private static GateCheck QuorumAfter(EtcdPlanningContext context, IGatedStep step)

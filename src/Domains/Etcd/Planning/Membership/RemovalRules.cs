@@ -19,101 +19,61 @@ internal static class RemovalRules
             return null;
         }
 
-        return (context.Member(remove.Index) ?? new MemberLive(remove.Index)) switch
+        var member = context.Member(remove.Index) ?? new MemberLive(remove.Index);
+        if (member.Entry is { } entry)
         {
-            { Entry: { } entry } when entry.Id != remove.MemberId => new Blocked(
-                EtcdBlockers.MemberAddedByHand,
-                $"{context.Name(remove.Index)} was manually added back with a new member ID while the operator was removing it",
-                $"Remove the member with etcdctl member remove {entry.Id:x}"
-            ),
-            { Entry: not null } member => Leave(context, member, remove),
-            var gone => ObjectRules.DeleteObjects(
-                context,
-                gone,
-                withClaim: !RetentionRules.IsRetained(context, gone),
-                "belongs to a member that was removed from etcd"
-            )
-                ?? Write(
-                    context,
-                    context.Record with
-                    {
-                        Intent = null,
-                        Voters = remove.Reason == RemovalReason.Shrink ? context.Voters.Length : context.Record.Voters,
-                    },
-                    $"{context.Name(gone.Index)} has been removed"
-                ),
-        };
+            return entry.Id == remove.MemberId
+                ? Leave(context, member, remove)
+                : new Blocked(
+                    EtcdBlockers.MemberAddedByHand,
+                    $"{context.Name(remove.Index)} was manually added back with a new member ID while the operator was removing it",
+                    $"Remove the member with etcdctl member remove {entry.Id:x}"
+                );
+        }
+
+        var withClaim = !RetentionRules.IsRetained(context, member);
+        var voters = remove.Reason == RemovalReason.Shrink ? context.Voters.Length : context.Record.Voters;
+        return ObjectRules.DeleteObjects(context, member, withClaim, "belongs to a member that was removed from etcd")
+            ?? Write(context, context.Record with { Intent = null, Voters = voters }, $"{context.Name(member.Index)} has been removed");
     }
 
     private static Decision<EtcdStep> Leave(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove remove)
     {
-        if (StillThere(context, member, remove.Reason) is { } spared)
+        var name = context.Name(member.Index);
+        var reprieve = remove.Reason switch
         {
-            return spared;
-        }
-
-        if (remove.Reason == RemovalReason.Lost && MayJoinAfterAll(context, member))
-        {
-            return Write(
+            RemovalReason.Lost or RemovalReason.Wiped when member.Entry is { IsLearner: false } => RecheckVoter(context, member),
+            RemovalReason.Lost when !MemberHealth.IsUnresponsive(member) && AlarmRules.DescribeCorruptMember(context) is null =>
+                WriteIntent(
+                    context,
+                    new EtcdIntent.Add(member.Index),
+                    $"{name} is now responding, so it will continue joining the cluster"
+                ),
+            RemovalReason.Discarded when !context.IsDiscarded(member) => ClearIntent(
                 context,
-                context.Record with
-                {
-                    Intent = new EtcdIntent.Add(member.Index),
-                },
-                $"{context.Name(member.Index)} is now responding, so it will continue joining the cluster"
-            );
-        }
-
-        if (remove.Reason == RemovalReason.Discarded && !HistoryChoice.IsDiscarded(context.Desired, context.Record, member))
-        {
-            return Write(
+                $"keeping {name} because the approval to discard it was withdrawn"
+            ),
+            RemovalReason.Corrupt when IsAlarmDisarmed(context, member) => CancelReplacement(
                 context,
-                context.Record with
-                {
-                    Intent = null,
-                },
-                $"keeping {context.Name(member.Index)} because the approval to discard it was withdrawn"
-            );
-        }
+                member,
+                "its corruption alarm was disarmed"
+            ),
 
-        if (
-            remove.Reason == RemovalReason.Corrupt
-            && MemberHealth.Status(member) is { } status
-            && !status.Alarms.Contains(MemberAlarm.Corrupt)
-            && !AlarmRules.IsUnknownMemberCorrupt(context)
-        )
-        {
-            return Write(
+            // A user may have removed another member in the meantime. This removal would then make the cluster too small.
+            RemovalReason.Shrink when context.Voters.Length <= context.Size => ClearIntent(
                 context,
-                RetentionRules.NoLonger(context.Record, member.Index) with
-                {
-                    Intent = null,
-                },
-                $"keeping {context.Name(member.Index)} because its corruption alarm was disarmed"
-            );
-        }
-
-        // A user may have removed another member in the meantime. This removal would then make the cluster too small.
-        if (remove.Reason == RemovalReason.Shrink && context.Voters.Length <= context.Size)
-        {
-            return Write(
-                context,
-                context.Record with
-                {
-                    Intent = null,
-                },
-                $"keeping {context.Name(member.Index)} because the cluster would otherwise be smaller than spec.size ({context.Size})"
-            );
-        }
+                $"keeping {name} because the cluster would otherwise be smaller than spec.size ({context.Size})"
+            ),
+            _ => null,
+        };
 
         // Run the quorum safety checks first, so that clients and leadership are moved only if the member can then be removed.
-        return Gated(context, new EtcdStep.RemoveMember(member.Index, remove.MemberId), () => NextStepOfRemoval(context, member, remove));
+        return reprieve
+            ?? Gated(context, new EtcdStep.RemoveMember(member.Index, remove.MemberId), PrepareRemoval(context, member, remove));
     }
 
-    /// <summary>
-    /// Returns the next step of a removal: take the member out of the client Service, transfer leadership, or remove the member.
-    /// </summary>
-    private static EtcdStep NextStepOfRemoval(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove remove)
+    /// <summary>Takes the member out of the client Service and transfers leadership. Returns null once both are done.</summary>
+    private static EtcdStep? PrepareRemoval(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove remove)
     {
         if (member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true })
         {
@@ -128,67 +88,35 @@ internal static class RemovalRules
 
         return leads && context.ForeignVoters.FirstOrDefault(m => m.IsHealthy) is { } heir
             ? new EtcdStep.HandBackLeadership(member.Index, remove.MemberId, heir.Member)
-            : new EtcdStep.RemoveMember(member.Index, remove.MemberId);
+            : null;
     }
 
-    /// <summary>
-    /// Returns whether the operator can cancel the removal of a learner and let the learner finish joining. The learner must respond, and
-    /// no member may be corrupt.
-    /// </summary>
-    private static bool MayJoinAfterAll(EtcdPlanningContext context, MemberLive member) =>
-        member.Entry is { IsLearner: true }
-        && !MemberHealth.IsUnresponsive(member)
-        && !context.Voters.Any(AlarmRules.IsCorrupt)
-        && !AlarmRules.IsUnknownMemberCorrupt(context);
+    private static bool IsAlarmDisarmed(EtcdPlanningContext context, MemberLive member) =>
+        MemberHealth.Status(member) is not null && !AlarmRules.IsCorrupt(member) && !AlarmRules.IsUnknownMemberCorrupt(context);
 
     /// <summary>
     /// Checks again whether a voter still has to be replaced. The voter may have recovered. Also, after an operator restart, the voter must
     /// again be unresponsive for a full grace period. Returns null if the replacement should proceed.
     /// </summary>
-    private static Decision<EtcdStep>? StillThere(EtcdPlanningContext context, MemberLive member, RemovalReason reason)
+    private static Decision<EtcdStep>? RecheckVoter(EtcdPlanningContext context, MemberLive member)
     {
-        if (reason is not (RemovalReason.Lost or RemovalReason.Wiped) || member.Entry is not { IsLearner: false })
+        return MemberHealth.StateOf(member) switch
         {
-            return null;
-        }
+            MemberState.Responding => Keep("it is responding again"),
+            _ when MemberHealth.IsWiped(member) => null,
+            _ when MemberHealth.IsOutOfReach(member) => Keep("its pod is ready again, although the operator cannot reach it"),
+            _ when UnrunnableMemberRules.IsReplacementApproved(context, member) => null,
+            _ when MemberHealth.IsUnrunnable(member) => Keep($"Kubernetes cannot run its pod ({MemberHealth.GetNotRunningReason(member)})"),
+            _ when MemberHealth.IsUnresponsiveBeyondGrace(member) => null,
+            _ => new Progress($"{context.Name(member.Index)} to respond or for the grace period to expire"),
+        };
 
-        if (!MemberHealth.IsUnresponsive(member))
-        {
-            return Stays("it is responding again");
-        }
+        Decision<EtcdStep> Keep(string why) => CancelReplacement(context, member, why);
+    }
 
-        if (MemberHealth.IsWiped(member))
-        {
-            return null;
-        }
-
-        if (MemberHealth.IsOutOfReach(member))
-        {
-            return Stays("its pod is ready again, although the operator cannot reach it");
-        }
-
-        if (UnrunnableMemberRules.IsReplacementApproved(context, member))
-        {
-            return null;
-        }
-
-        if (MemberHealth.GetNotRunningReason(member) is { } hindrance)
-        {
-            return Stays($"Kubernetes cannot run its pod ({hindrance})");
-        }
-
-        return MemberHealth.IsUnresponsiveBeyondGrace(member)
-            ? null
-            : new Progress($"{context.Name(member.Index)} to respond or for the grace period to expire");
-
-        Decision<EtcdStep> Stays(string why) =>
-            Write(
-                context,
-                RetentionRules.NoLonger(context.Record, member.Index) with
-                {
-                    Intent = null,
-                },
-                $"keeping {context.Name(member.Index)} because {why}"
-            );
+    private static Decision<EtcdStep> CancelReplacement(EtcdPlanningContext context, MemberLive member, string why)
+    {
+        var record = RetentionRules.NoLonger(context.Record, member.Index) with { Intent = null };
+        return Write(context, record, $"keeping {context.Name(member.Index)} because {why}");
     }
 }

@@ -14,12 +14,9 @@ internal static class RepairRules
 {
     public static Decision<EtcdStep>? LearnerWithoutIntent(EtcdPlanningContext context) =>
         context.IntentIsUntouched && context.Learners.FirstOrDefault(m => context.Intent?.Index != m.Index) is { } learner
-            ? Write(
+            ? WriteIntent(
                 context,
-                context.Record with
-                {
-                    Intent = new EtcdIntent.Add(learner.Index),
-                },
+                new EtcdIntent.Add(learner.Index),
                 $"etcd lists {context.Name(learner.Index)} as a learner, so the operator will finish adding this member"
             )
             : null;
@@ -67,30 +64,16 @@ internal static class RepairRules
     {
         // Finish one removal before starting the next. The cluster record holds only one removal. If each new removal overwrote the
         // previous one, no removal would complete.
-        var inFlight =
-            context.Intent
-                is EtcdIntent.Remove
-                {
-                    Reason: RemovalReason.Wiped or RemovalReason.Lost or RemovalReason.Discarded or RemovalReason.Corrupt
-                }
-            || context.Intent?.Index == broken.Index && context.Intent is EtcdIntent.Remove;
-        if (inFlight || !context.IntentIsUntouched || broken.Entry is not { } entry)
+        var isReplacing = context.Intent is EtcdIntent.Remove { Reason: not (RemovalReason.Shrink or RemovalReason.Departed) };
+        if (isReplacing || context.IsLeaving(broken) || !context.IntentIsUntouched || broken.Entry is not { } entry)
         {
             return null;
         }
 
-        return Gated(
-            context,
-            new EtcdStep.RemoveMember(broken.Index, entry.Id),
-            () =>
-                new EtcdStep.WriteRecord(
-                    RetentionRules.Retaining(context.Record, broken) with
-                    {
-                        Intent = new EtcdIntent.Remove(broken.Index, entry.Id, reason) { GivenUp = isGivenUp },
-                    },
-                    $"{context.Name(broken.Index)} {because} and will be replaced"
-                )
-        );
+        var intent = new EtcdIntent.Remove(broken.Index, entry.Id, reason) { GivenUp = isGivenUp };
+        var record = RetentionRules.Retaining(context.Record, broken) with { Intent = intent };
+        var announcement = new EtcdStep.WriteRecord(record, $"{context.Name(broken.Index)} {because} and will be replaced");
+        return Gated(context, new EtcdStep.RemoveMember(broken.Index, entry.Id), announcement);
     }
 
     public static Decision<EtcdStep>? VotersAnswer(EtcdPlanningContext context)
@@ -115,7 +98,8 @@ internal static class RepairRules
             );
         }
 
-        return MemberHealth.StateOf(unhealthy[0]) == MemberState.Unreachable ? OutOfReach(context, unhealthy)
+        return MemberHealth.StateOf(unhealthy[0]) == MemberState.Unreachable
+            ? OutOfReach(context, unhealthy)
             : new Progress($"{context.NamesOf(unhealthy)} to respond again");
     }
 
@@ -124,7 +108,7 @@ internal static class RepairRules
             EtcdBlockers.MemberOutOfReach,
             $"cannot reach {context.NamesOf(members)}, although the kubelet reports the {(members.Length == 1 ? "pod" : "pods")} as ready. "
                 + "This indicates a network problem, so the operator does not replace any member",
-            $"Allow the operator to reach port 2379 on {string.Join(", ", members.Select(m => $"pod {context.Names.Pod(m.Index)}"))} (check "
-                + "network policies and routes). If a member has actually failed, delete its pod"
+            $"Allow the operator to reach port 2379 on {string.Join(", ", members.Select(m => $"pod {context.Names.Pod(m.Index)}"))} "
+                + "(check network policies and routes). If a member has actually failed, delete its pod"
         );
 }

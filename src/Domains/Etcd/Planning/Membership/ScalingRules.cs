@@ -55,36 +55,29 @@ internal static class ScalingRules
             return refused;
         }
 
-        var index = context.Record.NextIndex;
-        return context.Record.FailedJoins >= EtcdRecord.JoinsBeforePause && !context.Live.JoinIsDue
-            ? new Blocked(
+        if (context.Record.FailedJoins >= EtcdRecord.JoinsBeforePause && !context.Live.JoinIsDue)
+        {
+            const string ImportHint =
+                "Make sure that the members of both clusters can reach each other at the addresses in etcdctl member list. ";
+            return new Blocked(
                 EtcdBlockers.JoinsKeepFailing,
                 $"{context.Record.FailedJoins} new members in a row failed to join and were removed",
-                (
-                    context.Record.Import is null
-                        ? ""
-                        : "Make sure that the members of both clusters can reach each other at the addresses in etcdctl member list. "
-                )
+                (context.Record.Import is null ? "" : ImportHint)
                     + "Check why the new pods did not start (image, storage class, node capacity). The operator retries automatically "
                     + "after a delay that grows from five minutes to one hour. To retry immediately, commit a change to the manifest"
-            )
-            : Gated(
-                context,
-                new EtcdStep.AddLearner(index),
-                () =>
-                    new EtcdStep.WriteRecord(
-                        context.Record with
-                        {
-                            NextIndex = index + 1,
-                            Intent = new EtcdIntent.Add(index) { IsRepair = addition == Addition.Repair },
-                            HasBegun = context.Record.HasBegun || addition == Addition.Exchange,
-                        },
-                        $"{context.Name(index)} will be added"
-                    )
-                    {
-                        Purpose = addition is Addition.Growth or Addition.Repair ? RecordPurpose.Bookkeeping : RecordPurpose.PlannedDisruption,
-                    }
             );
+        }
+
+        var index = context.Record.NextIndex;
+        var record = context.Record with
+        {
+            NextIndex = index + 1,
+            Intent = new EtcdIntent.Add(index) { IsRepair = addition == Addition.Repair },
+            HasBegun = context.Record.HasBegun || addition == Addition.Exchange,
+        };
+        var purpose = addition is Addition.Growth or Addition.Repair ? RecordPurpose.Bookkeeping : RecordPurpose.PlannedDisruption;
+        var announcement = new EtcdStep.WriteRecord(record, $"{context.Name(index)} will be added") { Purpose = purpose };
+        return Gated(context, new EtcdStep.AddLearner(index), announcement);
     }
 
     /// <summary>
@@ -112,11 +105,8 @@ internal static class ScalingRules
     public static Decision<EtcdStep> Remove(EtcdPlanningContext context, MemberLive victim, bool isRepair)
     {
         var intent = new EtcdIntent.Remove(victim.Index, victim.Entry!.Id, RemovalReason.Shrink) { IsRepair = isRepair };
-        return Gated(
-            context,
-            new EtcdStep.RemoveMember(victim.Index, intent.MemberId),
-            () => Announce(context.Record, intent, $"{context.Name(victim.Index)} will be removed")
-        );
+        var announcement = Announce(context.Record, intent, $"{context.Name(victim.Index)} will be removed");
+        return Gated(context, new EtcdStep.RemoveMember(victim.Index, intent.MemberId), announcement);
     }
 }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -16,7 +17,7 @@ internal static class UnrunnableMemberRules
     /// Returns whether a user has approved replacing this member, or has confirmed that the member's node is permanently lost.
     /// </summary>
     public static bool IsReplacementApproved(EtcdPlanningContext context, MemberLive lost) =>
-        context.Desired.Approvals.Contains(context.Digests.ReplaceMember(context.Record.Incarnation, lost))
+        context.IsApproved(context.Digests.ReplaceMember(context.Record.Incarnation, lost))
         || (NodeDigest(lost) is { } node && context.Desired.Approvals.Concat(context.Desired.RepositoryApprovals).Contains(node));
 
     public static bool LacksNode(MemberLive member) => MemberHealth.StateOf(member) is MemberState.Unscheduled or MemberState.NodeLost;
@@ -43,20 +44,15 @@ internal static class UnrunnableMemberRules
         );
     }
 
-    private static Remedy BringNodeBack(EtcdPlanningContext context, MemberLive[] members)
-    {
-        if (members.All(member => member.Pod is { Node: null }))
-        {
-            return "If the manifest makes the pod unschedulable (nodeSelector, affinity, tolerations or resources), correct it in Git. "
+    private static Remedy BringNodeBack(EtcdPlanningContext context, MemberLive[] members) =>
+        members.All(member => member.Pod is { Node: null })
+            ? "If the manifest makes the pod unschedulable (nodeSelector, affinity, tolerations or resources), correct it in Git. "
                 + "The operator then restarts the member. Replacing the member would not help in that case. If the member's volume is "
                 + "on an unavailable node, recover the node. As a last resort, if the node is permanently lost, "
+                + Approve(context, members)
+            : "Recover the node, or allow the pod to run on another node, for example by changing nodeSelector, tolerations or "
+                + "resources in Git. If the node is permanently lost, "
                 + Approve(context, members);
-        }
-
-        return "Recover the node, or allow the pod to run on another node, for example by changing nodeSelector, tolerations or "
-            + "resources in Git. If the node is permanently lost, "
-            + Approve(context, members);
-    }
 
     private static Remedy FixStart(EtcdPlanningContext context, MemberLive[] members)
     {
@@ -75,15 +71,12 @@ internal static class UnrunnableMemberRules
         ImmutableArray<string> names = [.. members.Select(member => context.Name(member.Index))];
         if (members.Select(NodeDigest).Distinct().ToArray() is [{ } node])
         {
-            return $"add the annotation {new BlockerFix.Approve(node) { Members = names }} to the manifest in "
-                + $"{context.Desired.Source.Path} "
-                + $"or to any other manifest in the repository. This approves replacing all members on node {members[0].Pod!.Node}, "
-                + $"including members of other clusters, and deleting their volumes";
+            return $"{AddApproval(context, node, names)} or to any other manifest in the repository. This approves replacing all members "
+                + $"on node {members[0].Pod!.Node}, including members of other clusters, and deleting their volumes";
         }
 
         var digests = string.Join(", ", members.Select(member => context.Digests.ReplaceMember(context.Record.Incarnation, member)));
-        return $"add the annotation {new BlockerFix.Approve(digests) { Members = names }} to the manifest in "
-            + $"{context.Desired.Source.Path}. "
+        return $"{AddApproval(context, digests, names)}. "
             + $"This approves replacing {context.NamesOf(members)} and deleting {(members.Length == 1 ? "its volume" : "their volumes")}";
     }
 

@@ -14,16 +14,18 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </remarks>
 internal static class DriftRules
 {
-    public static Act? Revert(EtcdPlanningContext context) =>
-        context.Live.Drifts.FirstOrDefault(fact => fact.Reverts) is { } fact
-            ? new(
-                new EtcdStep.RevertDrift(
-                    fact.Target,
-                    context.Live.Members.Select(m => (int?)m.Index).FirstOrDefault(index => IsOf(context.Names, index!.Value, fact.Target)),
-                    context.MinAvailable
-                )
-            )
-            : null;
+    private const string MatchesGit = "the cluster matches Git. From now on, drift is reported but not corrected";
+
+    public static Act? Revert(EtcdPlanningContext context)
+    {
+        if (context.Live.Drifts.FirstOrDefault(fact => fact.Reverts) is not { Target: var target })
+        {
+            return null;
+        }
+
+        var owner = context.Live.Members.FirstOrDefault(member => IsOf(context.Names, member.Index, target));
+        return new(new EtcdStep.RevertDrift(target, owner?.Index, context.MinAvailable));
+    }
 
     private static bool IsOf(EtcdNames names, int index, string target) =>
         target == $"StatefulSet/{names.Member(index)}" || target == $"ConfigMap/{names.Boot(index)}" || target == $"Pod/{names.Pod(index)}";
@@ -44,7 +46,9 @@ internal static class DriftRules
         }
 
         var isRestarting = context.Intent is not null || HasOtherTrust(context);
-        var (decision, _, withheld) = SelectionMode.Report(isRestarting).Select(context, PlannerRules.After(ReconcileBlockers.ReportOnly.Id));
+        var (decision, _, withheld) = SelectionMode
+            .Report(isRestarting)
+            .Select(context, PlannerRules.After(ReconcileBlockers.ReportOnly.Id));
         var takesPrecedence = decision is Act || (isRestarting && decision is not null);
         return takesPrecedence || withheld is null ? decision : NotDone(context, withheld);
     }
@@ -70,14 +74,7 @@ internal static class DriftRules
         && context.Intent is null
         && ObjectRules.ClientServiceRefused(context) is null
         && (context.Record.Accepted == context.Desired.Source || VersionChangeRules.ChangeRefused(context) is not null)
-            ? Write(
-                context,
-                context.Record with
-                {
-                    Unreached = false,
-                },
-                "the cluster matches Git. From now on, drift is reported but not corrected"
-            )
+            ? Write(context, context.Record with { Unreached = false }, MatchesGit)
             : null;
 
     /// <summary>

@@ -48,18 +48,15 @@ internal static class LostRecordRules
             return new Progress($"access to the status branch, to look up the cluster's previous members: {unread}");
         }
 
-        if (
-            FindIncompleteListReason(context, left, membership) is { } doubt
-            && !context.Desired.Approvals.Contains(context.Digests.RebuildRecord(incarnation, left))
-        )
+        var digest = context.Digests.RebuildRecord(incarnation, left);
+        if (FindIncompleteListReason(context, left, membership) is { } doubt && !context.IsApproved(digest))
         {
             return new Blocked(
                 EtcdBlockers.RecordLost,
                 $"the operator's record (ConfigMap {context.Names.Record}) is missing and cannot be rebuilt safely: {doubt}. "
                     + "The operator makes no changes without the record",
-                $"Restore the ConfigMap. To rebuild the record from the etcd member list and the manifest in Git instead, add the "
-                    + $"annotation {new BlockerFix.Approve(context.Digests.RebuildRecord(incarnation, left))} to the manifest in "
-                    + $"{context.Desired.Source.Path}. Once a quorum confirms the list, the operator deletes any unlisted member's volume"
+                $"Restore the ConfigMap. To rebuild the record from the etcd member list and the manifest in Git instead, "
+                    + $"{AddApproval(context, digest)}. Once a quorum confirms the list, the operator deletes any unlisted member's volume"
             );
         }
 
@@ -116,7 +113,7 @@ internal static class LostRecordRules
         }
 
         var digest = context.Digests.StartWithoutRecord(left);
-        if (context.Desired.Approvals.Contains(digest) && KeepsVolumes(context))
+        if (context.IsApproved(digest) && KeepsVolumes(context))
         {
             return Start(context, left);
         }

@@ -15,26 +15,17 @@ internal static class ObjectRules
     {
         var live = context.Live.Shared;
         var wanted = context.Hashes.Shared(context.Accepted, context.MinAvailable);
-        if (
-            live == wanted
-            || (RefusedClientService(context) is not null && live with { ClientServiceHash = wanted.ClientServiceHash } == wanted)
-        )
+        var refused = RefusedClientService(context);
+        if (live == wanted || (refused is not null && live with { ClientServiceHash = wanted.ClientServiceHash } == wanted))
         {
             return null;
         }
 
-        if (RefusedClientService(context) is { IsForbidden: true })
-        {
-            return new Act(new EtcdStep.ApplyShared(context.MinAvailable) { SkipsClientService = true });
-        }
-
+        var apply = new EtcdStep.ApplyShared(context.MinAvailable);
         var isServiceChanged = live.ClientServiceHash is { } hash && hash != wanted.ClientServiceHash;
-        return new Act(
-            new EtcdStep.ApplyShared(context.MinAvailable)
-            {
-                ClientServiceType = isServiceChanged ? (context.Accepted.Spec.ClientService ?? EtcdClientService.Default).Type : null,
-            }
-        );
+        var service = isServiceChanged ? context.Accepted.Spec.ClientService ?? EtcdClientService.Default : null;
+        var isForbidden = refused is { IsForbidden: true };
+        return new Act(isForbidden ? apply with { SkipsClientService = true } : apply with { ClientServiceType = service?.Type });
     }
 
     /// <summary>
@@ -93,15 +84,14 @@ internal static class ObjectRules
     /// started if its boot ConfigMap is not written or not sealed yet.
     /// </summary>
     private static bool IsKept(EtcdPlanningContext context, MemberLive member) =>
-        !HistoryChoice.IsDiscarded(context.Desired, context.Record, member)
+        !context.IsDiscarded(member)
         && !IsLeftBehind(context, member)
         && (
             context.Live.Membership is null
                 ? context.Intent is not EtcdIntent.Add { Index: var joining }
                     || joining != member.Index
                     || (member.Boot is not { Sealed: false } && !AwaitsFirstBoot(member))
-                : member.Entry is { Started: true }
-                    && (context.Intent is not EtcdIntent.Remove { Index: var leaving } || leaving != member.Index)
+                : member.Entry is { Started: true } && !context.IsLeaving(member)
         );
 
     /// <summary>
@@ -120,7 +110,7 @@ internal static class ObjectRules
     /// </summary>
     private static bool IsLeftBehind(EtcdPlanningContext context, MemberLive member)
     {
-        if (context.Intent is not EtcdIntent.Remove { Index: var leaving } || leaving != member.Index)
+        if (!context.IsLeaving(member))
         {
             return false;
         }
@@ -153,8 +143,8 @@ internal static class ObjectRules
             ),
             { Entry: null, Pod: { Terminating: true, Uid: var uid } pod }
                 when pod is { StuckOn: not null } or { NodeNotReadyReason: not null }
-                    && context.Intent is EtcdIntent.Remove { GivenUp: true, Index: var given }
-                    && given == member.Index => new Act(new EtcdStep.GiveUpPod(member.Index, uid)),
+                    && context.IsLeaving(member)
+                    && context.Intent is EtcdIntent.Remove { GivenUp: true } => new Act(new EtcdStep.GiveUpPod(member.Index, uid)),
             { Pod.StuckOn: { } node } => new Blocked(
                 EtcdBlockers.PodDoesNotEnd,
                 $"pod {context.Names.Pod(member.Index)} is stuck terminating, because node {node} is down or unreachable. "
@@ -167,8 +157,12 @@ internal static class ObjectRules
         };
 
     /// <summary>Deletes the objects of several members, one member at a time. Returns null if no object remains to be deleted.</summary>
-    public static Decision<EtcdStep>? DeleteObjects(EtcdPlanningContext context, IEnumerable<MemberLive> members, bool withClaims) =>
-        members.Select(member => DeleteObjects(context, member, withClaims, "is still running")).FirstOrDefault(step => step is not null);
+    public static Decision<EtcdStep>? DeleteObjects(
+        EtcdPlanningContext context,
+        IEnumerable<MemberLive> members,
+        bool withClaims,
+        string whose = "is still running"
+    ) => members.Select(member => DeleteObjects(context, member, withClaims, whose)).FirstOrDefault(step => step is not null);
 
     public static Act? ClientLabels(EtcdPlanningContext context)
     {

@@ -14,10 +14,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class SafetyRules
 {
-    private const string BringThemBack =
-        "Recover enough members to form a quorum. The operator then resumes automatically. If the manifest prevents members from starting "
-        + "(nodeSelector, image, resources), correct it in Git. The operator then restarts those members";
-
     /// <summary>
     /// Rejects a manifest that was written for another operator if that operator still runs the cluster. Applying the manifest would create
     /// a second, empty cluster, and clients could reach either cluster. The check is skipped once a cluster record exists. This operator
@@ -100,12 +96,8 @@ internal static class SafetyRules
 
         if (other is { IsTold: false, Name: var name } && context.Live.Record is { } record)
         {
-            return new Act(
-                new EtcdStep.WriteRecord(record, $"another operator ({name}) also writes this record, so both operators will pause")
-                {
-                    Contender = name,
-                }
-            );
+            var why = $"another operator ({name}) also writes this record, so both operators will pause";
+            return new Act(new EtcdStep.WriteRecord(record, why) { Contender = name });
         }
 
         return new Blocked(
@@ -128,14 +120,10 @@ internal static class SafetyRules
         var suspends = context.Desired.Spec.Suspend;
         if (context.Desired.IsFromGit && context.Live.Record is { } record && (record.Suspended ?? false) != suspends)
         {
-            return Write(
-                context,
-                record with
-                {
-                    Suspended = suspends,
-                },
-                suspends ? "pausing all changes because spec.suspend is true" : "resuming changes because spec.suspend is no longer true"
-            );
+            var why = suspends
+                ? "pausing all changes because spec.suspend is true"
+                : "resuming changes because spec.suspend is no longer true";
+            return Write(context, record with { Suspended = suspends }, why);
         }
 
         return suspends
@@ -186,20 +174,17 @@ internal static class SafetyRules
     /// this rule, anyone who can edit ConfigMaps could start members with an image or flags that bypass the policy. If no change is in
     /// progress, the rule that accepts new manifests overwrites the edit instead.
     /// </summary>
-    public static Decision<EtcdStep>? AcceptedEdited(EtcdPlanningContext context) =>
-        context.Intent is not null
-        && context.Record.Accepted is { } accepted
-        && context.Desired.SpecOf(accepted.BlobId) is { } read
-        && read != accepted.Spec
-            ? Write(
-                context,
-                context.Record with
-                {
-                    Accepted = accepted with { Spec = read },
-                },
-                $"undoing a manual edit of the spec in the operator's record, which no longer matched {accepted.Path} at {accepted.Commit}"
-            )
-            : null;
+    public static Decision<EtcdStep>? AcceptedEdited(EtcdPlanningContext context)
+    {
+        if (context.Record is not { Intent: not null, Accepted: { } accepted } || context.Desired.SpecOf(accepted.BlobId) is not { } read)
+        {
+            return null;
+        }
+
+        var why =
+            $"undoing a manual edit of the spec in the operator's record, which no longer matched {accepted.Path} at {accepted.Commit}";
+        return read == accepted.Spec ? null : Write(context, context.Record with { Accepted = accepted with { Spec = read } }, why);
+    }
 
     // An unknown member that never started has no data and only makes quorum harder to reach. A running member may have been added on
     // purpose.
@@ -242,64 +227,4 @@ internal static class SafetyRules
                     + "The operator then connects as root"
             )
             : null;
-
-    public static Decision<EtcdStep>? MembershipUnknown(EtcdPlanningContext context)
-    {
-        if (context.Live.Membership is not null)
-        {
-            return null;
-        }
-
-        var silent = context.Live.Members.Where(MemberHealth.IsUnresponsiveForLong).ToArray();
-
-        // The members may have stopped because their volumes are full. Expanding a volume does not require quorum.
-        if (
-            silent.Length > 0
-            && LostQuorumRules.Approved(context) is null
-            && (VolumeRules.Grow(context) ?? VolumeRules.OtherTemplate(context)) is { } larger
-        )
-        {
-            return larger;
-        }
-
-        if (context.Live.Members.IsEmpty)
-        {
-            return LossRules.NothingLeft(context);
-        }
-
-        if (LossRules.DataGone(context) is { } gone)
-        {
-            return gone;
-        }
-
-        // The cluster has been stable for longer than an election takes, so an election cannot explain the missing etcd member list.
-        if (context.Live.Settled && !context.Live.Members.Any(MemberHealth.IsUnresponsive))
-        {
-            return LostQuorumRules.Approved(context)
-                ?? new Blocked(
-                    EtcdBlockers.QuorumLost,
-                    $"cannot read the member list: {context.NamesOf(context.Live.Members)} cannot form a quorum, and the other members "
-                        + "have no pods or volumes left",
-                    BringThemBack + LostQuorumRules.Further(context)
-                );
-        }
-
-        if (silent.Length == 0)
-        {
-            return new Progress("a linearizable read of the member list");
-        }
-
-        if (!silent.Any(MemberHealth.IsDown))
-        {
-            return RepairRules.OutOfReach(context, silent);
-        }
-
-        return LostQuorumRules.Approved(context)
-            ?? new Blocked(
-                EtcdBlockers.QuorumLost,
-                $"cannot read the member list: {context.NamesOf(silent)} {(silent.Length == 1 ? "has" : "have")} not responded "
-                    + $"within the grace period{MemberDiagnostics.Circumstances(silent)}{AcceptanceRules.Waiting(context)}",
-                BringThemBack + LostQuorumRules.Further(context)
-            );
-    }
 }

@@ -72,14 +72,10 @@ internal static class HistoryChoice
             .ThenBy(member => member.Index)
             .Select(member => (member.Index, ListOf(live, member)));
         var (list, others) = MemberListComparison.Compare([.. given]);
+        var silent = new EndpointLive.Unreachable(false);
         var silenced = live with
         {
-            Members =
-            [
-                .. live.Members.Select(member =>
-                    discarded.Contains(member.Index) ? member with { Endpoint = new EndpointLive.Unreachable(false) } : member
-                ),
-            ],
+            Members = [.. live.Members.Select(m => discarded.Contains(m.Index) ? m with { Endpoint = silent } : m)],
         };
         return MemberListComparison.WithAuthoritativeList(silenced, list) with { OtherLists = others };
     }

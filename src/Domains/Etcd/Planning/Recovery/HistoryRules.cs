@@ -49,6 +49,7 @@ internal static class HistoryRules
             return new Progress($"{context.NamesOf(contradicting)} and the other members to agree on the member list");
         }
 
+        var responding = context.Live.Members.Where(m => !MemberHealth.IsUnresponsive(m));
         var sides = HistoryChoice.Sides(context.Live).Where(side => side.Others.Members.Count > 0).ToArray();
         return sides.FirstOrDefault(side => IsChosen(context, side)) is { } chosen
             ? Discard(context, chosen)
@@ -56,12 +57,7 @@ internal static class HistoryRules
                 EtcdBlockers.TwoHistories,
                 "the members report conflicting member lists, so the cluster has split into two Raft histories. "
                     + "The operator will not change or delete any resources. "
-                    + string.Join(
-                        "; ",
-                        context
-                            .Live.Members.Where(m => !MemberHealth.IsUnresponsive(m))
-                            .Select(m => DescribeMemberHistory(context, m, membership))
-                    ),
+                    + string.Join("; ", responding.Select(m => DescribeMemberHistory(context, m, membership))),
                 KeepOne(context, sides)
             );
     }
@@ -82,25 +78,25 @@ internal static class HistoryRules
     public static string Loss(EtcdPlanningContext context, HistoryChoice.Side side) =>
         $" (the data on {string.Join(", ", side.Others.Members.Select(volume => context.Name(volume.Index)))} will be deleted)";
 
-    public static bool IsChosen(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        context.Desired.Approvals.Contains(DigestOf(context, side));
+    public static bool IsChosen(EtcdPlanningContext context, HistoryChoice.Side side) => context.IsApproved(DigestOf(context, side));
 
-    public static Decision<EtcdStep> Discard(EtcdPlanningContext context, HistoryChoice.Side side) =>
-        Write(
+    public static Decision<EtcdStep> Discard(EtcdPlanningContext context, HistoryChoice.Side side)
+    {
+        var isCanceled = context.IntentIsUntouched || side.Others.Members.Any(volume => volume.Index == context.Intent?.Index);
+
+        // Reset the log position, because the kept history may be behind the discarded history.
+        var record = context.Record with
+        {
+            Discarded = side.Others,
+            Reached = null,
+            Intent = isCanceled ? null : context.Intent,
+        };
+        return Write(
             context,
-            context.Record with
-            {
-                Discarded = side.Others,
-
-                // Reset the log position, because the kept history may be behind the discarded history.
-                Reached = null,
-                Intent =
-                    context.IntentIsUntouched || side.Others.Members.Any(volume => volume.Index == context.Intent?.Index)
-                        ? null
-                        : context.Intent,
-            },
+            record,
             $"a user approved keeping the Raft history of {context.NamesOf(side.Followers)}{Loss(context, side)}"
         );
+    }
 
     /// <summary>
     /// Removes the members whose Raft history a user chose to discard. These members are stopped first, because a member started with
@@ -119,57 +115,34 @@ internal static class HistoryRules
             return ApprovalUnread(context, "one of the cluster's two Raft histories is being discarded");
         }
 
+        const string Whose = "belongs to a discarded member";
         var left = context.Live.Members.Where(m => discarded.Members.Any(volume => volume.IsOf(m))).ToArray();
-        if (
-            left.Select(m => ObjectRules.DeleteObjects(context, m, withClaim: false, "belongs to a discarded member"))
-                .FirstOrDefault(step => step is not null) is
-            { } stop
-        )
+        if (ObjectRules.DeleteObjects(context, left, withClaims: false, Whose) is { } stop)
         {
             return stop;
         }
 
-        if (context.Live.Membership is null)
-        {
-            return null;
-        }
-
         // etcd allows one membership change at a time, so let the learner finish joining first.
-        if (context.Learners.Any(m => !left.Contains(m)))
+        if (context.Live.Membership is null || context.Learners.Any(m => !left.Contains(m)))
         {
             return null;
         }
 
-        var listed = left.FirstOrDefault(m => m.Entry is not null);
         if (left.Length == 0)
         {
             return Write(context, context.Record with { Discarded = null }, "all discarded members have been deleted");
         }
 
-        if (listed is { Entry: { } entry } member)
+        if (left.FirstOrDefault(m => m.Entry is not null) is not { Entry: { } entry } member)
         {
-            if (context.Intent is EtcdIntent.Remove { Index: var leaving } && leaving == member.Index || !context.IntentIsUntouched)
-            {
-                return null;
-            }
-
-            return Gated(
-                context,
-                new EtcdStep.RemoveMember(member.Index, entry.Id),
-                () =>
-                    new EtcdStep.WriteRecord(
-                        context.Record with
-                        {
-                            Intent = new EtcdIntent.Remove(member.Index, entry.Id, RemovalReason.Discarded),
-                        },
-                        $"{context.Name(member.Index)} will be removed because its Raft history was discarded"
-                    )
-            );
+            return left.Any(context.IsLeaving) ? null : ObjectRules.DeleteObjects(context, left[0], withClaim: true, Whose);
         }
 
-        return context.Intent is EtcdIntent.Remove { Index: var gone } && left.Any(m => m.Index == gone)
+        var record = context.Record with { Intent = new EtcdIntent.Remove(member.Index, entry.Id, RemovalReason.Discarded) };
+        var why = $"{context.Name(member.Index)} will be removed because its Raft history was discarded";
+        return context.IsLeaving(member) || !context.IntentIsUntouched
             ? null
-            : ObjectRules.DeleteObjects(context, left[0], withClaim: true, "belongs to a discarded member");
+            : Gated(context, new EtcdStep.RemoveMember(member.Index, entry.Id), new EtcdStep.WriteRecord(record, why));
     }
 
     /// <summary>Blocks if the members agree with each other but are behind the Raft log position in the cluster record.</summary>
@@ -186,7 +159,7 @@ internal static class HistoryRules
             return new Progress("the members to reach the last recorded Raft index");
         }
 
-        if (context.Desired.Approvals.Contains(digest))
+        if (context.IsApproved(digest))
         {
             return Write(context, context.Record with { Reached = now }, "a user approved continuing with older data");
         }
@@ -200,8 +173,7 @@ internal static class HistoryRules
             )
                 + "Raft positions never decrease, so the cluster must be running on an older copy of its data. Recent writes are missing. "
                 + "The operator will not change or delete any resources",
-            $"Restore the newer volumes. If they are lost and you want to continue with the older data, add the annotation "
-                + $"{new BlockerFix.Approve(digest)} to the manifest in {context.Desired.Source.Path}"
+            $"Restore the newer volumes. If they are lost and you want to continue with the older data, {AddApproval(context, digest)}"
         );
     }
 

@@ -72,23 +72,16 @@ internal static class LossRules
         }
 
         var digest = context.Digests.DiscardAllData(context.Record.Incarnation);
-        Remedy approve =
-            $"add the annotation {new BlockerFix.Approve(digest)} to the manifest in {context.Desired.Source.Path}. The operator then "
-            + $"replaces the cluster with a new, empty cluster";
-        if (context.Desired.Approvals.Contains(digest))
+        Remedy approve = $"{AddApproval(context, digest)}. The operator then replaces the cluster with a new, empty cluster";
+        if (context.IsApproved(digest))
         {
-            return Write(
-                context,
-                context.Record with
-                {
-                    Intent = null,
-                    Deleted = new([.. members.Select(member => context.Name(member.Index)).Order(StringComparer.Ordinal)], [])
-                    {
-                        BeginsAnew = true,
-                    },
-                },
-                "the cluster has lost its data, and an empty replacement was approved"
-            );
+            string[] names = [.. members.Select(member => context.Name(member.Index)).Order(StringComparer.Ordinal)];
+            var record = context.Record with
+            {
+                Intent = null,
+                Deleted = new([.. names], []) { BeginsAnew = true },
+            };
+            return Write(context, record, "the cluster has lost its data, and an empty replacement was approved");
         }
 
         if (isEphemeral)
@@ -116,7 +109,7 @@ internal static class LossRules
     /// proof of approval.
     /// </summary>
     public static bool MayStartOver(EtcdPlanningContext context) =>
-        context.Desired.Approvals.Contains(context.Digests.DiscardAllData(context.Record.Incarnation));
+        context.IsApproved(context.Digests.DiscardAllData(context.Record.Incarnation));
 
     /// <param name="bringBack">The instructions for recovering the cluster. The text has no trailing period.</param>
     private static Decision<EtcdStep> Lost(EtcdPlanningContext context, string uid, BlockerRule rule, string reason, string bringBack)
@@ -125,7 +118,7 @@ internal static class LossRules
         var replacement = context.Desired.Spec.Restore is { } source
             ? $"a new cluster from {source.Describe(context.Names.SnapshotClaim)} (spec.restore)"
             : "a new, empty cluster. To create it from a snapshot instead, also set spec.restore";
-        return context.Desired.Approvals.Contains(digest)
+        return context.IsApproved(digest)
             ? BootstrapRules.Founding(context, "creating a new cluster because the previous cluster was lost")
             : (context.Live.Record is null ? null : LostQuorumRules.Approved(context))
                 ?? new Blocked(

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -11,10 +12,62 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class LostQuorumRules
 {
+    /// <summary>Waits, blocks or starts a recovery if the operator cannot read the etcd member list from a quorum.</summary>
+    public static Decision<EtcdStep>? MembershipUnknown(EtcdPlanningContext context)
+    {
+        if (context.Live is not { Membership: null, Members: var members })
+        {
+            return null;
+        }
+
+        // The members may have stopped because their volumes are full. Expanding a volume does not require quorum.
+        var silent = members.Where(MemberHealth.IsUnresponsiveForLong).ToArray();
+        if (
+            silent.Length > 0
+            && Approved(context) is null
+            && (VolumeRules.Grow(context) ?? VolumeRules.OtherTemplate(context)) is { } larger
+        )
+        {
+            return larger;
+        }
+
+        if ((members.IsEmpty ? LossRules.NothingLeft(context) : LossRules.DataGone(context)) is { } gone)
+        {
+            return gone;
+        }
+
+        // The cluster has been stable for longer than an election takes, so an election cannot explain the missing etcd member list.
+        if (context.Live.Settled && !members.Any(MemberHealth.IsUnresponsive))
+        {
+            return QuorumLost(
+                context,
+                $"{context.NamesOf(members)} cannot form a quorum, and the other members have no pods or volumes left"
+            );
+        }
+
+        if (!silent.Any(MemberHealth.IsDown))
+        {
+            return silent.Length == 0 ? new Progress("a linearizable read of the member list") : RepairRules.OutOfReach(context, silent);
+        }
+
+        var cause = $"{context.NamesOf(silent)} {(silent.Length == 1 ? "has" : "have")} not responded within the grace period";
+        return QuorumLost(context, $"{cause}{MemberDiagnostics.Circumstances(silent)}{AcceptanceRules.Waiting(context)}");
+    }
+
+    private static Decision<EtcdStep> QuorumLost(EtcdPlanningContext context, string cause) =>
+        Approved(context)
+        ?? new Blocked(
+            EtcdBlockers.QuorumLost,
+            $"cannot read the member list: {cause}",
+            "Recover enough members to form a quorum. The operator then resumes automatically. If the manifest prevents members from "
+                + "starting (nodeSelector, image, resources), correct it in Git. The operator then restarts those members"
+                + Further(context)
+        );
+
     /// <summary>Starts the recovery option that a user has approved. Returns null if no option is approved.</summary>
     public static Decision<EtcdStep>? Approved(EtcdPlanningContext context)
     {
-        if (ListRecoveryOptions(context).FirstOrDefault(way => context.Desired.Approvals.Contains(way.Digest)) is not { } approved)
+        if (ListRecoveryOptions(context).FirstOrDefault(way => context.IsApproved(way.Digest)) is not { } approved)
         {
             return null;
         }
@@ -49,12 +102,8 @@ internal static class LostQuorumRules
         var ways = ListRecoveryOptions(context).Select(way => By(way.With, way.Digest)).ToList();
         if (RestoreRequest.RestoreRefused(context) is { By.Approval: { } digest })
         {
-            ways.Add(
-                By(
-                    $"{RestoreRequest.Described(context, RestoreRequest.GetRequestedRestore(context)!)}, as specified in spec.restore",
-                    digest
-                )
-            );
+            var source = RestoreRequest.Described(context, RestoreRequest.GetRequestedRestore(context)!);
+            ways.Add(By($"{source}, as specified in spec.restore", digest));
         }
 
         if (ways.Count == 0)
@@ -77,13 +126,8 @@ internal static class LostQuorumRules
     {
         if (Survivor(context) is { } survivor)
         {
-            yield return new(
-                $"the data on {context.Name(survivor.Index)} (the most up-to-date reachable member)",
-                DigestWith(context, survivor)
-            )
-            {
-                Survivor = survivor.Index,
-            };
+            var source = $"the data on {context.Name(survivor.Index)} (the most up-to-date reachable member)";
+            yield return new(source, DigestWith(context, survivor), Survivor: survivor.Index);
         }
 
         if (context.Record.Snapshot is not { } kept || NewerSnapshot(context) is not null)
@@ -94,16 +138,17 @@ internal static class LostQuorumRules
         var taken = kept.Taken is { } time ? $" (taken {RestoreRequest.Shown(time)})" : "";
         if (kept.IsOn(context.Live.SnapshotClaim))
         {
-            yield return new($"the snapshot {kept.File}{taken}", DigestWith(context, kept.File, kept)) { From = new(null, kept.File) };
+            yield return new($"the snapshot {kept.File}{taken}", DigestWith(context, kept.File, kept), new(null, kept.File));
         }
 
         // Also offer the copy in the object store, because the snapshot PVC may be on a lost node too.
         if (kept.Object is { } name && StoreOf(context, kept) is { } store)
         {
-            yield return new($"the snapshot {name} in bucket {store.Bucket}", DigestWith(context, name, kept))
-            {
-                From = new(null, name) { Store = store },
-            };
+            yield return new(
+                $"the snapshot {name} in bucket {store.Bucket}",
+                DigestWith(context, name, kept),
+                new(null, name) { Store = store }
+            );
         }
     }
 
@@ -171,11 +216,6 @@ internal static class LostQuorumRules
 
     /// <summary>A recovery option that a user can approve for a cluster without quorum.</summary>
     /// <param name="With">The description of the data source for messages.</param>
-    private sealed record RecoveryOption(string With, string Digest)
-    {
-        /// <summary>The index of the member that provides the data, or null if the data comes from an existing snapshot.</summary>
-        public int? Survivor { get; init; }
-
-        public EtcdRestore? From { get; init; }
-    }
+    /// <param name="Survivor">The index of the member that provides the data, or null if the data comes from an existing snapshot.</param>
+    private sealed record RecoveryOption(string With, string Digest, EtcdRestore? From = null, int? Survivor = null);
 }

@@ -41,24 +41,16 @@ internal static class PendingRestoreRules
     /// Returns a planning context that hides the pending restore from the other rules. The context shows the accepted manifest as the
     /// latest manifest in Git, and omits the first member of the restored cluster.
     /// </summary>
-    private static EtcdPlanningContext WithoutRestore(EtcdPlanningContext context, SuccessorCluster successor) =>
-        new(
-            context.Desired with
-            {
-                Source = context.Accepted.Source,
-            },
-            context.Live with
-            {
-                Members = context.Live.Members.RemoveAll(member => member.Index == successor.Seed),
-                AskedSnapshotFault = context.Live.AskedSnapshotFault ?? Overwritten(context, successor),
-            },
-            context.Hashes,
-            context.Gate,
-            context.Review
-        )
+    private static EtcdPlanningContext WithoutRestore(EtcdPlanningContext context, SuccessorCluster successor)
+    {
+        var desired = context.Desired with { Source = context.Accepted.Source };
+        var live = context.Live with
         {
-            IsPostponed = context.IsPostponed,
+            Members = context.Live.Members.RemoveAll(member => member.Index == successor.Seed),
+            AskedSnapshotFault = context.Live.AskedSnapshotFault ?? Overwritten(context, successor),
         };
+        return new(desired, live, context.Hashes, context.Gate, context.Review) { IsPostponed = context.IsPostponed };
+    }
 
     /// <summary>
     /// Returns an error message if the next snapshot in the rotation would overwrite the file to be restored. Otherwise returns null.

@@ -37,7 +37,7 @@ internal static class RestoreRequest
             return new(unfit);
         }
 
-        if (context.Desired.Approvals.Contains(Digest(context, from)))
+        if (context.IsApproved(Digest(context, from)))
         {
             return null;
         }

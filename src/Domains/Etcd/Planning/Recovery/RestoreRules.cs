@@ -14,14 +14,14 @@ internal static class RestoreRules
     /// <param name="seed">The index of the new cluster's first member.</param>
     /// <param name="incarnation">The UID of the new cluster.</param>
     /// <param name="or">An alternative fix to suggest if the restore fails, such as "or specify another snapshot in spec.restore".</param>
-    /// <param name="done">Returns the decision that follows a successful restore.</param>
+    /// <param name="done">The decision that follows a successful restore.</param>
     public static Decision<EtcdStep> Restore(
         EtcdPlanningContext context,
         int seed,
         string incarnation,
         EtcdRestore from,
         string or,
-        Func<Decision<EtcdStep>> done
+        Decision<EtcdStep> done
     )
     {
         var (pod, claim) = (ToolPod.Restore(context), context.Member(seed)?.Claim);
@@ -30,13 +30,17 @@ internal static class RestoreRules
         return pod.State switch
         {
             ToolPodState.Absent when Unfit(context, from) is { } unfit => new Blocked(
-                unfit with { Reason = $"cannot restore {what}: {unfit.Reason}", Remediation = $"{unfit.Remediation}, {or}" }
+                unfit with
+                {
+                    Reason = $"cannot restore {what}: {unfit.Reason}",
+                    Remediation = $"{unfit.Remediation}, {or}",
+                }
             ),
 
             // The volume may contain a partial restore, and etcd's restore tool requires an empty directory.
             ToolPodState.Absent => DeleteClaim(context, seed, claim) ?? start,
             _ when pod.State == ToolPodState.Terminating || IsObsolete(context, seed, from) => pod.DeleteAndWait()!,
-            ToolPodState.Verified => claim is { Terminating: false } ? done() : pod.Delete()!,
+            ToolPodState.Verified => claim is { Terminating: false } ? done : pod.Delete()!,
 
             // The operator stopped after creating the pod and before creating the PVC.
             not ToolPodState.Failed when claim is null => start,

@@ -84,18 +84,10 @@ internal static class SuccessionRules
             return ToolPod.Restore(context).Delete();
         }
 
-        return Write(
-            context,
-            context.Record with
-            {
-                Successor = successor with
-                {
-                    Accepted = spec == newest.Spec ? newest : newest.InPart(spec),
-                    From = isSame ? newest.Spec.Restore : from,
-                },
-            },
-            $"the restore from {RestoreRequest.Described(context, from)} will use commit {PlanText.ShortCommit(newest.Commit)}"
-        );
+        var accepted = spec == newest.Spec ? newest : newest.InPart(spec);
+        var corrected = successor with { Accepted = accepted, From = isSame ? newest.Spec.Restore : from };
+        var why = $"the restore from {RestoreRequest.Described(context, from)} will use commit {PlanText.ShortCommit(newest.Commit)}";
+        return Write(context, context.Record with { Successor = corrected }, why);
     }
 
     private static Decision<EtcdStep> Restore(EtcdPlanningContext context, SuccessorCluster successor)
@@ -105,14 +97,8 @@ internal static class SuccessionRules
             return SaveSurvivor(context, successor, successor.Survivor!.Value);
         }
 
-        var next = RestoreRules.Restore(
-            context,
-            successor.Seed,
-            successor.Incarnation,
-            from,
-            "or cancel the restore by removing the approval",
-            () => PutInPlace(context, successor, from)
-        );
+        const string Or = "or cancel the restore by removing the approval";
+        var next = RestoreRules.Restore(context, successor.Seed, successor.Incarnation, from, Or, PutInPlace(context, successor, from));
 
         // The snapshot PVC may be mountable on only one node at a time, so a backup continues only while the restore is not reading the
         // PVC.
@@ -120,8 +106,6 @@ internal static class SuccessionRules
         var isBackup = RequestedSnapshotRules.OwnsPod(context);
         return isBackup && !isReading && !successor.OnlyWithoutQuorum ? next : ToolPod.Snapshot(context).Delete() ?? next;
     }
-
-    
 
     private static Decision<EtcdStep> PutInPlace(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore from)
     {
@@ -136,37 +120,22 @@ internal static class SuccessionRules
             return new Act(new EtcdStep.EndRestore(old) { PrecedesDisruption = true });
         }
 
-        return Write(
-            context,
-            context.Record with
-            {
-                Successor = successor with { IsRestored = true },
-            },
-            $"{from.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped",
-            RecordPurpose.Restore
-        );
+        var why = $"{from.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped";
+        return Write(context, context.Record with { Successor = successor with { IsRestored = true } }, why, RecordPurpose.Restore);
     }
 
-    private static Decision<EtcdStep> Announce(EtcdPlanningContext context, EtcdRestore from) =>
-        Announce(
-            context,
-            new(context.Desired.NewIncarnation, context.Record.NextIndex, RestoreRequest.Digest(context, from), context.Desired.Source)
-            {
-                From = from,
-            },
-            RestoreRequest.Described(context, from)
-        );
+    private static Decision<EtcdStep> Announce(EtcdPlanningContext context, EtcdRestore from)
+    {
+        var digest = RestoreRequest.Digest(context, from);
+        var successor = new SuccessorCluster(context.Desired.NewIncarnation, context.Record.NextIndex, digest, context.Desired.Source);
+        return Announce(context, successor with { From = from }, RestoreRequest.Described(context, from));
+    }
 
-    public static Decision<EtcdStep> Announce(EtcdPlanningContext context, SuccessorCluster successor, string with) =>
-        Write(
-            context,
-            context.Record with
-            {
-                NextIndex = successor.Seed + 1,
-                Successor = successor,
-            },
-            $"starting the approved restore from {with}"
-        );
+    public static Decision<EtcdStep> Announce(EtcdPlanningContext context, SuccessorCluster successor, string with)
+    {
+        var record = context.Record with { NextIndex = successor.Seed + 1, Successor = successor };
+        return Write(context, record, $"starting the approved restore from {with}");
+    }
 
     /// <summary>
     /// Returns the reason to cancel the restore, or null if the restore should continue. After a cancellation, any stopped members restart
@@ -179,7 +148,7 @@ internal static class SuccessionRules
             return "the cluster has regained quorum";
         }
 
-        if (!context.Desired.Approvals.Contains(successor.Approval))
+        if (!context.IsApproved(successor.Approval))
         {
             return "the approval was removed from Git";
         }
@@ -237,22 +206,20 @@ internal static class SuccessionRules
             .. context.Live.RetainedVolumes.Select(kept => new MemberVolume(kept.Index, kept.Claim.Uid)),
             .. members.Where(member => member.Claim is not null).Select(member => new MemberVolume(member.Index, member.Claim!.Uid)),
         ];
-        return new Act(
-            new EtcdStep.WriteRecord(
-                BootstrapRules.Founded(
-                    context,
-                    successor.Accepted,
-                    successor.Incarnation,
-                    new(successor.Seed)
-                    {
-                        From = successor.From,
-                        IsRestored = true,
-                        IsSuccessor = true,
-                    },
-                    former.Length == 0 ? null : new(former)
-                ),
-                $"recreating the cluster from {successor.From!.Describe(context.Names.SnapshotClaim)}"
-            )
+        var seed = new EtcdIntent.Bootstrap(successor.Seed)
+        {
+            From = successor.From,
+            IsRestored = true,
+            IsSuccessor = true,
+        };
+        var record = BootstrapRules.Founded(
+            context,
+            successor.Accepted,
+            successor.Incarnation,
+            seed,
+            former.Length == 0 ? null : new(former)
         );
+        var why = $"recreating the cluster from {successor.From!.Describe(context.Names.SnapshotClaim)}";
+        return new Act(new EtcdStep.WriteRecord(record, why));
     }
 }

@@ -102,9 +102,7 @@ internal static class DowngradeRules
     {
         var accepted = context.Accepted.Spec;
         var isUntouched = context.Live.Members.All(member =>
-            !HasAnotherImageWaiting(member)
-            && context.Target(member).LastVersion is { } last
-            && accepted.Version.IsOfNewerMinorThan(last)
+            !HasAnotherImageWaiting(member) && context.Target(member).LastVersion is { } last && accepted.Version.IsOfNewerMinorThan(last)
         );
         return isUntouched && context.Record is { Intent: not EtcdIntent.Update, Waiting: { } waiting }
             ? context.Desired.Ran(waiting)

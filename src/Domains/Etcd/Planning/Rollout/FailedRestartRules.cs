@@ -183,15 +183,10 @@ internal static class FailedRestartRules
             return curable is null ? null : new Act(RollingRestartRules.Repair(context, curable));
         }
 
-        var record = context.Intent is EtcdIntent.Remove { Index: var leaving } ? RetentionRules.NoLonger(context.Record, leaving) : context.Record;
-        return AreVersionPrerequisitesMet(context)
-            ? Write(
-                context,
-                record with { Intent = new EtcdIntent.Update(stopped.Index, version), HasBegun = true },
-                $"{context.Name(stopped.Index)} is not running and will be restarted with the current manifest",
-                RecordPurpose.PlannedDisruption
-            )
-            : null;
+        var record = context.Intent is EtcdIntent.Remove remove ? RetentionRules.NoLonger(context.Record, remove.Index) : context.Record;
+        var why = $"{context.Name(stopped.Index)} is not running and will be restarted with the current manifest";
+        record = record with { Intent = new EtcdIntent.Update(stopped.Index, version), HasBegun = true };
+        return AreVersionPrerequisitesMet(context) ? Write(context, record, why, RecordPurpose.PlannedDisruption) : null;
     }
 
     private static bool NeedsRecreation(EtcdPlanningContext context, MemberLive member) =>
@@ -224,6 +219,4 @@ internal static class FailedRestartRules
         };
         return $"{why}{MemberDiagnostics.FormatLastLogMessage([member])}";
     }
-
-    
 }

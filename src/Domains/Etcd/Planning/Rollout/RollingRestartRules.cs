@@ -83,9 +83,8 @@ internal static class RollingRestartRules
     {
         var next = outdated.FirstOrDefault(m => m.Index != context.Leader?.Index) ?? outdated[0];
         var intent = new EtcdIntent.Update(next.Index, MemberHealth.VersionOf(next)) { IsRepair = isRepair };
-        return next.Index == context.Leader?.Index && context.ChooseNextLeader(context.Voters.Except(outdated)) is { Entry: { } to } successor
-            ? Gated(context, new EtcdStep.MoveLeader(next.Index, next.Entry!.Id, successor.Index, to.Id))
-            : Gated(context, Update(context, next), () => Announce(context.Record, intent, $"{context.Name(next.Index)} will be restarted"));
+        return (next.Index == context.Leader?.Index ? MoveLeadership(context, next, context.Voters.Except(outdated)) : null)
+            ?? Gated(context, Update(context, next), Announce(context.Record, intent, $"{context.Name(next.Index)} will be restarted"));
     }
 
     /// <summary>
@@ -123,18 +122,17 @@ internal static class RollingRestartRules
         }
 
         var version = context.Target(new(index)).OnRestart.Spec.Version;
+        var name = context.Name(index);
         return context.Voters.FirstOrDefault(m => m.Index == index) switch
         {
-            null => Write(context, context.Record with { Intent = null }, $"{context.Name(index)} is no longer a voting member"),
-            var member when IsToRestart(context, member) && context.Voters.Length > 1 && context.Leader?.Index == index => LeadsNow(
-                context,
-                member
-            ),
-            var member when IsToRestart(context, member) => DowngradeRules.ReadyFirst(context) ?? Gated(context, Update(context, member)),
-            var member when !MemberHealth.IsHealthyVoter(member) => new Progress($"{context.Name(index)} to restart with etcd {version}"),
+            null => ClearIntent(context, $"{name} is no longer a voting member"),
+            var member when IsToRestart(context, member) => context.Voters.Length > 1 && context.Leader?.Index == index
+                ? LeadsNow(context, member)
+                : DowngradeRules.ReadyFirst(context) ?? Gated(context, Update(context, member)),
+            var member when !MemberHealth.IsHealthyVoter(member) => new Progress($"{name} to restart with etcd {version}"),
             var member when MemberHealth.VersionOf(member) != version => AnotherVersionAnswers(context, member),
-            var member when !context.IsCaughtUp(member) => new Progress($"{context.Name(index)} to catch up with the leader"),
-            _ => Write(context, context.Record with { Intent = null }, $"{context.Name(index)} restarted with {version}"),
+            var member when !context.IsCaughtUp(member) => new Progress($"{name} to catch up with the leader"),
+            _ => ClearIntent(context, $"{name} restarted with {version}"),
         };
     }
 
@@ -163,9 +161,8 @@ internal static class RollingRestartRules
     /// another member can restart first.
     /// </summary>
     private static Decision<EtcdStep> LeadsNow(EtcdPlanningContext context, MemberLive member) =>
-        Updated(context, member) is { Entry: { } to } successor
-            ? Gated(context, new EtcdStep.MoveLeader(member.Index, member.Entry!.Id, successor.Index, to.Id))
-            : Write(context, context.Record with { Intent = null }, $"{context.Name(member.Index)} became leader and will restart later");
+        MoveLeadership(context, member, context.Voters.Where(m => m.Index != member.Index && !context.IsOutdated(m)))
+        ?? ClearIntent(context, $"{context.Name(member.Index)} became leader and will restart later");
 
     /// <summary>
     /// Returns true if the member is outdated. Also returns true if the cluster record requests a restart of the member's current pod.
@@ -193,9 +190,14 @@ internal static class RollingRestartRules
     }
 
     public static EtcdStep.UpdateMember Repair(EtcdPlanningContext context, MemberLive member) =>
-        new(member.Index, MemberHealth.VersionOf(member), context.Target(member).Repaired.Spec.Version, NoReturn: false) { IsRepair = true };
+        new(member.Index, MemberHealth.VersionOf(member), context.Target(member).Repaired.Spec.Version, NoReturn: false)
+        {
+            IsRepair = true,
+        };
 
-    /// <summary>Returns an up-to-date voter that can take over leadership, or null if there is no such voter.</summary>
-    private static MemberLive? Updated(EtcdPlanningContext context, MemberLive except) =>
-        context.ChooseNextLeader(context.Voters.Where(m => m.Index != except.Index && !context.IsOutdated(m)));
+    /// <summary>Moves leadership to one of the candidates. Returns null if none of them is healthy.</summary>
+    private static Decision<EtcdStep>? MoveLeadership(EtcdPlanningContext context, MemberLive leader, IEnumerable<MemberLive> candidates) =>
+        context.ChooseNextLeader(candidates) is { Entry: { } to } successor
+            ? Gated(context, new EtcdStep.MoveLeader(leader.Index, leader.Entry!.Id, successor.Index, to.Id))
+            : null;
 }

@@ -20,28 +20,21 @@ internal static class VersionChangeRules
         return RestoreRequest.RestoreRefused(context)
             ?? ImportRules.IntoExisting(context)
             ?? VolumeRules.Refusal(context, was.Storage, desired.Storage)
-            ?? VersionRefused(context, was.Version, desired.Version)
+            ?? Reject(was.Version == desired.Version ? null : VersionRefusal(context, desired.Version))
             ?? AlarmRules.QuotaRefused(context)
             ?? CutOff(context, ClientsOf(was), ClientsOf(desired))
             ?? AuthenticationRules.CutOff(context, was, desired)
-            ?? NotManaged(context, was, desired);
+            ?? Reject(FindUnmanagedAddition(context, was, desired));
     }
 
-    private static Refused? VersionRefused(EtcdPlanningContext context, EtcdVersion was, EtcdVersion desired) =>
-        was != desired && VersionRefusal(context, desired) is { } refusal
-            ? new(refusal with { Reason = $"{refusal.Reason}. No changes from this commit are applied" })
-            : null;
+    /// <summary>Rejects the whole commit because of the blocker. Returns null if there is no blocker.</summary>
+    private static Refused? Reject(Blocker? blocker) =>
+        blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}. No changes from this commit are applied" });
 
     /// <summary>
     /// Rejects a manifest that enables TLS or a NetworkPolicy if the operator is not configured to manage that feature. A running cluster
     /// keeps its current settings, and repairs continue.
     /// </summary>
-    private static Refused? NotManaged(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
-    {
-        var blocker = FindUnmanagedAddition(context, was, desired);
-        return blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}. No changes from this commit are applied" });
-    }
-
     private static Blocker? FindUnmanagedAddition(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
     {
         var addsTls = was.Tls is null && desired.Tls is not null;
@@ -113,7 +106,8 @@ internal static class VersionChangeRules
     /// </summary>
     public static Blocked? VersionUnsaid(EtcdPlanningContext context)
     {
-        if (WithoutVersion(context) is not { Length: > 0 } silent)
+        var silent = Listed(context).Where(m => context.Target(m).DataVersion is null);
+        if (context.Accepted.Spec.Version == context.Desired.Spec.Version || !silent.Any())
         {
             return null;
         }
@@ -125,11 +119,6 @@ internal static class VersionChangeRules
             "Run a released version of etcd on every member, or revert spec.version"
         );
     }
-
-    private static MemberLive[] WithoutVersion(EtcdPlanningContext context) =>
-        context.Accepted.Spec.Version == context.Desired.Spec.Version
-            ? []
-            : [.. Listed(context).Where(m => context.Target(m).DataVersion is null)];
 
     /// <summary>Returns the voters. If the etcd member list is unavailable, returns every member that has Kubernetes objects.</summary>
     public static ImmutableArray<MemberLive> Listed(EtcdPlanningContext context) =>

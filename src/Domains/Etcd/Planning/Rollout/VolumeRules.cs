@@ -19,15 +19,9 @@ internal static class VolumeRules
     /// Expands a PVC that is too small. The expansion does not interrupt any member, and a stopped member may need the space to start.
     /// </summary>
     public static Act? Grow(EtcdPlanningContext context) =>
-        context.Accepted.Spec.Storage is EtcdStorage.Persistent { Size: var wanted }
-        && context.Live.Members.FirstOrDefault(m =>
-            m.Claim is { Terminating: false, Size: { } has } claim
-            && has < wanted
-            && !claim.IsRefused(wanted)
-            && !NeedsDifferentVolume(context, m)
-        )
-            is { Index: var index, Claim: { } small }
-            ? new(new EtcdStep.GrowClaim(index, small.Uid, small.Size!.Value, wanted))
+        FindSmallVolume(context, (claim, wanted) => claim.Size < wanted && !claim.IsRefused(wanted))
+            is ({ Claim: { } small } member, var size)
+            ? new(new EtcdStep.GrowClaim(member.Index, small.Uid, small.Size!.Value, size))
             : null;
 
     /// <summary>
@@ -42,14 +36,7 @@ internal static class VolumeRules
             && NeedsDifferentVolume(context, restarted)
         )
         {
-            return Write(
-                context,
-                context.Record with
-                {
-                    Intent = null,
-                },
-                $"{context.Name(index)} will be replaced because it needs a different volume"
-            );
+            return ClearIntent(context, $"{context.Name(index)} will be replaced because it needs a different volume");
         }
 
         if (context.Live.Members.FirstOrDefault(m => HasOtherTemplate(context, m)) is not { StatefulSet: { } set } member)
@@ -57,32 +44,33 @@ internal static class VolumeRules
             return null;
         }
 
-        return set.Terminating
-            ? new Progress($"StatefulSet {context.Name(member.Index)} to be deleted so that it can be recreated")
-            : new Act(new EtcdStep.OrphanStatefulSet(member.Index, set.Uid));
+        return set.Terminating ? AwaitRecreation(context, member) : new Act(new EtcdStep.OrphanStatefulSet(member.Index, set.Uid));
     }
 
     /// <summary>
     /// Waits for a volume expansion, or reports that the expansion failed. This rule runs late, so that a storage class without expansion
     /// support does not block other changes.
     /// </summary>
-    public static Decision<EtcdStep>? Grown(EtcdPlanningContext context)
-    {
-        if (
-            context.Accepted.Spec.Storage is EtcdStorage.Persistent { Size: var wanted }
-            && context.Live.Members.FirstOrDefault(m =>
-                m.Claim is { Terminating: false } claim && (claim.Capacity ?? claim.Size) < wanted && !NeedsDifferentVolume(context, m)
-            )
-                is { } small
-        )
+    public static Decision<EtcdStep>? Grown(EtcdPlanningContext context) =>
+        FindSmallVolume(context, (claim, wanted) => (claim.Capacity ?? claim.Size) < wanted) switch
         {
-            return !small.Claim!.IsRefused(wanted)
-                ? new Progress($"{context.Name(small.Index)}'s volume to expand to {wanted}")
-                : NotGrown(context, small, wanted);
-        }
+            null => null,
+            var (member, size) when member.Claim!.IsRefused(size) => NotGrown(context, member, size),
+            var (member, size) => new Progress($"{context.Name(member.Index)}'s volume to expand to {size}"),
+        };
 
-        return null;
-    }
+    /// <summary>Returns the first member that keeps a volume which is too small, together with the accepted size.</summary>
+    private static (MemberLive Member, Quantity Size)? FindSmallVolume(
+        EtcdPlanningContext context,
+        Func<ClaimLive, Quantity, bool> isSmall
+    ) =>
+        context.Accepted.Spec.Storage is EtcdStorage.Persistent { Size: var size }
+        && context.Live.Members.FirstOrDefault(m =>
+            m.Claim is { Terminating: false } claim && isSmall(claim, size) && !NeedsDifferentVolume(context, m)
+        )
+            is { } member
+            ? (member, size)
+            : null;
 
     /// <summary>Returns whether the member must be replaced because a restart cannot give it the desired volume.</summary>
     public static bool NeedsDifferentVolume(EtcdPlanningContext context, MemberLive member) =>

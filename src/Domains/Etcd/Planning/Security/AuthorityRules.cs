@@ -40,16 +40,12 @@ internal static class AuthorityRules
     /// </summary>
     public static Decision<EtcdStep>? RetireAuthority(EtcdPlanningContext context)
     {
-        if (
-            context.Accepted.Transport.Trust is null
-            || context.Accepted.Spec.Tls is null
-            || context.Live.Certificates is not { Authority: { Fault: null } authority } certificates
-        )
+        if (context.Accepted.Spec.Tls is null || CertificateNeeds.Of(context) is not { Authority: { Fault: null } authority } needs)
         {
             return null;
         }
 
-        var areAllCurrent = new CertificateNeeds(context, certificates, authority).AreAllCurrent;
+        var (certificates, areAllCurrent) = (context.Live.Certificates!, needs.AreAllCurrent);
         if (areAllCurrent && authority.Leaving is null)
         {
             return null;
@@ -71,21 +67,17 @@ internal static class AuthorityRules
     /// </summary>
     public static Blocked? AuthorityUnusable(EtcdPlanningContext context)
     {
-        if (
-            context.Accepted is not { Transport.Trust: not null, Spec.Tls: { } tls }
-            || context.Live.Certificates is not { Authority: { } authority } certificates
-        )
+        if (context.Accepted.Spec.Tls is not { } tls || CertificateNeeds.Of(context) is not { Authority: var authority } needs)
         {
             return null;
         }
 
-        var needs = new CertificateNeeds(context, certificates, authority);
         if (authority.Fault is not null)
         {
             return tls.Outside is not null || needs.IsAnyUnmet ? Unusable(context, authority) : null;
         }
 
-        return needs.Next() is { } next ? CertificateRules.Uncovered(context, certificates, next) : null;
+        return needs.Next() is { } next ? CertificateRules.Uncovered(context, next) : null;
     }
 
     /// <summary>Reports a broken operator-managed CA early, before a certificate has to be issued.</summary>

@@ -9,29 +9,27 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// Determines which members and clients need a new certificate or trust bundle. A certificate is issued only after its signing CA is
 /// trusted by every member and client that has to verify the certificate.
 /// </summary>
-internal sealed class CertificateNeeds
+internal sealed class CertificateNeeds(EtcdPlanningContext context, CertificatesLive certificates, AuthorityLive authority)
 {
-    private readonly EtcdPlanningContext _context;
-    private readonly CertificatesLive _certificates;
-    private readonly AuthorityLive _authority;
-    private readonly ExternalCertificates? _given;
-    private readonly CertificateHolder[] _clients;
-    private readonly CertificateHolder.Member[] _members;
+    private readonly ExternalCertificates? _given = context.Accepted.Spec.Tls?.Certificates;
+    private readonly CertificateHolder.Member[] _members =
+    [
+        .. Members(context).Order().Select(index => new CertificateHolder.Member(index)),
+    ];
+    private readonly CertificateHolder[] _clients =
+    [
+        new CertificateHolder.Operator(),
+        new CertificateHolder.Clients(),
+        .. Users(context).Select(user => new CertificateHolder.User(user)),
+    ];
 
-    public CertificateNeeds(EtcdPlanningContext context, CertificatesLive certificates, AuthorityLive authority)
-    {
-        _context = context;
-        _certificates = certificates;
-        _authority = authority;
-        _given = context.Accepted.Spec.Tls?.Certificates;
-        _clients =
-        [
-            new CertificateHolder.Operator(),
-            new CertificateHolder.Clients(),
-            .. Users(context).Select(user => new CertificateHolder.User(user)),
-        ];
-        _members = [.. Members(context).Order().Select(index => new CertificateHolder.Member(index))];
-    }
+    /// <summary>Returns the cluster's needs, or null if the cluster uses no TLS or its CA has not been observed.</summary>
+    public static CertificateNeeds? Of(EtcdPlanningContext context) =>
+        context is { Accepted.Transport.Trust: not null, Live.Certificates: { Authority: { } authority } certificates }
+            ? new(context, certificates, authority)
+            : null;
+
+    public AuthorityLive Authority => authority;
 
     /// <summary>All certificate holders, with clients before members.</summary>
     private IEnumerable<CertificateHolder> Holders => _clients.Concat(_members);
@@ -48,16 +46,16 @@ internal sealed class CertificateNeeds
 
     /// <summary>True if any member trusts the current CA, or if any member or client has a certificate from that CA.</summary>
     public bool IsAuthorityInUse =>
-        Holders.Any(holder => holder.Has(_certificates)?.Issuer == _authority.KeyId)
-        || _context.Live.Members.Any(member =>
-            IsAmong(member.StatefulSet?.Trusted, _authority.KeyId) || IsAmong(member.Pod?.Trusted, _authority.KeyId)
+        Holders.Any(holder => holder.Has(certificates)?.Issuer == authority.KeyId)
+        || context.Live.Members.Any(member =>
+            IsAmong(member.StatefulSet?.Trusted, authority.KeyId) || IsAmong(member.Pod?.Trusted, authority.KeyId)
         );
 
     /// <summary>Whether every member and client has a certificate from the current CA.</summary>
-    public bool AreAllCurrent => Holders.All(holder => holder.Has(_certificates) is not null && !IsOfFormer(holder));
+    public bool AreAllCurrent => Holders.All(holder => holder.Has(certificates) is not null && !IsOfFormer(holder));
 
     /// <summary>The first member without a certificate, or null if every member has one.</summary>
-    public CertificateHolder.Member? FirstWithout => _members.FirstOrDefault(member => member.Has(_certificates) is null);
+    public CertificateHolder.Member? FirstWithout => _members.FirstOrDefault(member => member.Has(certificates) is null);
 
     /// <summary>Whether any member or client needs a new certificate. Callers check this property when the CA cannot sign.</summary>
     public bool IsAnyUnmet => Holders.Any(NeedsAnother);
@@ -71,7 +69,7 @@ internal sealed class CertificateNeeds
     /// <summary>Returns renewals for expiring certificates. Each renewal uses a CA that is already trusted.</summary>
     public IEnumerable<EtcdStep.IssueCertificate> Renewals() =>
         Holders
-            .Where(holder => holder.Has(_certificates) is { } has && (_given is null ? has.IsDue : IsReplaced(holder)))
+            .Where(holder => holder.Has(certificates) is { } has && (_given is null ? has.IsDue : IsReplaced(holder)))
             .Select(Accepted)
             .OfType<EtcdStep.IssueCertificate>();
 
@@ -81,11 +79,11 @@ internal sealed class CertificateNeeds
     private EtcdStep.IssueCertificate? Issue() => Holders.Where(NeedsAnother).Select(Accepted).FirstOrDefault(issue => issue is not null);
 
     private EtcdStep.IssueCertificate? UpdateClientTrust() =>
-        _authority.Fault is null && _clients.FirstOrDefault(IsUnaware) is { } unaware ? new(unaware) { TrustAlone = true } : null;
+        authority.Fault is null && _clients.FirstOrDefault(IsUnaware) is { } unaware ? new(unaware) { TrustAlone = true } : null;
 
     /// <summary>Replaces a certificate from a previous CA with one from the current CA. Member certificates are replaced last.</summary>
     private EtcdStep.IssueCertificate? Replace() =>
-        _authority.Fault is null && Holders.FirstOrDefault(IsReplaced) is { } holder ? Current(holder) : null;
+        authority.Fault is null && Holders.FirstOrDefault(IsReplaced) is { } holder ? Current(holder) : null;
 
     /// <summary>
     /// Returns whether the holder's certificate can be replaced now. If authentication is about to be disabled, client certificates are
@@ -94,7 +92,7 @@ internal sealed class CertificateNeeds
     private bool IsReplaced(CertificateHolder holder) =>
         IsOfFormer(holder)
         && IsAccepted(IssuerFor(holder), holder)
-        && (holder is CertificateHolder.Member || !AuthenticationRules.IsToBeOff(_context));
+        && (holder is CertificateHolder.Member || !AuthenticationRules.IsToBeOff(context));
 
     /// <summary>
     /// Returns a step that provides the holder with a certificate. The certificate must be trusted by every member and client that has to
@@ -102,17 +100,17 @@ internal sealed class CertificateNeeds
     /// </summary>
     public EtcdStep.IssueCertificate? Accepted(CertificateHolder holder)
     {
-        if (_authority.Fault is null && IsAccepted(IssuerFor(holder), holder))
+        if (authority.Fault is null && IsAccepted(IssuerFor(holder), holder))
         {
             return Current(holder);
         }
 
-        if (_authority.Former is { } former && IsAccepted(former, holder))
+        if (authority.Former is { } former && IsAccepted(former, holder))
         {
             return new(holder) { ByFormer = true };
         }
 
-        return holder is CertificateHolder.Member member && holder.Has(_certificates) is null ? CopyOfAnother(member) : null;
+        return holder is CertificateHolder.Member member && holder.Has(certificates) is null ? CopyOfAnother(member) : null;
     }
 
     /// <summary>
@@ -120,12 +118,12 @@ internal sealed class CertificateNeeds
     /// </summary>
     private EtcdStep.IssueCertificate? CopyOfAnother(CertificateHolder.Member member)
     {
-        var names = EtcdRendering.NamesOfMember(_context.Accepted, member.Index);
-        foreach (var (index, certificate) in _certificates.Members)
+        var names = EtcdRendering.NamesOfMember(context.Accepted, member.Index);
+        foreach (var (index, certificate) in certificates.Members)
         {
             if (names.All(name => Covers(certificate.Names, name)) && IsAccepted(certificate.Issuer, member))
             {
-                return new(member) { From = _context.Names.MemberCertificate(index) };
+                return new(member) { From = context.Names.MemberCertificate(index) };
             }
         }
 
@@ -137,37 +135,37 @@ internal sealed class CertificateNeeds
 
     private bool NeedsAnother(CertificateHolder holder)
     {
-        if (holder.Has(_certificates) is not { } has)
+        if (holder.Has(certificates) is not { } has)
         {
             return true;
         }
 
-        if (_context.Accepted.Spec.Tls is not { Certificates: null })
+        if (context.Accepted.Spec.Tls is not { Certificates: null })
         {
             return _given is null && has.IsDue;
         }
 
-        return has.IsDue || !holder.Wanted(_context.Accepted).IsMetBy(has.Names);
+        return has.IsDue || !holder.Wanted(context.Accepted).IsMetBy(has.Names);
     }
 
     private bool IsUnaware(CertificateHolder holder) =>
-        holder.Has(_certificates) is { } has
-        && (has.Trusted != _authority.Trusted || (holder is CertificateHolder.Operator && has.Rotation != _authority.Rotation));
+        holder.Has(certificates) is { } has
+        && (has.Trusted != authority.Trusted || (holder is CertificateHolder.Operator && has.Rotation != authority.Rotation));
 
     private bool IsOfFormer(CertificateHolder holder)
     {
-        if (holder.Has(_certificates) is not { } has)
+        if (holder.Has(certificates) is not { } has)
         {
             return false;
         }
 
-        return GivenTo(holder) is { } given ? has.Serial != given.Serial : has.Issuer != _authority.KeyId;
+        return GivenTo(holder) is { } given ? has.Serial != given.Serial : has.Issuer != authority.KeyId;
     }
 
-    private string IssuerFor(CertificateHolder holder) => GivenTo(holder)?.Issuer ?? _authority.KeyId;
+    private string IssuerFor(CertificateHolder holder) => GivenTo(holder)?.Issuer ?? authority.KeyId;
 
     private CertificateLive? GivenTo(CertificateHolder holder) =>
-        holder is CertificateHolder.Member ? _certificates.GivenToMembers : _certificates.GivenToOperator;
+        holder is CertificateHolder.Member ? certificates.GivenToMembers : certificates.GivenToOperator;
 
     /// <summary>
     /// Returns whether the issuer is trusted by all members and clients that will verify the holder's certificate. A member connects to
@@ -177,15 +175,15 @@ internal sealed class CertificateNeeds
     private bool IsAccepted(string issuer, CertificateHolder holder)
     {
         var member = holder as CertificateHolder.Member;
-        var without = holder.Has(_certificates) is null ? member?.Index : null;
-        return _context.Live.Members.All(other => other.Index == without || Trusts(other, issuer))
+        var without = holder.Has(certificates) is null ? member?.Index : null;
+        return context.Live.Members.All(other => other.Index == without || Trusts(other, issuer))
             && (member is null || IsKnownToClients(issuer));
     }
 
     private bool IsKnownToClients(string issuer) =>
-        _certificates.Members.IsEmpty
-        || _certificates.Members.Values.Any(one => one.Issuer == issuer)
-        || _clients.All(client => client.Has(_certificates) is { IsTakenUp: true } has && IsAmong(has.Trusted, issuer));
+        certificates.Members.IsEmpty
+        || certificates.Members.Values.Any(one => one.Issuer == issuer)
+        || _clients.All(client => client.Has(certificates) is { IsTakenUp: true } has && IsAmong(has.Trusted, issuer));
 
     /// <summary>
     /// Returns whether the member trusts the issuer. Also returns true if the member has no TLS or is not running, because such a member

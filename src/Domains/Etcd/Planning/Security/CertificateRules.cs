@@ -29,14 +29,13 @@ internal static class CertificateRules
             return new Blocked(NotManaged());
         }
 
-        if (certificates.Authority is not { IsAbsent: false } authority)
+        if (CertificateNeeds.Of(context) is not { Authority: { IsAbsent: false } authority } needs)
         {
             return context.Accepted.Spec.Tls?.Outside is { } outside
                 ? new Progress($"Secret {outside} to be loaded")
                 : new Act(new EtcdStep.CreateAuthority());
         }
 
-        var needs = new CertificateNeeds(context, certificates, authority);
         if (AuthorityRules.AnotherAuthority(context, needs, authority) is { } another)
         {
             return another;
@@ -44,7 +43,7 @@ internal static class CertificateRules
 
         if (needs.Next() is { } next)
         {
-            if (Uncovered(context, certificates, next) is not { } uncovered)
+            if (Uncovered(context, next) is not { } uncovered)
             {
                 return new Act(next);
             }
@@ -64,12 +63,9 @@ internal static class CertificateRules
     /// certificates.
     /// </summary>
     public static Act? Renewal(EtcdPlanningContext context) =>
-        context.Live is { Record.ClusterId: not null, Certificates: { Authority: { IsAbsent: false } authority } certificates }
-        && context.Accepted.Transport.Trust is not null
-        && new CertificateNeeds(context, certificates, authority)
-            .Renewals()
-            .FirstOrDefault(one => Uncovered(context, certificates, one) is null)
-            is { } renewal
+        context.Live.Record?.ClusterId is not null
+        && CertificateNeeds.Of(context) is { Authority.IsAbsent: false } needs
+        && needs.Renewals().FirstOrDefault(one => Uncovered(context, one) is null) is { } renewal
             ? new(renewal)
             : null;
 
@@ -79,14 +75,7 @@ internal static class CertificateRules
     /// </summary>
     private static Decision<EtcdStep> WithoutCertificate(EtcdPlanningContext context, AuthorityLive authority, int index) =>
         context.Intent is EtcdIntent.Add { Index: var joining } && joining == index && context.IntentIsUntouched
-            ? Write(
-                context,
-                context.Record with
-                {
-                    Intent = null,
-                },
-                $"{context.Name(index)} will join once it has a certificate that the other members trust"
-            )
+            ? ClearIntent(context, $"{context.Name(index)} will join once it has a certificate that the other members trust")
             : AuthorityRules.Unusable(context, authority);
 
     /// <summary>
@@ -94,18 +83,15 @@ internal static class CertificateRules
     /// </summary>
     public static Decision<EtcdStep>? NewcomerRefused(EtcdPlanningContext context)
     {
-        if (
-            context.Accepted.Transport.Trust is null
-            || context.Live.Certificates is not { Authority: { IsAbsent: false } authority } certificates
-        )
+        if (CertificateNeeds.Of(context) is not { Authority: { IsAbsent: false } authority } needs)
         {
             return null;
         }
 
         var newcomer = new CertificateHolder.Member(context.Record.NextIndex);
-        if (new CertificateNeeds(context, certificates, authority).Accepted(newcomer) is { } certificate)
+        if (needs.Accepted(newcomer) is { } certificate)
         {
-            return Uncovered(context, certificates, certificate);
+            return Uncovered(context, certificate);
         }
 
         return authority.Fault is not null || context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
@@ -147,19 +133,12 @@ internal static class CertificateRules
             return null;
         }
 
-        if (
-            certificates
-                .Members.Keys.Except(CertificateNeeds.Members(context))
-                .Select(CertificateHolder (index) => new CertificateHolder.Member(index))
-                .Concat(certificates.Users.Keys.Except(CertificateNeeds.Users(context)).Select(user => new CertificateHolder.User(user)))
-                .FirstOrDefault() is
-            { } gone
-        )
-        {
-            return new(new EtcdStep.DeleteCertificate(gone));
-        }
-
-        return null;
+        CertificateHolder[] orphans =
+        [
+            .. certificates.Members.Keys.Except(CertificateNeeds.Members(context)).Select(index => new CertificateHolder.Member(index)),
+            .. certificates.Users.Keys.Except(CertificateNeeds.Users(context)).Select(user => new CertificateHolder.User(user)),
+        ];
+        return orphans is [var orphan, ..] ? new(new EtcdStep.DeleteCertificate(orphan)) : null;
     }
 
     /// <summary>
@@ -185,12 +164,12 @@ internal static class CertificateRules
     /// Returns a blocker if a user-supplied certificate does not cover all DNS names of a member. A member verifies a connecting peer by
     /// resolving the names in the peer's certificate. Clients verify the name that they connect to.
     /// </summary>
-    public static Blocked? Uncovered(EtcdPlanningContext context, CertificatesLive certificates, EtcdStep.IssueCertificate needed)
+    public static Blocked? Uncovered(EtcdPlanningContext context, EtcdStep.IssueCertificate needed)
     {
         if (
             needed is not { From: not null, Holder: CertificateHolder.Member { Index: var index } }
             || needed.From != context.Accepted.Spec.Tls?.Certificates?.MemberSecret
-            || certificates.GivenToMembers is not { } given
+            || context.Live.Certificates?.GivenToMembers is not { } given
         )
         {
             return null;

@@ -16,7 +16,10 @@ public abstract partial record EtcdStep
         GatedEffect IGatedStep.Effect => GatedEffect.MovesLeader;
 
         public override StepDescription Describe(EtcdLive before) =>
-            DescribeLeadershipMove(Names(before).Member(FromIndex), $"from {Names(before).Member(FromIndex)} to {Names(before).Member(ToIndex)}") with
+            DescribeLeadershipMove(
+                Names(before).Member(FromIndex),
+                $"from {Names(before).Member(FromIndex)} to {Names(before).Member(ToIndex)}"
+            ) with
             {
                 // The manifest's maintenance schedule counts as a maintenance window, as it does for the defragmentation itself.
                 IsDisruptive = !IsMaintenance,
