@@ -124,7 +124,7 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
             }
 
             // If Kubernetes rejects the previous manifest, use the accepted settings, because only a newer commit can fix the error.
-            var previous = Previous(waiting, Cures.None);
+            var previous = Previous(waiting, PendingCures.NeededBy(Live, Accepted));
             return Member.IsSetRefused ? WithPreviousRelease(waiting).WithStorage(previous.Spec.Storage) : previous;
         }
     }

@@ -50,13 +50,18 @@ internal static class PendingCures
         return MemberHealth.IsUnresponsiveBeyondGrace(member) ? Cures.Pod | Cures.Options : Cures.None;
     }
 
-    /// <summary>Returns the cure for a NOSPACE alarm, if the accepted manifest raises the quota.</summary>
-    public static Cures NeededBy(EtcdLive live, EtcdDesired accepted) =>
-        live.Record?.Waiting is { } waiting
-        && live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace)
-        && EtcdVolumeSizing.QuotaOf(accepted.Spec) > EtcdVolumeSizing.QuotaOf(accepted.Ran(waiting))
-            ? Cures.Quota
-            : Cures.None;
+    /// <summary>
+    /// Returns the cure for a full database, if the accepted manifest raises the quota. The cure is still needed after the alarm has been
+    /// disarmed, because a member that starts with the previous quota would stop all writes again.
+    /// </summary>
+    public static Cures NeededBy(EtcdLive live, EtcdDesired accepted)
+    {
+        var previous = EtcdVolumeSizing.QuotaOf(live.Record?.Waiting is { } waiting ? accepted.Ran(waiting) : accepted.Spec);
+        var isFull = IsOutOfSpace(live) || live.Members.Any(member => MemberHealth.Status(member)?.DbSizeBytes >= previous);
+        return isFull && EtcdVolumeSizing.QuotaOf(accepted.Spec) > previous ? Cures.Quota : Cures.None;
+    }
+
+    public static bool IsOutOfSpace(EtcdLive live) => live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace);
 
     /// <summary>Returns the previous spec with the selected settings of the accepted spec.</summary>
     public static EtcdSpec Apply(EtcdSpec previous, EtcdSpec accepted, Cures cures)

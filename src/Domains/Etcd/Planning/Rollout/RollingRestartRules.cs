@@ -67,7 +67,8 @@ internal static class RollingRestartRules
     private static Decision<EtcdStep>? RaiseQuota(EtcdPlanningContext context)
     {
         if (
-            PendingCures.NeededBy(context.Live, context.Accepted) == Cures.None
+            !PendingCures.IsOutOfSpace(context.Live)
+            || PendingCures.NeededBy(context.Live, context.Accepted) == Cures.None
             || context.Voters.Where(voter => context.Target(voter).IsRepairable).ToArray() is not { Length: > 0 } full
         )
         {
