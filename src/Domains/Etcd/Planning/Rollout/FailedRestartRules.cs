@@ -172,9 +172,10 @@ internal static class FailedRestartRules
             return null;
         }
 
-        // A stale snapshot cannot be retaken while a member is down, so a version change cannot begin either.
+        // A snapshot cannot be taken and a downgrade cannot be prepared while a member is down, so a version change cannot begin either.
         var version = context.Target(stopped).LastVersion;
-        if (context.DefersRollout || (!context.Record.HasBegun && context.Live.IsSnapshotOld && version != context.Accepted.Spec.Version))
+        var isSnapshotStale = context.Live.IsSnapshotOld && version != context.Accepted.Spec.Version;
+        if (context.DefersRollout || (!context.Record.HasBegun && (isSnapshotStale || !AreVersionPrerequisitesMet(context))))
         {
             // This restart is not recorded. If it does not help, the member is handled like any other failed member.
             var curable = context.StoppedVoters.FirstOrDefault(member =>
