@@ -51,6 +51,9 @@ internal sealed class EtcdApprovals(ClusterKey cluster)
 
     public string ReplaceLostCluster(string uid) => Compute([uid], ("found a new cluster", "lost"));
 
+    public string RestoreLostCluster(string uid, EtcdRestore from) =>
+        Compute([uid], ($"found a new cluster from {from.GetStableKey(Names.SnapshotClaim)}", "lost"));
+
     public string StartWithoutRecord(MemberLive[] members) =>
         Compute(
             members.Select(VolumeId),

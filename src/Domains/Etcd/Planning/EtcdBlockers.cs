@@ -144,7 +144,10 @@ internal static class EtcdBlockers
     /// Either the namespace was deleted, or the operator is connected to a different Kubernetes cluster. The operator does not create an
     /// empty replacement.
     /// </summary>
-    /// <remarks>Restore the namespace and volumes, or add the annotation from the message to start a new, empty cluster.</remarks>
+    /// <remarks>
+    /// Restore the namespace and volumes, or add the annotation from the message to start a new cluster. The new cluster is empty unless
+    /// <c>spec.restore</c> specifies a snapshot.
+    /// </remarks>
     public static readonly BlockerRule ClusterLost = new("cluster-lost");
 
     /// <summary>

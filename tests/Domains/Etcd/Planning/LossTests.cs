@@ -218,6 +218,55 @@ public sealed class LossTests
         Assert.Equal("cluster-lost", blocker.Rule);
         Assert.Contains("a.db on PVC backups", blocker.Remediation, StringComparison.Ordinal);
         Assert.DoesNotContain("empty", blocker.Remediation, StringComparison.Ordinal);
+        Assert.DoesNotContain("do not need the data", blocker.Remediation, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Approval_to_restore_a_lost_cluster_is_valid_only_for_that_snapshot()
+    {
+        var approval = ApprovalFor(Restoring(new("backups", "a.db")));
+
+        Assert.IsType<Decision<EtcdStep>.Act>(Approve(Restoring(new("backups", "a.db")), approval));
+        Assert.IsType<Decision<EtcdStep>.Blocked>(Approve(Restoring(new("backups", "b.db")), approval));
+        Assert.IsType<Decision<EtcdStep>.Blocked>(Approve(Restoring(null), approval));
+    }
+
+    /// <summary>Users may set spec.restore and add the approval from the status in the same commit.</summary>
+    [Fact]
+    public void Approval_without_a_snapshot_also_restores_a_lost_cluster()
+    {
+        var written = Written(Approve(Restoring(new("backups", "a.db")), ApprovalFor(Restoring(null))));
+
+        Assert.Equal("a.db", Assert.IsType<EtcdIntent.Bootstrap>(written.Intent).From?.File);
+    }
+
+    [Fact]
+    public void Lost_cluster_remediation_names_the_backup_bucket()
+    {
+        var desired = Restoring(null);
+        var backup = new EtcdBackup(new("0 3 * * *"), 2) { Store = new("vault") };
+        desired = desired with { Source = desired.Source with { Spec = desired.Spec with { Backup = backup } } };
+
+        var remediation = Scene.Next(desired, Scene.Nothing).Blocker!.Remediation;
+
+        Assert.Contains("bucket vault", remediation, StringComparison.Ordinal);
+        Assert.Contains("spec.restore", remediation, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Remediation_for_wiped_members_names_the_snapshot_that_remains_in_the_manifest()
+    {
+        var desired = Restoring(new("backups", "a.db"));
+        var live = Running with
+        {
+            Record = Running.Record! with { Accepted = desired.Source },
+            Members = [.. Running.Members.Select(member => member.Wiped())],
+        };
+
+        var blocker = Scene.Next(desired, EtcdModel.Blind(live)).Blocker!;
+
+        Assert.Equal("nothing-left", blocker.Rule);
+        Assert.EndsWith("a new cluster from a.db on PVC backups (spec.restore)", blocker.Remediation, StringComparison.Ordinal);
     }
 
     /// <summary>
@@ -279,6 +328,18 @@ public sealed class LossTests
         {
             Members = [.. live.Members.Select(m => m with { Boot = m.Boot! with { Token = live.Record!.Incarnation } })],
         };
+
+    private static EtcdDesired Restoring(EtcdRestore? from)
+    {
+        var desired = Scene.Desired(3) with { KnownUid = "uid-1" };
+        return desired with { Source = desired.Source with { Spec = desired.Spec with { Restore = from } } };
+    }
+
+    private static string ApprovalFor(EtcdDesired desired) =>
+        Assert.IsType<BlockerFix.Approve>(Assert.Single(Scene.Next(desired, Scene.Nothing).Blocker!.Cures)).Digest;
+
+    private static Decision<EtcdStep> Approve(EtcdDesired desired, string digest) =>
+        Scene.Next(desired with { Approvals = [digest] }, Scene.Nothing);
 
     private static EtcdRecord Written(Decision<EtcdStep> decision) =>
         Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(decision).Step).Record;

@@ -72,7 +72,7 @@ internal static class LossRules
         }
 
         var digest = context.Digests.DiscardAllData(context.Record.Incarnation);
-        Remedy approve = $"{AddApproval(context, digest)}. The operator then replaces the cluster with a new, empty cluster";
+        Remedy approve = $"{AddApproval(context, digest)}. The operator then replaces the cluster with {DescribeReplacement(context)}";
         if (context.IsApproved(digest))
         {
             string[] names = [.. members.Select(member => context.Name(member.Index)).Order(StringComparer.Ordinal)];
@@ -81,7 +81,7 @@ internal static class LossRules
                 Intent = null,
                 Deleted = new([.. names], []) { BeginsAnew = true },
             };
-            return Write(context, record, "the cluster has lost its data, and an empty replacement was approved");
+            return Write(context, record, "the cluster has lost its data, and a replacement was approved");
         }
 
         if (isEphemeral)
@@ -114,19 +114,38 @@ internal static class LossRules
     /// <param name="bringBack">The instructions for recovering the cluster. The text has no trailing period.</param>
     private static Decision<EtcdStep> Lost(EtcdPlanningContext context, string uid, BlockerRule rule, string reason, string bringBack)
     {
-        var digest = context.Digests.ReplaceLostCluster(uid);
-        var replacement = context.Desired.Spec.Restore is { } source
-            ? $"a new cluster from {source.Describe(context.Names.SnapshotClaim)} (spec.restore)"
-            : "a new, empty cluster. To create it from a snapshot instead, also set spec.restore";
-        return context.IsApproved(digest)
-            ? BootstrapRules.Founding(context, "creating a new cluster because the previous cluster was lost")
-            : (context.Live.Record is null ? null : LostQuorumRules.Approved(context))
-                ?? new Blocked(
-                    rule,
-                    reason,
-                    $"{bringBack}.{(context.Live.Record is null ? Remedy.None : LostQuorumRules.Ways(context))} "
-                        + $"If you do not need the data, add the annotation {new BlockerFix.Approve(digest)} to the manifest in "
-                        + $"{context.Desired.Source.Path}. The operator then creates {replacement}"
-                );
+        // The general approval also applies with spec.restore, so that one commit can add both the snapshot and the approval.
+        var general = context.Digests.ReplaceLostCluster(uid);
+        var digest = context.Desired.Spec.Restore is { } from ? context.Digests.RestoreLostCluster(uid, from) : general;
+        if (context.IsApproved(digest) || context.IsApproved(general))
+        {
+            return BootstrapRules.Founding(context, "creating a new cluster because the previous cluster was lost");
+        }
+
+        var hasRecord = context.Live.Record is not null;
+        var ways = hasRecord ? LostQuorumRules.Ways(context) : Remedy.None;
+        return (hasRecord ? LostQuorumRules.Approved(context) : null)
+            ?? new Blocked(rule, reason, $"{bringBack}.{ways} {OfferReplacement(context, digest)}");
     }
+
+    private static Remedy OfferReplacement(EtcdPlanningContext context, string digest)
+    {
+        Remedy approve = $"{AddApproval(context, digest)}. The operator then creates {DescribeReplacement(context)}";
+        if (context.Desired.Spec.Restore is not null)
+        {
+            return $"To recover from the source in spec.restore instead, {approve}";
+        }
+
+        var cluster = context.Live.Cluster;
+        var backup = context.Desired.Spec.Backup?.Store is { } store
+            ? $"a snapshot under {store.Prefix}{cluster.Namespace}/{cluster.Name}/ in bucket {store.Bucket}"
+            : "a snapshot";
+        return $"To recover from a backup instead, first set spec.restore to {backup}. If you do not need the data, {approve}";
+    }
+
+    /// <summary>A new cluster always starts from <c>spec.restore</c>, even if the field remains from an earlier restore.</summary>
+    private static string DescribeReplacement(EtcdPlanningContext context) =>
+        context.Desired.Spec.Restore is { } from
+            ? $"a new cluster from {from.Describe(context.Names.SnapshotClaim)} (spec.restore)"
+            : "a new, empty cluster";
 }
