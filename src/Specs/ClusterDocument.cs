@@ -104,8 +104,8 @@ public abstract record ClusterDocument(
     /// <summary>Returns true if the only effect of a field is to suspend or resume the cluster.</summary>
     public static bool IsSwitch(string path) => Switches.Contains(path);
 
-    /// <summary>True if the manifest suspends all changes to the cluster.</summary>
-    public bool IsSwitchedOff => Switches.Any(path => Fields.GetValueOrDefault(path) == "true");
+    /// <summary>True if the manifest suspends all changes to the cluster. YAML also allows <c>True</c> and <c>TRUE</c>.</summary>
+    public bool IsSwitchedOff => Switches.Any(path => bool.TryParse(Fields.GetValueOrDefault(path), out var isSet) && isSet);
 
     /// <summary>
     /// Returns the manifest to apply when this manifest replaces the previous version, <c>before</c>. A selected resource may have become
