@@ -248,7 +248,15 @@ internal sealed class ReviewedRepository : IAsyncDisposable
             _mirror,
             new(_mirror, Modules.AllKinds, DocumentPolicy.Everything, Memory),
             Clusters,
-            new Reviewer(Url, Mode, new([], Time), new(Limit), Waves, Clusters, _reviewerLog),
+            new Reviewer(
+                Url,
+                Mode,
+                new([], Time),
+                new(Limit),
+                new(Waves, new Proposals(_mirror, Modules.AllKinds, DocumentPolicy.Everything).FindAt, null),
+                Clusters,
+                _reviewerLog
+            ),
             new(),
             ReviewedPlans,
             () => Conflict,

@@ -29,8 +29,11 @@ internal static class AdmissionBlockers
     /// </remarks>
     public static readonly BlockerRule WaveNotBegun = new("wave-not-begun");
 
-    /// <summary>Git has a newer manifest for the cluster, but other clusters failed after the same commit.</summary>
-    /// <remarks>Revert the commit, or commit a fix. See <see href="../git/rollouts.md#if-a-rollout-fails">failed rollouts</see>.</remarks>
+    /// <summary>Git has a newer manifest for the cluster, but other clusters failed, or an earlier wave cannot test the change.</summary>
+    /// <remarks>
+    /// Revert the commit, commit a fix, or add the annotation shown in the message. See
+    /// <see href="../git/rollouts.md#if-a-rollout-fails">failed rollouts</see>.
+    /// </remarks>
     public static readonly BlockerRule RolloutStopped = new("rollout-stopped");
 
     /// <summary>Git has a newer manifest for the cluster, but the commit changes more clusters than allowed.</summary>

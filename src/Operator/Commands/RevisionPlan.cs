@@ -5,6 +5,7 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
@@ -39,7 +40,7 @@ internal static class RevisionPlan
         var head = await FetchAsync(mirror, revision, cancellationToken);
         if (documentsOnly)
         {
-            return await ReviewAsync(new NoClusters(), "--documents-only was specified");
+            return await ReviewAsync(new NoClusters(), null, "--documents-only was specified");
         }
 
         await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
@@ -48,20 +49,19 @@ internal static class RevisionPlan
         var rendering = new RenderChoice(chosen.Name, mirror, reader, supervisor, look.Services.GetRequiredService<RepositoryRecords>());
         await rendering.DecideAsync(mirror.Revision!, cancellationToken);
         var live = new LiveClusters(look.Domains.Values, supervisor, look.Services.GetRequiredService<OperatorState>(), chosen.Name);
-        return await ReviewAsync(live, withoutLiveState: null);
+        var stored = look.Services.GetRequiredKeyedService<RepositoryRollout>(chosen.Name);
+        return await ReviewAsync(live, new(stored.CreateInputAsync, supervisor.IsChange), withoutLiveState: null);
 
-        async Task<RevisionPlanResult> ReviewAsync(ILiveClusters clusters, string? withoutLiveState)
+        async Task<RevisionPlanResult> ReviewAsync(ILiveClusters clusters, LiveRollout? rollout, string? withoutLiveState)
         {
-            var proposal = new Proposals(mirror, configuration.KindsOf(chosen), configuration.PolicyOf(chosen)).Compare(
-                mirror.Revision!,
-                head
-            );
+            var proposals = new Proposals(mirror, configuration.KindsOf(chosen), configuration.PolicyOf(chosen));
+            var proposal = proposals.Compare(mirror.Revision!, head);
             var reviewer = new Reviewer(
                 chosen.Url,
                 chosen.Mode,
                 new(chosen.Windows, TimeProvider.System),
                 new(configuration.Limits.ClustersChangedAtOnce),
-                chosen.InWaves,
+                new(chosen.InWaves, proposals.FindAt, rollout),
                 clusters,
                 loggers.CreateLogger<Reviewer>()
             );

@@ -185,6 +185,13 @@ internal static class RepositoryServices
             provider.GetRequiredService<RepositoryScopes>().ServiceAccountOf(repository.Name),
             provider.GetRequiredService<RepositoryRecords>()
         );
+        var proposals = new Proposals(
+            mirror,
+            configuration.KindsOf(repository),
+            configuration.PolicyOf(repository),
+            new(MemoryOf(provider, repository), ReadTimeOf(repository))
+        );
+        var rollout = provider.GetRequiredKeyedService<RepositoryRollout>(repository.Name);
         return new(
             new(
                 configuration.StatusIdOf(repository),
@@ -198,19 +205,18 @@ internal static class RepositoryServices
             },
             ForgeFactory.Open(forge, provider.GetRequiredService<TimeProvider>()),
             mirror,
-            new(
-                mirror,
-                configuration.KindsOf(repository),
-                configuration.PolicyOf(repository),
-                new(MemoryOf(provider, repository), ReadTimeOf(repository))
-            ),
+            proposals,
             clusters,
             new Reviewer(
                 repository.Url,
                 repository.Mode,
                 provider.GetRequiredKeyedService<MaintenanceWindows>(repository.Name),
                 provider.GetRequiredService<BulkChangeLimit>(),
-                repository.InWaves,
+                new(
+                    rollout.Waves,
+                    proposals.FindAt,
+                    new(rollout.CreateInputAsync, provider.GetRequiredService<ClusterSupervisor>().IsChange)
+                ),
                 clusters,
                 provider.GetRequiredService<ILogger<Reviewer>>()
             ),

@@ -22,6 +22,9 @@ internal sealed record Proposal(
     /// <summary>The digests in the approval annotations of all manifests after the merge.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
 
+    /// <summary>The clusters that keep their previous manifest after the merge, because the new manifest is invalid.</summary>
+    public ImmutableArray<ClusterKey> Invalid { get; init; } = [];
+
     /// <summary>The estimated memory use of the proposal, in bytes.</summary>
     public long Bytes { get; init; }
 

@@ -149,6 +149,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         )
         {
             Approvals = after.Approvals,
+            Invalid = ProposedChanges.FindInvalid(before, after with { Findings = deciding }, places),
             Bytes = after.Bytes,
         };
     }
@@ -157,6 +158,10 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
     public IReadOnlyDictionary<ClusterKey, ClusterDocument> At(string revision) =>
         Target(revision).Documents.ToDictionary(document => document.Key);
+
+    /// <summary>Returns the same result as <see cref="At"/>, or no manifests if the local Git mirror lacks the revision.</summary>
+    public IReadOnlyDictionary<ClusterKey, ClusterDocument> FindAt(string revision) =>
+        mirror.Has(revision) ? At(revision) : ImmutableDictionary<ClusterKey, ClusterDocument>.Empty;
 
     /// <summary>
     /// Returns true if the revision has no manifest for the cluster. Returns false if the revision has an error that could hide the

@@ -22,6 +22,26 @@ internal static class ProposedChanges
         return [.. changed.OfType<ProposedChange>().Concat(removed).OrderBy(change => change.Cluster)];
     }
 
+    /// <summary>
+    /// Returns the clusters whose manifests are invalid after the merge, or whose only change is an invalid selected resource.
+    /// </summary>
+    public static ImmutableArray<ClusterKey> FindInvalid(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> places)
+    {
+        var were = before.Documents.ToDictionary(document => document.Key);
+        var remaining = after.Documents.ToDictionary(document => document.Key);
+        return
+        [
+            .. places.Keys.Where(key => remaining.TryGetValue(key, out var becomes) ? LosesResource(becomes) : !after.IsWithdrawn(key)),
+        ];
+
+        bool LosesResource(ClusterDocument becomes) =>
+            were.TryGetValue(becomes.Key, out var was)
+            && becomes.After(was) is var followed
+            && !ReferenceEquals(followed, becomes)
+            && followed.Fields.SequenceEqual(was.Fields)
+            && !becomes.Fields.SequenceEqual(was.Fields);
+    }
+
     private static ProposedChange? Change(ClusterDocument? was, ClusterDocument becomes, Dictionary<ClusterKey, string> places)
     {
         var key = becomes.Key;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
@@ -19,7 +18,7 @@ internal sealed partial class Reviewer(
     DriftMode mode,
     MaintenanceWindows windows,
     BulkChangeLimit limit,
-    Waves waves,
+    WaveReviewer waves,
     ILiveClusters clusters,
     ILogger<Reviewer> logger
 )
@@ -54,7 +53,7 @@ internal sealed partial class Reviewer(
                     : [new(FindingSeverity.Warning, new(proposal.Changes[0].Path, 1, 1), "", $"{held}", BulkChangeLimit.Rule.Id)],
             ],
             Held = held?.Reason,
-            Waves = waves.Describe([.. Changed(proposal).Select(change => (change.Document!, change.Former))]),
+            Waves = await waves.DescribeAsync(proposal, withoutLiveState is null, cancellationToken),
             NotChecked = withoutLiveState is null ? DescribeOtherShards(proposal) : [],
             ErrorsBefore = proposal.ErrorsBefore,
             Blocker = proposal.Blocker,
@@ -89,7 +88,7 @@ internal sealed partial class Reviewer(
     /// </summary>
     private BulkRefusal? FindBulkRefusal(Proposal proposal) =>
         limit.Check(
-            waves.IsEmpty ? [.. Changed(proposal).Select(change => change.Document!)] : [],
+            waves.HasWaves ? [] : [.. Changed(proposal).Select(change => change.Document!)],
             [.. proposal.Changes.Where(change => change.Change == DocumentChange.Removed).Select(change => change.Cluster)],
             proposal.Approvals
         );

@@ -112,12 +112,7 @@ internal sealed class RevisionHandover(
         var held = rollout is null
             ? ImmutableDictionary<ClusterKey, HeldCluster>.Empty
             : await rollout.DecideAsync(
-                revision,
-                [.. usable.Select(document => document.Document)],
-                unusable,
-                commit => documents.At(commit),
-                clusters.IsChange,
-                isWhole && kept.Count == 0,
+                new(revision, usable, unusable, isWhole && kept.Count == 0, commit => documents.At(commit), clusters.IsChange),
                 cancellationToken
             );
         if (tooMany.IsEmpty)

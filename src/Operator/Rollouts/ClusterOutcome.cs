@@ -15,9 +15,6 @@ internal enum ClusterOutcome
 
     /// <summary>The cluster cannot complete the change.</summary>
     Failed,
-
-    /// <summary>The manifest disables reconciliation, so the rollout does not wait for the cluster.</summary>
-    SwitchedOff,
 }
 
 /// <summary>Derives a cluster's rollout outcome from its report. The same logic applies to etcd, Prometheus and Alertmanager.</summary>

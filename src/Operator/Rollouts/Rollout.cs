@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
@@ -12,96 +11,56 @@ internal sealed record Rollout
 {
     public static readonly Rollout None = new();
 
-    /// <summary>The revision that all clusters had before the rollout, or null if no revision has been applied yet.</summary>
+    /// <summary>The revision that clusters run unless <see cref="Entries"/> lists them. Null if no revision has been applied yet.</summary>
     public string? Base { get; init; }
 
-    /// <summary>The clusters that have started to apply a newer revision.</summary>
-    public ImmutableSortedDictionary<ClusterKey, RolloutStart> Begun { get; init; } =
-        ImmutableSortedDictionary<ClusterKey, RolloutStart>.Empty;
+    /// <summary>
+    /// The newest revision whose edits are recorded in <see cref="Changes"/>. Null in the records of releases that did not track edits.
+    /// </summary>
+    public string? Seen { get; init; }
+
+    /// <summary>The clusters that run another revision than <see cref="Base"/>.</summary>
+    public ImmutableSortedDictionary<ClusterKey, RolloutEntry> Entries { get; init; } =
+        ImmutableSortedDictionary<ClusterKey, RolloutEntry>.Empty;
 
     /// <summary>
-    /// The digest of each cluster's spec from before the last completed rollout. A cluster that rolls back to that spec does not wait for
-    /// its wave.
+    /// The known good specs that each cluster ran before its current spec, oldest first. Returning to one of them is a rollback. The
+    /// digests may be abbreviated.
     /// </summary>
-    public ImmutableSortedDictionary<ClusterKey, string> Former { get; init; } = ImmutableSortedDictionary<ClusterKey, string>.Empty;
+    public ImmutableSortedDictionary<ClusterKey, ImmutableArray<string>> Former { get; init; } =
+        ImmutableSortedDictionary<ClusterKey, ImmutableArray<string>>.Empty;
 
-    /// <summary>
-    /// Serializes the rollout state. Clusters are grouped by revision so that each commit ID is written only once. This format lets 10,000
-    /// clusters fit in one ConfigMap.
-    /// </summary>
-    public string Write() =>
-        string.Join(
-            '\n',
-            [
-                $"base {Base}",
-                .. Begun
-                    .GroupBy(entry => entry.Value.Revision, StringComparer.Ordinal)
-                    .OrderBy(group => group.Key, StringComparer.Ordinal)
-                    .SelectMany(group =>
-                        group
-                            .Select(entry =>
-                                string.Create(
-                                    CultureInfo.InvariantCulture,
-                                    $"{entry.Key} {entry.Value.From} {entry.Value.To} {entry.Value.At.ToUnixTimeSeconds()}"
-                                )
-                                + (entry.Value.IsDone ? " done" : "")
-                                + (entry.Value.HasFailed ? " failed" : "")
-                            )
-                            .Prepend($"revision {group.Key}")
-                    ),
-                .. Former.Select(entry => $"former {entry.Key} {entry.Value}"),
-            ]
-        );
-
-    /// <summary>Parses the output of <see cref="Write"/>. Unrecognized lines are ignored.</summary>
-    public static Rollout Read(string text)
-    {
-        var @base = (string?)null;
-        var revision = "";
-        var begun = ImmutableSortedDictionary.CreateBuilder<ClusterKey, RolloutStart>();
-        var former = ImmutableSortedDictionary.CreateBuilder<ClusterKey, string>();
-        foreach (var line in text.Split('\n'))
-        {
-            switch (line.Split(' '))
-            {
-                case ["base", var commit]:
-                    @base = commit.Length > 0 ? commit : null;
-                    break;
-                case ["revision", var commit]:
-                    revision = commit;
-                    break;
-                case ["former", var name, var digest] when ClusterKey.TryParse(name, out var cluster):
-                    former[cluster] = digest;
-                    break;
-                case [var name, var from, var to, var at, .. var rest]
-                    when ClusterKey.TryParse(name, out var cluster)
-                        && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds):
-                    begun[cluster] = new(revision, from, to, DateTimeOffset.FromUnixTimeSeconds(seconds))
-                    {
-                        IsDone = rest.Contains("done"),
-                        HasFailed = rest.Contains("failed"),
-                    };
-                    break;
-            }
-        }
-
-        return new()
-        {
-            Base = @base,
-            Begun = begun.ToImmutable(),
-            Former = former.ToImmutable(),
-        };
-    }
+    /// <summary>The changes whose results can still affect a cluster, oldest first.</summary>
+    public ImmutableArray<RolloutChange> Changes { get; init; } = [];
 }
 
-/// <summary>The state of a cluster that has started to apply a revision.</summary>
-/// <param name="From">The cluster's last known good spec.</param>
-/// <param name="To">The spec that is being applied.</param>
-internal sealed record RolloutStart(string Revision, string From, string To, DateTimeOffset At)
+/// <summary>How a cluster came to run its spec.</summary>
+internal enum EntryKind
 {
-    /// <summary>True if the cluster has converged and remained healthy for its wave's soak time.</summary>
-    public bool IsDone { get; init; }
+    /// <summary>The cluster ran the spec before the current rollout, or was created with it.</summary>
+    Settled,
+
+    /// <summary>The cluster has started a change and has not completed its soak time.</summary>
+    Started,
+
+    /// <summary>The cluster is returning to a known good spec, which needs no soak time.</summary>
+    RollingBack,
+
+    /// <summary>The cluster has converged and remained healthy for its wave's soak time.</summary>
+    Done,
+}
+
+/// <summary>The spec that a cluster has received.</summary>
+/// <param name="Revision">A revision that contains the spec. The cluster keeps using that revision's manifest while it waits.</param>
+/// <param name="At">The time when the cluster received the spec.</param>
+internal sealed record RolloutEntry(string Revision, string Spec, EntryKind Kind, DateTimeOffset At)
+{
+    /// <summary>Stands for the spec of a running cluster whose manifest is in no known revision.</summary>
+    public const string UnknownSpec = "unknown";
 
     /// <summary>True if the cluster failed and has not become healthy again. The flag remains set during a retry.</summary>
     public bool HasFailed { get; init; }
+
+    public static RolloutEntry CreateSettled(string revision, string spec) =>
+        new(revision, spec, EntryKind.Settled, DateTimeOffset.UnixEpoch);
 }

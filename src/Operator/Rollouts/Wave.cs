@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
@@ -24,8 +23,6 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
     /// <summary>The name of the implicit last wave, which contains all clusters that match no other wave.</summary>
     public const string Rest = "rest";
 
-    private const int MaxNames = 5;
-
     public ImmutableArray<Wave> All { get; } = [.. waves, new(Rest, null, ["*"], TimeSpan.Zero, 0)];
 
     public int StopAfterFailures => stopAfterFailures;
@@ -46,42 +43,4 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
 
     /// <summary>Returns the index of the first wave whose name patterns match the cluster. Labels are ignored.</summary>
     public int IndexOf(ClusterKey cluster) => All.IndexOf(All.First(wave => ClusterPatterns.Match(wave.Clusters, cluster)));
-
-    /// <summary>
-    /// Describes the rollout for a reviewer. The result has one sentence for each affected wave and one sentence about
-    /// <c>stopAfterFailures</c>. The sentences have no trailing period. The result is empty if no waves are configured or fewer than two
-    /// clusters change.
-    /// </summary>
-    /// <param name="changed">The existing clusters that the commit changes, each with its new and previous manifest.</param>
-    public ImmutableArray<string> Describe(IReadOnlyCollection<(ClusterDocument Document, ClusterDocument? Former)> changed)
-    {
-        if (IsEmpty || changed.Count < 2)
-        {
-            return [];
-        }
-
-        var parts = changed
-            .GroupBy(change => IndexOf(change.Document, change.Former), change => change.Document.Key)
-            .OrderBy(part => part.Key)
-            .Select(part => (Wave: All[part.Key], Clusters: part.ToList()))
-            .ToList();
-        return
-        [
-            .. parts.Select(
-                (part, index) =>
-                    $"wave {index + 1} of {parts.Count} ({part.Wave.Name}): {Names(part.Clusters)}"
-                    + (part.Wave.AtOnce > 0 && part.Wave.AtOnce < part.Clusters.Count ? $", {part.Wave.AtOnce} at a time" : "")
-                    + (index == parts.Count - 1 ? "" : DescribeWait(part.Wave))
-            ),
-            stopAfterFailures == 1 ? "the rollout stops if any cluster fails" : $"the rollout stops if {stopAfterFailures} clusters fail",
-        ];
-    }
-
-    private static string DescribeWait(Wave wave) =>
-        wave.Soak > TimeSpan.Zero
-            ? $". The next wave starts when every cluster in this wave has been healthy for {AgeText.Format(wave.Soak)}"
-            : ". The next wave starts when every cluster in this wave has converged";
-
-    private static string Names(List<ClusterKey> clusters) =>
-        string.Join(", ", clusters.Order().Take(MaxNames)) + (clusters.Count > MaxNames ? $" and {clusters.Count - MaxNames} more" : "");
 }

@@ -45,7 +45,7 @@ public static class ReviewMarkdown
         if (!review.Waves.IsEmpty)
         {
             text.Append("\n**Rollout waves**\n\n");
-            text.AppendWhileFits(longest / 2, review.Waves.Select(wave => $"- {Escape(wave, 500)}\n"));
+            text.AppendWhileFits(longest / 2, review.Waves.Select(wave => $"- {Escape(wave, 1000)}\n"));
         }
 
         WriteClusters(text, review, longest, links);

@@ -94,7 +94,7 @@ public sealed class LiveClustersTests
             DriftMode.Correct,
             new([], TimeProvider.System),
             new(0),
-            new([], 0),
+            new(new([], 0), _ => new Dictionary<ClusterKey, ClusterDocument>(), null),
             new LiveClusters([new RecordingDomain()], supervisor, state, "platform"),
             NullLogger<Reviewer>.Instance
         );

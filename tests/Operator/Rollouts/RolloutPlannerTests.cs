@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
-using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Specs;
+using static GitOpsOperator.Operator.Tests.Rollouts.TestFleet;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
@@ -10,64 +8,46 @@ namespace GitOpsOperator.Operator.Tests.Rollouts;
 /// </summary>
 public sealed class RolloutPlannerTests
 {
-    private const string Old = "old";
-    private const string New = "new";
-    private const string Newer = "newer";
-
-    private static readonly TimeSpan Soak = TimeSpan.FromMinutes(10);
-
-    private readonly Dictionary<ClusterKey, (ClusterOutcome Outcome, DateTimeOffset Since)> _live = [];
-    private Rollout _rollout = Rollout.None with { Base = Old };
-    private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
-    private int _stopAfter = 1;
-    private int _atOnce;
-
-    /// <summary>The clusters that have an invalid manifest.</summary>
-    private readonly HashSet<int> _unusable = [];
-
-    /// <summary>The clusters that skip a selected resource of the change.</summary>
-    private readonly HashSet<int> _lacking = [];
+    private readonly TestFleet _fleet = new(6, 18, 36);
 
     [Fact]
     public void Wave_starts_after_the_previous_wave_is_healthy_for_its_soak_time()
     {
-        Assert.Equal(6, Follow(New).Begins.Length);
-        Heal();
-        Assert.Empty(Follow(New).Begins);
-
-        _now += Soak - TimeSpan.FromSeconds(1);
-        var waits = Follow(New);
+        Assert.Equal(6, _fleet.Push("new").Begins.Count());
+        _fleet.Heal();
+        _fleet.Now += Soak - TimeSpan.FromSeconds(1);
+        var waits = _fleet.Pass();
         Assert.Empty(waits.Begins);
         Assert.Equal("wave 1 of 3 (canary): 0 of 60 clusters done", waits.Report!.Summary);
-        Assert.Matches(@"^wave 2 of 3 \(second\) .* wave 1 of 3 \(canary\) .* 10m$", waits.Held[Cluster(6)].Reason);
-        Assert.Equal(_now + TimeSpan.FromSeconds(1), waits.Due);
+        Assert.Matches(@"^wave 2 of 3 \(second\) .* wave 1 of 3 \(canary\) .* 10m$", waits.Held[Key(6)].Blocker.Reason);
+        Assert.Equal(_fleet.Now + TimeSpan.FromSeconds(1), waits.Due);
 
-        _now += TimeSpan.FromSeconds(1);
-        Assert.Equal(18, Follow(New).Begins.Length);
-        Heal();
-        Assert.Equal("wave 2 of 3 (second): 6 of 60 clusters done", Follow(New).Report!.Summary);
-        _now += Soak;
-        Assert.Equal(36, Follow(New).Begins.Length);
-        Assert.NotNull(Follow(New).Report);
-        Heal();
-        Assert.Null(Follow(New).Report);
-        Assert.Equal(New, _rollout.Base);
-        Assert.Empty(_rollout.Begun);
+        _fleet.Now += TimeSpan.FromSeconds(1);
+        Assert.Equal(18, _fleet.Pass().Begins.Count());
+        Assert.Equal("wave 2 of 3 (second): 6 of 60 clusters done", _fleet.Pass().Report!.Summary);
+        Assert.Equal(36, _fleet.CompleteWave().Begins.Count());
+        Assert.NotNull(_fleet.Pass().Report);
+        _fleet.Heal();
+        var ended = _fleet.Pass();
+        Assert.Null(ended.Report);
+        Assert.Equal("r1", ended.Rollout.Base);
+        Assert.Empty(ended.Rollout.Entries);
+        Assert.Empty(ended.Rollout.Changes);
     }
 
     [Fact]
     public void Soak_time_restarts_if_a_cluster_is_briefly_unhealthy()
     {
-        Follow(New);
-        Heal();
-        _now += Soak / 2;
-        _live[Cluster(0)] = (ClusterOutcome.UnderWay, _now);
-        Assert.Empty(Follow(New).Begins);
-        Heal();
-        _now += Soak / 2;
-        Assert.Empty(Follow(New).Begins);
-        _now += Soak / 2;
-        Assert.Equal(18, Follow(New).Begins.Length);
+        _fleet.Push("new");
+        _fleet.Heal();
+        _fleet.Now += Soak / 2;
+        _fleet.ForgetReport(0);
+        Assert.Empty(_fleet.Pass().Begins);
+        _fleet.Heal();
+        _fleet.Now += Soak / 2;
+        Assert.Empty(_fleet.Pass().Begins);
+        _fleet.Now += Soak / 2;
+        Assert.Equal(18, _fleet.Pass().Begins.Count());
     }
 
     [Theory]
@@ -75,103 +55,116 @@ public sealed class RolloutPlannerTests
     [InlineData(2)]
     public void Reaching_the_failure_threshold_stops_the_rollout_and_names_the_failed_clusters(int stopAfter)
     {
-        _stopAfter = stopAfter;
-        Follow(New);
-        Heal();
-        _now += Soak;
-        Follow(New);
-        Heal();
-        var broken = Enumerable.Range(6, stopAfter).Select(Cluster).ToList();
-        broken.ForEach(cluster => _live[cluster] = (ClusterOutcome.Failed, _now));
-        _now += Soak * 10;
+        _fleet.StopAfterFailures = stopAfter;
+        _fleet.Push("new");
+        _fleet.CompleteWave();
+        var broken = Enumerable.Range(6, stopAfter).ToList();
+        broken.ForEach(_fleet.Fail);
 
-        var stopped = Follow(New);
+        var stopped = _fleet.CompleteWave();
+
         Assert.Empty(stopped.Begins);
         Assert.Equal(36, stopped.Held.Count);
-        Assert.All(stopped.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Kind));
-        Assert.Contains($"because {string.Join(", ", broken)} failed", stopped.Report!.Stopped, StringComparison.Ordinal);
+        Assert.All(stopped.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
+        Assert.Contains($"because {string.Join(", ", broken.Select(Key))} failed", stopped.Report!.Stopped, StringComparison.Ordinal);
 
         // The rollout continues if the number of failures is below the threshold.
-        _live[broken[0]] = (ClusterOutcome.Healthy, _now - Soak);
-        Assert.Equal(36, Follow(New).Begins.Length);
+        _fleet.Heal(6);
+        Assert.Equal(36, _fleet.CompleteWave().Begins.Count());
+    }
+
+    /// <summary>The unrelated commits arrive in the same poll as the change, and after the failure.</summary>
+    [Fact]
+    public void Stopped_rollout_names_the_commit_that_changed_the_failed_cluster()
+    {
+        _fleet.Set("spec.version", "new").Commit().Commit().Pass();
+        _fleet.Fail(0);
+
+        Assert.Contains("Revert r1 or", _fleet.Commit().Pass().Report!.Stopped, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Rollback_skips_the_waves()
     {
-        Follow(New);
-        Heal();
-        _now += Soak;
-        Follow(New);
-        _live[Cluster(7)] = (ClusterOutcome.Failed, _now);
+        _fleet.Push("new");
+        _fleet.CompleteWave();
+        _fleet.Fail(7);
 
-        var back = Follow(Old);
-        Assert.Equal(24, back.Begins.Length);
+        var back = _fleet.Push("old");
+
+        Assert.Equal(24, back.Begins.Count());
         Assert.Empty(back.Held);
-        Heal();
-        Assert.Null(Follow(Old).Report);
+        _fleet.Heal();
+        Assert.Null(_fleet.Pass().Report);
     }
 
     [Fact]
-    public void Rollback_skips_the_waves_after_the_rollout_has_completed()
+    public void Rollback_of_a_completed_rollout_skips_the_waves_but_applying_the_change_again_does_not()
     {
-        foreach (var _ in Enumerable.Range(0, 4))
-        {
-            Follow(New);
-            Heal();
-            _now += Soak;
-        }
+        _fleet.Push("new");
+        _fleet.CompleteWave();
+        _fleet.CompleteWave();
+        Assert.Null(_fleet.CompleteWave().Report);
 
-        Assert.Null(Follow(New).Report);
-        Assert.Equal(60, Follow(Old).Begins.Length);
+        Assert.Equal(60, _fleet.Push("old").Begins.Count());
+        Assert.Null(_fleet.CompleteWave().Report);
+        Assert.Equal(6, _fleet.Push("new").Begins.Count());
     }
 
     [Fact]
-    public void Newer_commit_reaches_failed_clusters_immediately_and_others_by_wave()
+    public void Fix_for_only_the_failed_cluster_starts_immediately()
     {
-        Follow(New);
-        Heal();
-        _now += Soak;
-        Follow(New);
-        Heal();
-        _live[Cluster(7)] = (ClusterOutcome.Failed, _now);
-        Follow(New);
+        FailInSecondWave();
 
-        var mended = Follow(Newer);
-        Assert.Equal([.. Enumerable.Range(0, 6).Select(Cluster), Cluster(7)], mended.Begins);
-        Heal();
-        _now += Soak;
-        Assert.Equal(17, Follow(Newer).Begins.Length);
+        Assert.Equal(Keys(7), _fleet.Push("newer", 7).Begins);
+    }
+
+    [Fact]
+    public void Fix_for_all_clusters_reaches_a_failed_cluster_after_the_earlier_waves()
+    {
+        FailInSecondWave();
+
+        Assert.Equal(Keys(0, 1, 2, 3, 4, 5), _fleet.Push("newer").Begins);
+        Assert.Equal(18, _fleet.CompleteWave().Begins.Count());
+    }
+
+    [Fact]
+    public void Approval_of_a_fix_releases_only_the_failed_cluster()
+    {
+        FailInSecondWave();
+
+        _fleet.Approvals = _fleet.Push("newer").Held[Key(7)].Blocker.Remediation.Split('"')[1];
+
+        Assert.Equal(Keys(7), _fleet.Commit().Pass().Begins);
     }
 
     [Fact]
     public void Wave_limits_the_number_of_concurrent_changes()
     {
-        _atOnce = 4;
-        Assert.Equal(4, Follow(New).Begins.Length);
-        var full = Follow(New);
+        _fleet.AtOnce = 4;
+        Assert.Equal(4, _fleet.Push("new").Begins.Count());
+        var full = _fleet.Pass();
         Assert.Empty(full.Begins);
-        Assert.Matches(@"wave 1 of 3 \(canary\).* limit of 4$", full.Held[Cluster(5)].Reason);
-        _live[Cluster(0)] = (ClusterOutcome.Healthy, _now);
-        Assert.Equal([Cluster(4)], Follow(New).Begins);
+        Assert.Matches(@"wave 1 of 3 \(canary\).* limit of 4$", full.Held[Key(5)].Blocker.Reason);
+        _fleet.Heal(0);
+        Assert.Equal(Keys(4), _fleet.Pass().Begins);
     }
 
     [Fact]
-    public void Suspended_cluster_does_not_block_the_next_wave()
+    public void Suspended_canary_does_not_block_the_next_wave_if_other_canaries_pass()
     {
-        Follow(New);
-        Heal();
-        _live[Cluster(3)] = (ClusterOutcome.SwitchedOff, _now);
-        _now += Soak;
-        Assert.Equal(18, Follow(New).Begins.Length);
-        Assert.False(_rollout.Begun[Cluster(3)].IsDone);
+        _fleet.Push("new");
+        _fleet.Set("spec.suspend", "true", 3).Commit().Pass();
+
+        Assert.Equal(18, _fleet.CompleteWave().Begins.Count());
     }
 
     [Fact]
     public void Change_to_a_single_cluster_does_not_wait_for_earlier_waves()
     {
-        var plan = Follow(New, only: 59);
-        Assert.Equal([Cluster(59)], plan.Begins);
+        var plan = _fleet.Push("new", 59);
+
+        Assert.Equal(Keys(59), plan.Begins);
         Assert.Equal("wave 1 of 1 (rest): 0 of 1 clusters done", plan.Report!.Summary);
     }
 
@@ -179,165 +172,105 @@ public sealed class RolloutPlannerTests
     [Fact]
     public void Invalid_manifest_blocks_later_waves_until_it_is_fixed()
     {
-        _unusable.Add(0);
-        var plan = Follow(New);
-        Assert.Equal(Enumerable.Range(1, 5).Select(Cluster), plan.Begins);
-        Heal();
-        _now += Soak * 10;
+        _fleet.Invalid.Add(0);
+        Assert.Equal(Keys(1, 2, 3, 4, 5), _fleet.Push("new").Begins);
 
-        var waits = Follow(New);
+        var waits = _fleet.CompleteWave();
 
         Assert.Empty(waits.Begins);
-        Assert.Matches(@"^wave 2 of 3 \(second\) .* wave 1 of 3 \(canary\).* etcd/c00 .* invalid manifest$", waits.Held[Cluster(6)].Reason);
-        _unusable.Clear();
-        Assert.Equal([Cluster(0)], Follow(New).Begins);
-        Heal();
-        _now += Soak;
-        Assert.Equal(18, Follow(New).Begins.Length);
+        Assert.Matches(@"^wave 2 of 3 \(second\) .* \(canary\).* etcd/c00 .* invalid manifest$", waits.Held[Key(6)].Blocker.Reason);
+        _fleet.Invalid.Clear();
+        Assert.Equal(Keys(0), _fleet.Commit().Pass().Begins);
+        Assert.Equal(18, _fleet.CompleteWave().Begins.Count());
     }
 
     [Fact]
     public void Invalid_fix_for_a_failed_cluster_keeps_the_rollout_stopped()
     {
-        Follow(New);
-        Heal();
-        _live[Cluster(0)] = (ClusterOutcome.Failed, _now);
-        Assert.NotNull(Follow(New).Report!.Stopped);
+        _fleet.Push("new");
+        _fleet.Fail(0);
+        Assert.NotNull(_fleet.Pass().Report!.Stopped);
 
-        _unusable.Add(0);
-        var stopped = Follow(Newer);
+        _fleet.Invalid.Add(0);
+        var stopped = _fleet.Push("newer");
 
         Assert.Empty(stopped.Begins);
-        Assert.All(stopped.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Kind));
+        Assert.All(stopped.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
     }
 
     /// <summary>Otherwise, the cluster would roll back to its previous spec and later roll forward again.</summary>
     [Fact]
     public void Cluster_keeps_its_rollout_revision_after_its_manifest_becomes_invalid()
     {
-        Follow(New);
-        Heal();
-        _unusable.Add(0);
-        Follow(New);
+        _fleet.Push("new");
+        _fleet.Invalid.Add(0);
 
-        Assert.Equal(New, _rollout.Begun[Cluster(0)].Revision);
-    }
-
-    [Fact]
-    public void Cluster_with_a_skipped_resource_blocks_later_waves_until_it_is_fixed()
-    {
-        _lacking.Add(0);
-        Assert.Equal(6, Follow(New).Begins.Length);
-        Heal();
-        _now += Soak;
-
-        var waits = Follow(New);
-
-        Assert.Empty(waits.Begins);
-        Assert.EndsWith("etcd/c00 has selected an invalid resource", waits.Held[Cluster(6)].Reason, StringComparison.Ordinal);
-        _lacking.Clear();
-        Assert.Equal(18, Follow(New).Begins.Length);
+        Assert.Equal("r1", _fleet.Commit().Pass().Rollout.Entries[Key(0)].Revision);
     }
 
     /// <summary>A restarted operator has not observed the failure and needs time to detect it again.</summary>
     [Fact]
     public void Failure_persists_until_the_cluster_is_healthy_or_gets_a_newer_commit()
     {
-        _atOnce = 4;
-        Follow(New);
-        _live[Cluster(0)] = (ClusterOutcome.Failed, _now);
-        Follow(New);
-        _live[Cluster(0)] = (ClusterOutcome.UnderWay, _now);
-        _live[Cluster(1)] = (ClusterOutcome.Healthy, _now);
+        _fleet.AtOnce = 4;
+        _fleet.Push("new");
+        _fleet.Fail(0);
+        _fleet.Pass();
+        _fleet.ForgetReport(0);
+        _fleet.Heal(1);
 
-        var stopped = Follow(New);
+        var stopped = _fleet.Pass();
 
         Assert.Empty(stopped.Begins);
         Assert.Contains("because etcd/c00 failed", stopped.Report!.Stopped, StringComparison.Ordinal);
-        Assert.Contains(Cluster(0), Follow(Newer).Begins);
-        Assert.Null(Follow(Newer).Report!.Stopped);
+        Assert.Contains(Key(0), _fleet.Push("newer").Begins);
+        Assert.Null(_fleet.Pass().Report!.Stopped);
     }
 
-    /// <summary>A rollout cannot complete while a manifest is invalid, but new commits are still rolled out.</summary>
+    /// <summary>The base revision cannot advance while a manifest is invalid, but new commits are still rolled out.</summary>
     [Fact]
     public void Rollback_skips_the_waves_while_another_manifest_is_invalid()
     {
-        _unusable.Add(59);
-        foreach (var revision in (string[])[New, New, New, Newer, Newer])
-        {
-            Follow(revision);
-            Heal();
-            _now += Soak;
-        }
+        _fleet.Invalid.Add(59);
+        _fleet.Push("new");
+        _fleet.CompleteWave();
+        _fleet.CompleteWave();
+        _fleet.CompleteWave();
+        _fleet.Push("newer");
+        _fleet.CompleteWave();
 
         // The last wave has not received the newer commit yet.
-        Assert.Equal(24, Follow(New).Begins.Length);
+        Assert.Equal(24, _fleet.Push("new").Begins.Count());
     }
 
     [Fact]
     public void Invalid_manifest_alone_does_not_start_a_rollout()
     {
-        _unusable.Add(0);
-        Assert.Null(Follow(Old).Report);
+        _fleet.Invalid.Add(0);
+
+        Assert.Null(_fleet.Commit().Pass().Report);
     }
 
     /// <summary>The next wave must start when the wait ends, even if there is no new commit.</summary>
     [Fact]
     public void Planner_schedules_the_next_wave_after_a_tolerated_failure()
     {
-        _stopAfter = 2;
-        Follow(New);
-        Heal();
-        _now += Soak;
-        _live[Cluster(0)] = (ClusterOutcome.Failed, _now);
-        Assert.Equal(_now + Soak, Follow(New).Due);
-        _now += Soak;
-        Assert.Equal(18, Follow(New).Begins.Length);
+        _fleet.StopAfterFailures = 2;
+        _fleet.Push("new");
+        _fleet.Heal();
+        _fleet.Now += Soak;
+        _fleet.Fail(0);
+        Assert.Equal(_fleet.Now + Soak, _fleet.Pass().Due);
+        _fleet.Now += Soak;
+        Assert.Equal(18, _fleet.Pass().Begins.Count());
     }
 
-    private static ClusterKey Cluster(int number) => new("etcd", "default", $"c{number:00}");
-
-    /// <summary>
-    /// Runs the planner and marks the clusters that it starts as progressing. The rollout state is serialized and read back on every call.
-    /// </summary>
-    private RolloutPlan Follow(string revision, int? only = null)
+    private void FailInSecondWave()
     {
-        var waves = new Waves([new("canary", null, ["*"], Soak, _atOnce), new("second", null, ["*"], Soak, 0)], _stopAfter);
-        var clusters = Enumerable
-            .Range(0, 60)
-            .Select(number =>
-            {
-                var (outcome, since) = _live.GetValueOrDefault(Cluster(number), (ClusterOutcome.Healthy, DateTimeOffset.UnixEpoch));
-                return new RolloutCluster(
-                    Cluster(number),
-                    number < 6 ? 0
-                        : number < 24 ? 1
-                        : 2,
-                    only is null || only == number ? revision : Old,
-                    _rollout.Base,
-                    outcome,
-                    since
-                )
-                {
-                    IsUnusable = _unusable.Contains(number),
-                    LacksPart = _lacking.Contains(number),
-                };
-            });
-        var plan = RolloutPlanner.Decide(waves, Rollout.Read(_rollout.Write()), revision, clusters, isWhole: _unusable.Count == 0, _now);
-        _rollout = plan.Rollout;
-        foreach (var cluster in plan.Begins)
-        {
-            _live[cluster] = (ClusterOutcome.UnderWay, _now);
-        }
-
-        return plan;
-    }
-
-    private void Heal()
-    {
-        foreach (var cluster in _live.Keys.Where(cluster => _live[cluster].Outcome != ClusterOutcome.Healthy).ToList())
-        {
-            _live[cluster] = (ClusterOutcome.Healthy, _now);
-        }
+        _fleet.Push("new");
+        _fleet.CompleteWave();
+        _fleet.Heal();
+        _fleet.Fail(7);
+        _fleet.Pass();
     }
 }

@@ -28,19 +28,21 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     public async Task Two_rollouts_of_ten_thousand_clusters_survive_a_restart()
     {
         var rollouts = ((string[])["platform", "teams"]).ToDictionary(name => $"{name}.rollout", name => Begun(name, clusters: 10_000));
-        Assert.All(rollouts.Values, rollout => Assert.True(rollout.Write().Length > 1 << 20, "as text, one alone is too long"));
+        Assert.All(
+            rollouts.Values,
+            rollout => Assert.True(RolloutRecord.Write(rollout).Length > 1 << 20, "as text, one alone is too long")
+        );
         var before = _records.Open();
         foreach (var (key, rollout) in rollouts)
         {
-            Assert.True(await before.WriteAsync(key, rollout.Write(), Token));
+            Assert.True(await before.WriteAsync(key, RolloutRecord.Write(rollout), Token));
         }
 
         foreach (var (key, rollout) in rollouts)
         {
-            var read = Rollout.Read((await _records.Open().ReadAsync(key, Token))!);
-            Assert.Equal(rollout.Base, read.Base);
-            Assert.True(rollout.Begun.SequenceEqual(read.Begun), $"{key}: other clusters have begun");
-            Assert.True(rollout.Former.SequenceEqual(read.Former), $"{key}: the way back is another");
+            var read = RolloutRecord.Read((await _records.Open().ReadAsync(key, Token))!);
+            Assert.True(rollout.Entries.SequenceEqual(read.Entries), $"{key}: the entries differ");
+            Assert.True(RolloutRecord.Write(rollout) == RolloutRecord.Write(read), $"{key}: the records differ");
         }
     }
 
@@ -49,10 +51,12 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     public async Task Oversized_record_fails_to_write_and_leaves_the_previous_record_intact()
     {
         var records = _records.Open();
-        var last = Begun("platform", clusters: 3).Write();
+        var last = RolloutRecord.Write(Begun("platform", clusters: 3));
         await records.WriteAsync(Key, last, Token);
 
-        await Assert.ThrowsAsync<IOException>(() => records.WriteAsync(Key, Begun("platform", clusters: 30_000).Write(), Token));
+        await Assert.ThrowsAsync<IOException>(() =>
+            records.WriteAsync(Key, RolloutRecord.Write(Begun("platform", clusters: 30_000)), Token)
+        );
 
         Assert.Equal(last, await _records.Open().ReadAsync(Key, Token));
     }
@@ -61,7 +65,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     [Fact]
     public async Task Small_record_is_stored_as_plain_text()
     {
-        var text = Begun("platform", clusters: 100).Write();
+        var text = RolloutRecord.Write(Begun("platform", clusters: 100));
 
         await _records.Open().WriteAsync(Key, text, Token);
 
@@ -75,7 +79,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     [InlineData(400)]
     public async Task Truncated_compressed_record_is_treated_as_missing(int charactersLeft)
     {
-        var stored = CompactText.Write(Begun("platform", clusters: 1_000).Write());
+        var stored = CompactText.Write(RolloutRecord.Write(Begun("platform", clusters: 1_000)));
         var map = new V1ConfigMap
         {
             Metadata = new() { Name = KeptRecords.Name },
@@ -91,7 +95,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     {
         var time = new FakeTimeProvider();
         var records = _records.Open(time: time);
-        var text = Begun("platform", clusters: 3).Write();
+        var text = RolloutRecord.Write(Begun("platform", clusters: 3));
         await records.WriteAsync(Key, text, Token);
         await _records.Client.CoreV1.DeleteNamespacedConfigMapAsync(KeptRecords.Name, "default", cancellationToken: Token);
 
@@ -102,7 +106,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     }
 
     /// <summary>
-    /// Returns a rollout in which all clusters have started. Every cluster has a different spec, which is the worst case for compression.
+    /// Returns a rollout in which all clusters have started the same edit. Every cluster has a different spec, which compresses badly.
     /// </summary>
     private static Rollout Begun(string repository, int clusters)
     {
@@ -112,15 +116,30 @@ public sealed class RolloutRecordTests : IAsyncLifetime
         return new()
         {
             Base = new('a', 40),
-            Begun = keys.ToImmutableSortedDictionary(
+            Seen = new('b', 40),
+            Entries = keys.ToImmutableSortedDictionary(
                 key => key,
-                key => new RolloutStart(new('b', 40), Digest(key, "before"), Digest(key, "after"), DateTimeOffset.UnixEpoch.AddYears(56))
+                key => new RolloutEntry(
+                    new('b', 40),
+                    Digest(key, "after"),
+                    key.Name.EndsWith('0') ? EntryKind.Done : EntryKind.Started,
+                    DateTimeOffset.UnixEpoch.AddYears(56)
+                )
                 {
-                    IsDone = key.Name.EndsWith('0'),
                     HasFailed = key.Name.EndsWith('1'),
                 }
             ),
-            Former = keys.ToImmutableSortedDictionary(key => key, key => Digest(key, "long before")),
+            Former = keys.ToImmutableSortedDictionary(
+                key => key,
+                key => ImmutableArray.Create(Digest(key, "long before"), Digest(key, "before"))
+            ),
+            Changes =
+            [
+                new(
+                    "change",
+                    keys.ToImmutableSortedDictionary(key => key, key => new ChangePart(0, ["bbbbbbbb"], [new("version", "0123abcd")]))
+                ),
+            ],
         };
 
         static string Digest(ClusterKey key, string when) => ContentDigest.Compute([$"{key}", when]);

@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Rollouts;
+
+/// <summary>
+/// The digests of a manifest's desired state, as a whole and for each field. Suspending or resuming a cluster changes neither. A list or a
+/// selected resource counts as one field, because inserting an item changes the path of every later item.
+/// </summary>
+internal sealed class ManifestDigest
+{
+    /// <summary>The maximum number of edits that one commit adds to the rollout record for one cluster.</summary>
+    private const int MaxEdits = 200;
+
+    private const string Absent = "-";
+
+    private static readonly ConditionalWeakTable<ClusterDocument, ManifestDigest> Computed = [];
+
+    private readonly ClusterDocument _document;
+
+    private ManifestDigest(ClusterDocument document)
+    {
+        _document = document;
+        Spec = Compute(DesiredFields);
+    }
+
+    /// <summary>The digest of the whole spec. Stored records contain this digest, so its computation must not change.</summary>
+    public string Spec { get; }
+
+    private IEnumerable<KeyValuePair<string, string>> DesiredFields =>
+        _document.DesiredFields.Where(entry => !ClusterDocument.IsSwitch(entry.Key));
+
+    private Dictionary<string, string> Values =>
+        field ??= DesiredFields
+            .GroupBy(entry => FieldOf(entry.Key))
+            .ToDictionary(group => ContentDigest.Compute([group.Key]), group => Compute(group)[..8]);
+
+    public static ManifestDigest For(ClusterDocument document) => Computed.GetValue(document, static one => new(one));
+
+    public bool Has(FieldEdit edit) => edit.Value == (edit.IsWholeSpec ? Spec : Values.GetValueOrDefault(edit.Field, Absent));
+
+    /// <param name="before">The previous manifest, or null if it is unknown. In that case, every field counts as edited.</param>
+    public ImmutableArray<FieldEdit> ListEditsSince(ManifestDigest? before)
+    {
+        if (before?.Spec == Spec)
+        {
+            return [];
+        }
+
+        var edits = Values
+            .Keys.Union(before?.Values.Keys.AsEnumerable() ?? [])
+            .Select(name => new FieldEdit(name, Values.GetValueOrDefault(name, Absent)))
+            .Where(edit => before?.Has(edit) != true)
+            .ToImmutableArray();
+        return edits.Length <= MaxEdits ? edits : [new(FieldEdit.WholeSpec, Spec)];
+    }
+
+    private static string Compute(IEnumerable<KeyValuePair<string, string>> fields) =>
+        ContentDigest.Compute(fields.SelectMany(entry => new[] { entry.Key, entry.Value }));
+
+    /// <summary>The paths of a selected resource have the form <c>KIND NAMESPACE/NAME PATH</c>.</summary>
+    private static string FieldOf(string path) =>
+        char.IsUpper(path[0]) && path.Split(' ', 3) is [var kind, var name, _] ? $"{kind} {name}" : path.Split('[', 2)[0];
+}

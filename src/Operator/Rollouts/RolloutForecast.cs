@@ -1,0 +1,78 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Rollouts;
+
+/// <summary>Describes for a reviewer what the planner would decide after a merge.</summary>
+internal static class RolloutForecast
+{
+    private const int MaxNames = 5;
+
+    /// <summary>
+    /// Returns one entry for the clusters that skip the waves, one for each wave, and one for each reason that blocks clusters. The entries
+    /// have no trailing period. The result is empty if the merge does not affect the rollout, or if it only starts a single cluster.
+    /// </summary>
+    /// <param name="input">The planner's input, with the result of the merge as its target.</param>
+    /// <param name="touched">The clusters whose manifests the merge adds, edits, invalidates or removes.</param>
+    public static ImmutableArray<string> Describe(RolloutInput input, IEnumerable<ClusterKey> touched)
+    {
+        var plan = RolloutPlanner.Decide(input);
+        var pending = plan.Members.Where(member => member.Stage == RolloutStage.Pending).ToDictionary(member => member.Key);
+        var isAffected =
+            plan.Begins.Any()
+            || touched.Any(cluster =>
+                pending.ContainsKey(cluster) || plan.Rollout.Changes.Any(change => change.Parts.ContainsKey(cluster))
+            );
+        if (!isAffected || (plan.Held.Count == 0 && pending.Count < 2))
+        {
+            return [];
+        }
+
+        var immediate = plan
+            .Begins.Where(cluster => pending[cluster] is { IsNew: true } or { IsRollback: true } or { HasFailed: true })
+            .ToHashSet();
+        var blocked = plan.Held.Where(held => held.Value.NeedsPerson).ToList();
+        var ordered = pending.Keys.Except(immediate).Except(blocked.Select(held => held.Key)).ToHashSet();
+        return
+        [
+            .. immediate.Count > 0
+                ? [$"immediately, without waiting for a wave: {RolloutHold.ListNames(immediate, MaxNames)}"]
+                : Array.Empty<string>(),
+            .. ordered.Count > 0 ? DescribeWaves(input.Waves, plan, ordered) : [],
+            .. blocked
+                .GroupBy(held => held.Value.Text, held => held.Key)
+                .Select(group => $"blocked: {RolloutHold.ListNames(group, MaxNames)}. Reason: {group.Key}"),
+        ];
+    }
+
+    /// <param name="ordered">The pending clusters that start with their waves.</param>
+    private static IEnumerable<string> DescribeWaves(Waves waves, RolloutPlan plan, HashSet<ClusterKey> ordered)
+    {
+        var last = plan.Members.Where(member => ordered.Contains(member.Key)).Max(member => member.WaveIndex);
+        var unfinished = plan.Report!.Waves.Where(wave => !wave.IsOver).Select(wave => wave.Name).ToHashSet();
+        var groups = plan
+            .Members.Where(member => member.WaveIndex <= last && unfinished.Contains(waves.All[member.WaveIndex].Name))
+            .GroupBy(member => member.WaveIndex)
+            .OrderBy(group => group.Key)
+            .ToList();
+        foreach (var (index, members) in groups.Index())
+        {
+            var wave = waves.All[members.Key];
+            var starting = members.Select(member => member.Key).Where(ordered.Contains).ToList();
+            var names = starting.Count > 0 ? RolloutHold.ListNames(starting, MaxNames) : "in progress";
+            var limit = wave.AtOnce > 0 && wave.AtOnce < members.Count() ? $", {wave.AtOnce} at a time" : "";
+            var wait = members.Key == last ? "" : DescribeWait(wave);
+            yield return $"wave {index + 1} of {groups.Count} ({wave.Name}): {names}{limit}{wait}";
+        }
+
+        yield return waves.StopAfterFailures == 1
+            ? "the rollout stops if any cluster fails"
+            : $"the rollout stops if {waves.StopAfterFailures} clusters fail";
+    }
+
+    private static string DescribeWait(Wave wave) =>
+        wave.Soak > TimeSpan.Zero
+            ? $". The next wave starts when every cluster in this wave has been healthy for {AgeText.Format(wave.Soak)}"
+            : ". The next wave starts when every cluster in this wave has converged";
+}

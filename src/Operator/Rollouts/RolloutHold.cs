@@ -1,0 +1,121 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Rollouts;
+
+/// <summary>The reason why a pending cluster may not start, and the fix. This type contains every message of the planner.</summary>
+/// <param name="NeedsPerson">False if the wait ends by itself as long as no cluster fails.</param>
+/// <remarks>A <c>place</c> is a wave's position in the rollout, such as <c>wave 1 of 3 (canary)</c>.</remarks>
+internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
+{
+    private const int MaxNames = 3;
+
+    public string Text => $"{Blocker.Reason}. {Blocker.Remediation}";
+
+    public static RolloutHold ForLimit(string place, Wave wave) =>
+        ForWait($"waiting for other clusters in {place}, which has a concurrency limit of {wave.AtOnce}");
+
+    /// <summary>The reason is a fragment that <see cref="SeenFrom"/> completes.</summary>
+    public static RolloutHold ForSoak(string place, Wave wave) =>
+        ForWait($"{place} to converge{(wave.Soak > TimeSpan.Zero ? $" and remain healthy for {AgeText.Format(wave.Soak)}" : "")}");
+
+    /// <inheritdoc cref="ForSoak"/>
+    public static RolloutHold ForInvalid(string place, RolloutMember member) =>
+        new(new(AdmissionBlockers.WaveNotBegun, $"{place}, in which {DescribeInvalid(member)}", "Correct the manifest in Git"), true);
+
+    /// <summary>Returns the hold of a later wave that waits for the wave with this hold.</summary>
+    public RolloutHold SeenFrom(string place) =>
+        Blocker.Kind == AdmissionBlockers.RolloutStopped
+            ? this
+            : this with
+            {
+                Blocker = Blocker with { Reason = $"{place} is waiting for {Blocker.Reason}" },
+            };
+
+    public static RolloutHold ForFailures(List<RolloutMember> failed, ImmutableArray<RolloutChange> changes)
+    {
+        var reason = $"the rollout stopped because {ListNames(failed.Select(member => member.Key), MaxNames)} failed after being updated";
+        if (failed.Find(member => member.Wanted is null) is { } invalid)
+        {
+            return ForStop($"{reason}, and {DescribeInvalid(invalid)}", "Correct the manifest in Git");
+        }
+
+        return ForStop(
+            reason,
+            $"Revert {ListCommits(failed.SelectMany(member => FindFailedCommits(member, changes)))} or commit a fix. "
+                + $"The rollout resumes automatically if the failed {(failed.Count == 1 ? "cluster recovers" : "clusters recover")}"
+        );
+    }
+
+    /// <summary>Returns the hold of a cluster whose change an earlier wave cannot pass without a new commit.</summary>
+    public static RolloutHold ForUntested(RolloutMember member, List<MissingEvidence> missing)
+    {
+        var first = missing[0];
+        var causes = first.Tests.Take(MaxNames).Select(test => $"{test.Cluster} {Describe(test.State)}");
+        var more = first.Tests.Length > MaxNames ? $", and {first.Tests.Length - MaxNames} more clusters did not pass it" : "";
+        var commits = ListCommits(missing.AsEnumerable().Reverse().SelectMany(one => one.Change.Parts[member.Key].Commits));
+        var suspended = first.Tests.Where(test => test.State == TestState.Suspended).Select(test => test.Cluster).Take(1).ToList();
+        var fix = suspended is [var cluster]
+            ? $"Resume {cluster} to test the change, or revert {commits}"
+            : $"Revert {commits} in all manifests";
+        var hold = ForStop(
+            $"the change has not passed wave '{first.Wave.Name}', because {string.Join(", ", causes)}{more}",
+            $"{fix}. To roll out the change anyway, {DescribeApproval(missing)}"
+        );
+        return hold with { Blocker = hold.Blocker with { Approval = ListApprovals(missing) } };
+    }
+
+    /// <summary>Returns the hold of a failed cluster whose fix also changes an earlier wave.</summary>
+    public static RolloutHold ForUntestedFix(string place, List<MissingEvidence> missing) =>
+        new(
+            new(
+                AdmissionBlockers.WaveNotBegun,
+                $"{place} is waiting for wave '{missing[0].Wave.Name}' to test the same change",
+                $"The rollout continues automatically. To apply the change to the failed clusters now, {DescribeApproval(missing)}"
+            ),
+            false
+        );
+
+    public static string ListNames(IEnumerable<ClusterKey> clusters, int limit)
+    {
+        var names = clusters.Order().ToList();
+        return string.Join(", ", names.Take(limit)) + (names.Count > limit ? $" and {names.Count - limit} more" : "");
+    }
+
+    private static RolloutHold ForWait(string reason) =>
+        new(new(AdmissionBlockers.WaveNotBegun, reason, "The rollout continues automatically"), false);
+
+    private static RolloutHold ForStop(string reason, string fix) => new(new(AdmissionBlockers.RolloutStopped, reason, fix), true);
+
+    /// <summary>Returns the commits that made the edits with which a cluster failed, newest first.</summary>
+    private static IEnumerable<string> FindFailedCommits(RolloutMember member, ImmutableArray<RolloutChange> changes) =>
+        changes
+            .Reverse()
+            .Select(change => change.Parts.GetValueOrDefault(member.Key))
+            .Where(part => part is not null && part.Edits.Any(edit => edit.Result == EditResult.Failed && member.MayWant(edit)))
+            .SelectMany(part => part!.Commits)
+            .DefaultIfEmpty(PlanText.ShortCommit(member.Entry!.Revision));
+
+    private static string ListCommits(IEnumerable<string> commits) => string.Join(", ", commits.Distinct().Take(MaxNames));
+
+    private static string ListApprovals(List<MissingEvidence> missing) => string.Join(',', missing.Select(one => one.Approval).Distinct());
+
+    private static string DescribeApproval(List<MissingEvidence> missing) =>
+        $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{ListApprovals(missing)}\" to any manifest in the repository";
+
+    private static string DescribeInvalid(RolloutMember member) =>
+        $"{member.Key} has {(member.Wanted is null ? "an invalid manifest" : "selected an invalid resource")}";
+
+    private static string Describe(TestState state) =>
+        state switch
+        {
+            TestState.Failed => "failed with it",
+            TestState.Suspended => "is suspended",
+            TestState.Removed => "was removed from Git",
+            _ => "no longer has the change",
+        };
+}

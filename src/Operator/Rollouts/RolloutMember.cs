@@ -1,0 +1,135 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Rollouts;
+
+/// <summary>
+/// The state of one cluster in a rollout. The planner decides only the transition from <see cref="Pending"/> to <see cref="Updating"/>.
+/// All other transitions follow from Git, the cluster's report and the clock.
+/// </summary>
+/// <remarks>
+/// <code>
+///          commit           wave starts            healthy            soak time         rollout ends
+/// Settled -------> Pending ------------> Updating --------> Soaking -----------> Done --------------> Settled
+///                                            |                 ^
+///                                            +----> Failed ----+
+/// </code>
+/// A commit can move a cluster from any state to <see cref="Pending"/>, <see cref="Suspended"/> or <see cref="Invalid"/>.
+/// </remarks>
+internal enum RolloutStage
+{
+    /// <summary>The cluster runs the spec in Git and takes no part in the rollout.</summary>
+    Settled,
+
+    /// <summary>Git has a spec that the cluster has not received.</summary>
+    Pending,
+
+    /// <summary>The cluster has received the spec in Git and is not healthy yet.</summary>
+    Updating,
+
+    /// <summary>The cluster is healthy, and its wave's soak time is running.</summary>
+    Soaking,
+
+    /// <summary>The cluster has run the spec in Git through its wave's soak time.</summary>
+    Done,
+
+    /// <summary>The cluster failed after it received its spec, and has not been healthy since.</summary>
+    Failed,
+
+    /// <summary>The manifest disables reconciliation. The cluster tests nothing, and its wave does not wait for it.</summary>
+    Suspended,
+
+    /// <summary>The manifest or a changed selected resource is invalid, so the cluster's wave cannot complete.</summary>
+    Invalid,
+}
+
+/// <summary>The facts about one cluster that Git defines, and the stage that follows from them.</summary>
+/// <param name="WaveIndex">The position of the cluster's wave in <see cref="Waves.All"/>.</param>
+/// <param name="Wanted">The manifest in Git, or null if that manifest is invalid.</param>
+/// <param name="RunningSpec">The digest of the spec that the cluster has received, or null for a new cluster.</param>
+internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDigest? Wanted, string? RunningSpec)
+{
+    public required RolloutEntry? Entry { get; init; }
+
+    /// <summary>The known good specs that the cluster ran before its current spec, oldest first.</summary>
+    public required ImmutableArray<string> Former { get; init; }
+
+    /// <summary>The manifest that the cluster has received, or null if it is unknown. Reading it may render an old revision.</summary>
+    public required Lazy<ManifestDigest?> Running { get; init; }
+
+    public required ClusterOutcome Outcome { get; init; }
+
+    /// <summary>The time at which the outcome will have lasted for the wave's soak time.</summary>
+    public required DateTimeOffset SoakEnd { get; init; }
+
+    public required DateTimeOffset Now { get; init; }
+
+    public bool IsSuspended { get; init; }
+
+    /// <summary>True if the cluster replaces another cluster in the same file and does not exist yet.</summary>
+    public bool IsNew { get; init; }
+
+    /// <summary>True if the commit changes a selected resource that the cluster cannot load, such as an invalid Prometheus rule.</summary>
+    public bool LacksPart { get; init; }
+
+    /// <summary>True if the manifest or one of its selected resources cannot be read, so that its edits are unknown.</summary>
+    public bool IsUnreadable { get; init; }
+
+    /// <summary>The edits that the newest revision makes to the manifest. Empty if the rollout has already recorded them.</summary>
+    public ImmutableArray<FieldEdit> Edits { get; init; } = [];
+
+    /// <summary>
+    /// True if the previous revision had no valid manifest for the cluster. <see cref="Edits"/> then lists all differences from the
+    /// running spec, some of which the rollout may have recorded already.
+    /// </summary>
+    public bool IsReturning { get; init; }
+
+    /// <summary>The abbreviated commits that made <see cref="Edits"/>.</summary>
+    public ImmutableArray<string> Commits { get; init; } = [];
+
+    public RolloutStage Stage =>
+        this switch
+        {
+            { IsSuspended: true } => RolloutStage.Suspended,
+            { IsBehind: true } => RolloutStage.Pending,
+            { HasFailed: true } => RolloutStage.Failed,
+            { IsInvalid: true } => RolloutStage.Invalid,
+            { HasStarted: false } => RolloutStage.Settled,
+            { Entry.Kind: EntryKind.Done } => RolloutStage.Done,
+            { Outcome: not ClusterOutcome.Healthy } => RolloutStage.Updating,
+            { Entry.Kind: EntryKind.Started } when Now < SoakEnd => RolloutStage.Soaking,
+            _ => RolloutStage.Done,
+        };
+
+    public bool IsBehind => Wanted is not null && RunningSpec is not null && Wanted.Spec != RunningSpec;
+
+    public bool IsInvalid => Wanted is null || LacksPart;
+
+    /// <summary>True if the cluster has received its current spec from a rollout that has not ended for it.</summary>
+    public bool HasStarted => Entry is { Kind: not EntryKind.Settled };
+
+    /// <summary>A failure counts until the cluster is healthy again, even if a restarted operator has not observed it yet.</summary>
+    public bool HasFailed => HasStarted && (Outcome == ClusterOutcome.Failed || (Entry!.HasFailed && Outcome != ClusterOutcome.Healthy));
+
+    /// <summary>True if the cluster's current spec has passed its soak time without a later failure, or predates the rollout.</summary>
+    public bool RunsKnownGoodSpec => Entry?.Kind == EntryKind.Done ? !HasFailed : Entry?.Kind != EntryKind.Started;
+
+    /// <summary>True if Git returns the cluster to a known good spec.</summary>
+    public bool IsRollback => Former.Any(IsWanted);
+
+    /// <summary>True if the cluster counts toward its wave's <c>atOnce</c> limit.</summary>
+    public bool IsChanging =>
+        Entry is { Kind: EntryKind.Started or EntryKind.RollingBack }
+        && Outcome == ClusterOutcome.UnderWay
+        && Wanted?.Spec == RunningSpec
+        && !IsSuspended;
+
+    /// <summary>Returns whether Git has a spec from <see cref="Former"/>, whose digests may be abbreviated.</summary>
+    public bool IsWanted(string former) => Wanted?.Spec.StartsWith(former, StringComparison.Ordinal) == true;
+
+    /// <summary>
+    /// Returns whether the manifest in Git may still contain an edit. The answer is true if it cannot be determined, because the manifest
+    /// is invalid or the edit stands for many fields.
+    /// </summary>
+    public bool MayWant(FieldEdit edit) => Wanted is null || Wanted.Has(edit) || (edit.IsWholeSpec && IsBehind);
+}

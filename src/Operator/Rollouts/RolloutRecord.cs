@@ -1,0 +1,167 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Rollouts;
+
+/// <summary>
+/// Converts a rollout to the text that is stored in the ConfigMap. Clusters are grouped by revision and by their edits, so that the
+/// rollouts of 20,000 clusters fit in one ConfigMap.
+/// </summary>
+/// <remarks>
+/// The text has the following lines. Earlier releases wrote no <c>seen</c>, <c>change</c> or <c>part</c> lines, and ignore them.
+/// <code>
+/// base REVISION
+/// seen REVISION
+/// revision REVISION
+/// CLUSTER FROM SPEC SECONDS [done] [settled] [failed]
+/// former CLUSTER SPEC
+/// change ID
+/// part WAVE COMMIT,... FIELD=VALUE=RESULT,... CLUSTER...
+/// </code>
+/// <c>FROM</c> equals <c>SPEC</c> during a rollback, and is otherwise the newest former spec, or a dash if there is none.
+/// </remarks>
+internal static class RolloutRecord
+{
+    private const string NoSpec = "-";
+    private const int FormerLength = 10;
+
+    public static string Write(Rollout rollout) =>
+        string.Join(
+            '\n',
+            [
+                $"base {rollout.Base}",
+                $"seen {rollout.Seen}",
+                .. rollout
+                    .Entries.GroupBy(entry => entry.Value.Revision, StringComparer.Ordinal)
+                    .SelectMany(group =>
+                        group.Select(entry => WriteEntry(rollout, entry.Key, entry.Value)).Prepend($"revision {group.Key}")
+                    ),
+                .. rollout.Former.SelectMany(former =>
+                    former
+                        .Value.SkipLast(FindFrom(rollout, former.Key) is null ? 0 : 1)
+                        .Select(spec => $"former {former.Key} {Abbreviate(spec)}")
+                ),
+                .. rollout.Changes.SelectMany(change =>
+                    change
+                        .Parts.GroupBy(part => WritePart(part.Value), part => part.Key)
+                        .Select(group => $"{group.Key} {string.Join(' ', group)}")
+                        .Prepend($"change {change.Id}")
+                ),
+            ]
+        );
+
+    /// <summary>Parses the output of <see cref="Write"/>. Unrecognized lines are ignored.</summary>
+    public static Rollout Read(string text)
+    {
+        var rollout = Rollout.None;
+        var revision = "";
+        var entries = rollout.Entries.ToBuilder();
+        var former = rollout.Former.ToBuilder();
+        List<(ClusterKey Cluster, string Spec)> lastGood = [];
+        List<(string Id, ImmutableSortedDictionary<ClusterKey, ChangePart>.Builder Parts)> changes = [];
+        foreach (var line in text.Split('\n'))
+        {
+            switch (line.Split(' '))
+            {
+                case ["base", { Length: > 0 } commit]:
+                    rollout = rollout with { Base = commit };
+                    break;
+                case ["seen", { Length: > 0 } commit]:
+                    rollout = rollout with { Seen = commit };
+                    break;
+                case ["revision", var commit]:
+                    revision = commit;
+                    break;
+                case ["former", var name, { Length: > 0 } spec] when ClusterKey.TryParse(name, out var cluster):
+                    AddFormer(cluster, spec);
+                    break;
+                case ["change", var id]:
+                    changes.Add((id, ImmutableSortedDictionary.CreateBuilder<ClusterKey, ChangePart>()));
+                    break;
+                case ["part", var wave, var commits, var edits, .. var names]
+                    when changes.Count > 0 && int.TryParse(wave, NumberStyles.None, CultureInfo.InvariantCulture, out var index):
+                    AddParts(changes[^1].Parts, names, new(index, [.. commits.Split(',')], [.. edits.Split(',').Select(ReadEdit)]));
+                    break;
+                case [var name, { Length: > 0 } from, var spec, var at, .. var flags]
+                    when ClusterKey.TryParse(name, out var cluster)
+                        && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds):
+                    entries[cluster] = new(revision, spec, ReadKind(flags, from == spec), DateTimeOffset.FromUnixTimeSeconds(seconds))
+                    {
+                        HasFailed = flags.Contains("failed"),
+                    };
+                    if (from != spec && from != NoSpec)
+                    {
+                        lastGood.Add((cluster, from));
+                    }
+
+                    break;
+            }
+        }
+
+        lastGood.ForEach(good => AddFormer(good.Cluster, good.Spec));
+        return rollout with
+        {
+            Entries = entries.ToImmutable(),
+            Former = former.ToImmutable(),
+            Changes = [.. changes.Select(change => new RolloutChange(change.Id, change.Parts.ToImmutable()))],
+        };
+
+        void AddFormer(ClusterKey cluster, string spec) => former[cluster] = former.GetValueOrDefault(cluster, []).Remove(spec).Add(spec);
+    }
+
+    /// <summary>Returns the former spec that is written on the line of the cluster's entry, which saves repeating the name.</summary>
+    private static string? FindFrom(Rollout rollout, ClusterKey cluster) =>
+        rollout.Entries.GetValueOrDefault(cluster) is { Kind: not EntryKind.RollingBack } entry
+        && rollout.Former.GetValueOrDefault(cluster, []) is [.., var newest]
+        && newest != entry.Spec
+            ? Abbreviate(newest)
+            : null;
+
+    /// <summary>Digests cannot be compressed, so they account for most of the size of a record.</summary>
+    private static string Abbreviate(string spec) => spec[..Math.Min(spec.Length, FormerLength)];
+
+    private static string WriteEntry(Rollout rollout, ClusterKey cluster, RolloutEntry entry)
+    {
+        var from = entry.Kind == EntryKind.RollingBack ? entry.Spec : FindFrom(rollout, cluster) ?? NoSpec;
+        var flags = entry.Kind switch
+        {
+            EntryKind.Settled => " done settled",
+            EntryKind.Done => " done",
+            _ => "",
+        };
+        var failed = entry.HasFailed ? " failed" : "";
+        return string.Create(CultureInfo.InvariantCulture, $"{cluster} {from} {entry.Spec} {entry.At.ToUnixTimeSeconds()}{flags}{failed}");
+    }
+
+    private static EntryKind ReadKind(string[] flags, bool isRollback) =>
+        flags switch
+        {
+            ["done", "settled", ..] => EntryKind.Settled,
+            ["done", ..] => EntryKind.Done,
+            _ => isRollback ? EntryKind.RollingBack : EntryKind.Started,
+        };
+
+    private static string WritePart(ChangePart part)
+    {
+        var edits = string.Join(',', part.Edits.Select(edit => $"{edit.Field}={edit.Value}={edit.Result}"));
+        return string.Create(CultureInfo.InvariantCulture, $"part {part.Wave} {string.Join(',', part.Commits)} {edits}");
+    }
+
+    /// <summary>A damaged edit counts as withdrawn, so that it never releases a later wave.</summary>
+    private static FieldEdit ReadEdit(string text) =>
+        text.Split('=') is [var name, var value, var result] && Enum.TryParse<EditResult>(result, out var parsed)
+            ? new(name, value, parsed)
+            : FieldEdit.Withdrawn;
+
+    private static void AddParts(ImmutableSortedDictionary<ClusterKey, ChangePart>.Builder parts, string[] names, ChangePart part)
+    {
+        foreach (var name in names)
+        {
+            if (ClusterKey.TryParse(name, out var cluster))
+            {
+                parts[cluster] = part;
+            }
+        }
+    }
+}

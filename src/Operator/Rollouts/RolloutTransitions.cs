@@ -1,0 +1,130 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Rollouts;
+
+/// <summary>Computes the rollout state that follows from the clusters' stages and the planner's decision.</summary>
+internal static class RolloutTransitions
+{
+    /// <summary>The number of known good specs that are kept for a cluster during a rollout. Afterward, only the newest is kept.</summary>
+    private const int MaxFormer = 5;
+
+    /// <summary>A commit ID that no repository contains.</summary>
+    private const string NoRevision = "0000000000000000000000000000000000000000";
+
+    /// <summary>
+    /// Returns the state of a rollout that is still in progress. Clusters that were removed from Git keep their entries, because a later
+    /// commit may restore them.
+    /// </summary>
+    public static Rollout Continue(
+        RolloutInput input,
+        IReadOnlyDictionary<ClusterKey, RolloutMember> members,
+        ImmutableArray<RolloutChange> changes,
+        Func<ClusterKey, bool> isHeld
+    )
+    {
+        var entries = input.Rollout.Entries.ToBuilder();
+        var former = input.Rollout.Former.ToBuilder();
+        foreach (var member in members.Values)
+        {
+            var (entry, specs) =
+                member.Stage == RolloutStage.Pending && !isHeld(member.Key)
+                    ? Start(input, member)
+                    : (Refresh(input, member), member.Former);
+            if (entry is not null)
+            {
+                entries[member.Key] = entry;
+            }
+
+            if (specs.IsEmpty)
+            {
+                former.Remove(member.Key);
+            }
+            else
+            {
+                former[member.Key] = specs;
+            }
+        }
+
+        return input.Rollout with
+        {
+            Seen = input.Target.Revision,
+            Entries = entries.ToImmutable(),
+            Former = former.ToImmutable(),
+            Changes = changes,
+        };
+    }
+
+    /// <summary>
+    /// Returns the state after the last wave has finished. The revision becomes the new base unless a cluster still depends on the old
+    /// base. Suspended and failed clusters keep their entries, because they have not passed the revision.
+    /// </summary>
+    public static Rollout End(
+        RolloutInput input,
+        IReadOnlyDictionary<ClusterKey, RolloutMember> members,
+        ImmutableArray<RolloutChange> changes
+    )
+    {
+        var revision = input.Target.Revision;
+        var isNewBase = input.Target.IsWhole && !members.Values.Any(member => member.Stage == RolloutStage.Invalid);
+        var next = Continue(input, members, ChangeLedger.ListUnfinished(changes, members), _ => false);
+        var entries = next.Entries.ToBuilder();
+        foreach (var member in members.Values)
+        {
+            var entry = entries.GetValueOrDefault(member.Key);
+            if (isNewBase && member.Stage is (RolloutStage.Settled or RolloutStage.Done))
+            {
+                entries.Remove(member.Key);
+            }
+            else if (entry is { Kind: EntryKind.Done, HasFailed: false })
+            {
+                entries[member.Key] = RolloutEntry.CreateSettled(entry.Revision, entry.Spec);
+            }
+            else if (isNewBase && entry is null)
+            {
+                // The suspended cluster still runs the old base.
+                entries[member.Key] = RolloutEntry.CreateSettled(next.Base ?? NoRevision, member.RunningSpec!);
+            }
+        }
+
+        return next with
+        {
+            Base = isNewBase ? revision : next.Base,
+            Entries = entries.ToImmutable().RemoveRange(next.Entries.Keys.Where(IsForgotten)),
+            Former = next.Former.Where(one => !IsForgotten(one.Key)).ToImmutableSortedDictionary(one => one.Key, one => one.Value[^1..]),
+        };
+
+        bool IsForgotten(ClusterKey cluster) =>
+            isNewBase && !members.ContainsKey(cluster) && !next.Changes.Any(change => change.Parts.ContainsKey(cluster));
+    }
+
+    /// <summary>
+    /// Starts a pending cluster. A rollback forgets the specs that it undoes, so that applying them again goes through the waves.
+    /// </summary>
+    private static (RolloutEntry? Entry, ImmutableArray<string> Former) Start(RolloutInput input, RolloutMember member)
+    {
+        var entry = new RolloutEntry(input.Target.Revision, member.Wanted!.Spec, EntryKind.Started, input.Now);
+        if (member.IsRollback)
+        {
+            return (entry with { Kind = EntryKind.RollingBack }, [.. member.Former.TakeWhile(former => !member.IsWanted(former))]);
+        }
+
+        var isKnownGood = member.RunsKnownGoodSpec && member.RunningSpec != RolloutEntry.UnknownSpec;
+        return (entry, isKnownGood ? [.. member.Former.Append(member.RunningSpec!).TakeLast(MaxFormer)] : member.Former);
+    }
+
+    /// <summary>Returns the entry of a cluster that does not start a change now, or null if the base revision describes it.</summary>
+    private static RolloutEntry? Refresh(RolloutInput input, RolloutMember member)
+    {
+        if (member.HasStarted)
+        {
+            var entry = member.Entry!;
+            return entry with { Kind = member.Stage == RolloutStage.Done ? EntryKind.Done : entry.Kind, HasFailed = member.HasFailed };
+        }
+
+        // If the cluster must wait later, it needs a revision that defines it and does not suspend it.
+        var isMissingInBase = member.Entry is not null || !input.HasActiveBase(member.Key);
+        var isCurrent = member.Stage == RolloutStage.Settled || member is { Wanted: not null, RunningSpec: null };
+        return isMissingInBase && isCurrent ? RolloutEntry.CreateSettled(input.Target.Revision, member.Wanted!.Spec) : member.Entry;
+    }
+}

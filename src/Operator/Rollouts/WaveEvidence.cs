@@ -1,0 +1,166 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Rollouts;
+
+/// <summary>The progress of one cluster's test of a change.</summary>
+internal enum TestState
+{
+    /// <summary>The cluster has run the change through its soak time.</summary>
+    Passed,
+
+    /// <summary>The cluster is running the change, or will run it.</summary>
+    Running,
+
+    /// <summary>The cluster failed with the change, and is not trying it again.</summary>
+    Failed,
+
+    /// <summary>The cluster has the change in Git, but was suspended before its soak time ended.</summary>
+    Suspended,
+
+    /// <summary>The cluster's manifest was removed from Git before the soak time ended.</summary>
+    Removed,
+
+    /// <summary>A later commit reverted or overwrote the change in the cluster's manifest before the soak time ended.</summary>
+    Reverted,
+}
+
+/// <summary>A wave that has not passed a change that a cluster is waiting for.</summary>
+/// <param name="Tests">The wave's clusters that could provide the evidence, or that failed.</param>
+/// <param name="Approval">The digest that lets the change proceed without this wave.</param>
+internal sealed record MissingEvidence(
+    RolloutChange Change,
+    Wave Wave,
+    ImmutableArray<(ClusterKey Cluster, TestState State)> Tests,
+    string Approval
+)
+{
+    /// <summary>True if the wave can still pass the change without a new commit.</summary>
+    public bool IsComing => Tests.Any(test => test.State == TestState.Running);
+}
+
+/// <summary>
+/// Enforces the invariant of rollouts: a cluster starts a change only after every earlier wave that the change affects has run it through
+/// the soak time, or after a person has approved it.
+/// </summary>
+/// <param name="approvals">The digests in the approval annotations of all manifests.</param>
+internal sealed class WaveEvidence(
+    Waves waves,
+    ImmutableArray<RolloutChange> changes,
+    IReadOnlyDictionary<ClusterKey, RolloutMember> members,
+    IReadOnlySet<string> approvals
+)
+{
+    /// <summary>Clusters with the same edited fields get the same answer, so the work is linear in the size of a fleet.</summary>
+    private readonly Dictionary<(string Change, int Wave, string Awaited, string Dropped, bool IsRetry), List<MissingEvidence>> _answers =
+    [];
+
+    /// <summary>Returns the evidence that is missing for a pending cluster to start.</summary>
+    public List<MissingEvidence> FindMissing(RolloutMember member)
+    {
+        List<MissingEvidence> missing = [];
+        foreach (var change in changes)
+        {
+            if (change.Parts.GetValueOrDefault(member.Key) is not { } part)
+            {
+                continue;
+            }
+
+            var awaited = FieldsOf(part, edit => member.MayWant(edit) && member.Running.Value?.Has(edit) != true);
+            var dropped = FieldsOf(part, edit => !member.MayWant(edit));
+            var isRetry = member.HasFailed || part.Edits.Any(edit => edit.Result == EditResult.Failed);
+            var key = (change.Id, member.WaveIndex, string.Join(',', awaited), string.Join(',', dropped), isRetry);
+            if (!_answers.TryGetValue(key, out var answer))
+            {
+                _answers[key] = answer = FindMissing(change, member.WaveIndex, awaited, dropped, isRetry);
+            }
+
+            missing.AddRange(answer);
+        }
+
+        return missing;
+    }
+
+    private static List<string> FieldsOf(ChangePart part, Func<FieldEdit, bool> isMatch) =>
+        [.. part.Edits.Where(isMatch).Select(edit => edit.Field)];
+
+    /// <param name="awaited">The fields in which the waiting cluster would receive the change.</param>
+    /// <param name="dropped">The fields in which a later commit has replaced the change for the waiting cluster.</param>
+    /// <param name="isRetry">Whether the waiting cluster has failed itself. The failures of other clusters then do not hold it.</param>
+    private List<MissingEvidence> FindMissing(RolloutChange change, int ownWave, List<string> awaited, List<string> dropped, bool isRetry)
+    {
+        List<MissingEvidence> untested = [];
+        List<MissingEvidence> failures = [];
+        foreach (
+            var parts in change.Parts.Where(part => part.Value.Wave <= ownWave).GroupBy(part => part.Value.Wave).OrderBy(one => one.Key)
+        )
+        {
+            var wave = waves.All[parts.Key];
+            var approval = change.ComputeApproval(wave);
+            if (approvals.Contains(approval))
+            {
+                continue;
+            }
+
+            var testsByField = awaited.ConvertAll(name => ListTests(parts, name, dropped));
+            untested.AddRange(
+                testsByField
+                    .Where(tests => parts.Key < ownWave && !tests.IsEmpty && tests.All(test => test.State != TestState.Passed))
+                    .Select(tests => new MissingEvidence(change, wave, tests, approval))
+            );
+            ImmutableArray<(ClusterKey, TestState)> failed =
+            [
+                .. testsByField.SelectMany(tests => tests).Where(test => test.State == TestState.Failed).Distinct(),
+            ];
+            if (!failed.IsEmpty)
+            {
+                failures.Add(new(change, wave, failed, approval));
+            }
+        }
+
+        var isStopped = !isRetry && failures.Sum(failure => failure.Tests.Length) >= waves.StopAfterFailures;
+        return isStopped ? [.. failures, .. untested] : untested;
+    }
+
+    /// <summary>
+    /// Returns the tests of one field in one wave. The values may differ between manifests. If the change edits the field in no manifest of
+    /// the wave, the wave's other edits stand for it, because the same change can have a different form in different manifests.
+    /// </summary>
+    private ImmutableArray<(ClusterKey Cluster, TestState State)> ListTests(
+        IEnumerable<KeyValuePair<ClusterKey, ChangePart>> parts,
+        string name,
+        List<string> dropped
+    )
+    {
+        var hasField = parts.Any(part => part.Value.Edits.Any(edit => edit.Field == name));
+        return
+        [
+            .. from part in parts
+            let edits = part.Value.Edits.RemoveAll(edit => hasField ? edit.Field != name : dropped.Contains(edit.Field))
+            where !edits.IsEmpty
+            select (part.Key, Judge(members.GetValueOrDefault(part.Key), edits.RemoveAll(edit => edit.Result == EditResult.Passed))),
+        ];
+    }
+
+    /// <param name="member">The cluster, or null if Git no longer defines it.</param>
+    /// <param name="open">The edits that the cluster has not passed.</param>
+    private static TestState Judge(RolloutMember? member, ImmutableArray<FieldEdit> open)
+    {
+        if (open.IsEmpty)
+        {
+            return TestState.Passed;
+        }
+
+        var isWanted = member is not null && open.All(edit => edit == FieldEdit.Unreadable || (member.Wanted?.Has(edit) ?? true));
+        return member?.Stage switch
+        {
+            RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid when isWanted =>
+                TestState.Running,
+            RolloutStage.Failed when isWanted => TestState.Failed,
+            _ when open.Any(edit => edit.Result == EditResult.Failed) => TestState.Failed,
+            RolloutStage.Suspended when isWanted => TestState.Suspended,
+            null => TestState.Removed,
+            _ => TestState.Reverted,
+        };
+    }
+}

@@ -1,0 +1,131 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Rollouts;
+using GitOpsOperator.Operator.Tests.Toy;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Tests.Rollouts;
+
+/// <summary>
+/// Runs the rollout planner on numbered clusters. The first two waves are <c>canary</c> and <c>second</c>. The rollout record is serialized
+/// and parsed on every pass. The first revision is <c>r0</c>, in which every manifest has <c>spec.version: old</c>.
+/// </summary>
+internal sealed class TestFleet
+{
+    public static readonly TimeSpan Soak = TimeSpan.FromMinutes(10);
+
+    private static readonly ImmutableSortedDictionary<string, string> Empty = ImmutableSortedDictionary<string, string>.Empty;
+
+    private readonly int _canaries;
+    private readonly int _second;
+    private readonly Dictionary<string, Dictionary<ClusterKey, SourcedDocument>> _revisions = [];
+    private readonly Dictionary<ClusterKey, ClusterReport?> _reports = [];
+    private readonly ImmutableSortedDictionary<string, string>[] _files;
+    private string _head = "";
+
+    public TestFleet(int canaries, int second, int rest)
+    {
+        (_canaries, _second) = (canaries, second);
+        _files = [.. Enumerable.Repeat(Empty.Add("spec.version", "old"), canaries + second + rest)];
+        Commit();
+    }
+
+    public string Record { get; set; } = "base r0";
+
+    public DateTimeOffset Now { get; set; } = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
+
+    public int StopAfterFailures { get; set; } = 1;
+
+    /// <summary>The concurrency limit of the first wave.</summary>
+    public int AtOnce { get; set; }
+
+    /// <summary>The clusters whose manifests are invalid from the next commit on.</summary>
+    public HashSet<int> Invalid { get; } = [];
+
+    /// <summary>The value of the approval annotation from the next commit on.</summary>
+    public string Approvals { get; set; } = "";
+
+    public static ClusterKey Key(int number) => new("etcd", "default", $"c{number:00}");
+
+    public static ClusterKey[] Keys(params int[] numbers) => [.. numbers.Select(Key)];
+
+    /// <summary>Sets a field in the given manifests, or in all manifests if none is given. A null value removes the field.</summary>
+    public TestFleet Set(string path, string? value, params int[] clusters)
+    {
+        foreach (var cluster in clusters.Length > 0 ? clusters : Enumerable.Range(0, _files.Length))
+        {
+            _files[cluster] = value is null ? _files[cluster].Remove(path) : _files[cluster].SetItem(path, value);
+        }
+
+        return this;
+    }
+
+    /// <summary>Commits the edited manifests without running the planner.</summary>
+    public TestFleet Commit()
+    {
+        var previous = _revisions.GetValueOrDefault(_head);
+        _head = $"r{_revisions.Count}";
+        var documents = _revisions[_head] = [];
+        foreach (var (number, fields) in _files.Index().Where(file => !Invalid.Contains(file.Index)))
+        {
+            var annotations = Empty.Add(ClusterDocument.ApprovalAnnotation, Approvals);
+            var document = new ToyDocument(Key(number), new($"{number}.yaml", 1, 1), "", Empty, annotations, 1) { Fields = fields };
+            var before = previous?.GetValueOrDefault(document.Key);
+            documents[document.Key] = new(document, before?.Document.Fields == fields ? before.Source : new("test", _head));
+        }
+
+        return this;
+    }
+
+    /// <summary>Commits a version for the given clusters, or for all clusters if none is given, and runs the planner.</summary>
+    public RolloutPlan Push(string version, params int[] clusters) => Set("spec.version", version, clusters).Commit().Pass();
+
+    /// <summary>Runs the planner. The clusters that start a change have no report until they are healed or fail.</summary>
+    public RolloutPlan Pass()
+    {
+        var waves = new Waves([CreateWave("canary", 0, _canaries, AtOnce), CreateWave("second", _canaries, _second, 0)], StopAfterFailures);
+        var documents = _revisions[_head];
+        var unusable = Enumerable.Range(0, _files.Length).Select(Key).Except(documents.Keys).ToList();
+        var target = new RolloutTarget(
+            _head,
+            documents.Values,
+            unusable,
+            unusable.Count == 0,
+            revision => _revisions[revision],
+            _ => false
+        );
+        var plan = RolloutPlanner.Decide(new(waves, RolloutRecord.Read(Record), target, key => _reports.GetValueOrDefault(key), Now));
+        Record = RolloutRecord.Write(plan.Rollout);
+        foreach (var cluster in plan.Begins)
+        {
+            _reports[cluster] = null;
+        }
+
+        return plan;
+    }
+
+    /// <summary>Lets the given clusters become healthy. If none is given, all clusters that have no report do.</summary>
+    public void Heal(params int[] clusters)
+    {
+        foreach (var cluster in clusters.Length > 0 ? Keys(clusters) : [.. _reports.Keys.Where(cluster => _reports[cluster] is null)])
+        {
+            _reports[cluster] = RolloutReports.Healthy(cluster, Now);
+        }
+    }
+
+    public void Fail(int cluster) => _reports[Key(cluster)] = RolloutReports.Failed(Key(cluster), Now);
+
+    public void ForgetReport(int cluster) => _reports[Key(cluster)] = null;
+
+    /// <summary>Lets the started clusters become healthy and their soak time pass, and runs the planner.</summary>
+    public RolloutPlan CompleteWave()
+    {
+        Heal();
+        Now += Soak;
+        return Pass();
+    }
+
+    private static Wave CreateWave(string name, int first, int count, int atOnce) =>
+        new(name, null, [.. Enumerable.Range(first, count).Select(number => $"{Key(number)}")], Soak, atOnce);
+}

@@ -1,0 +1,115 @@
+using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.Rollouts;
+using static GitOpsOperator.Operator.Tests.Rollouts.TestFleet;
+
+namespace GitOpsOperator.Operator.Tests.Rollouts;
+
+/// <summary>Tests which changes count as tested if manifests differ. The model check edits the same fields in all manifests.</summary>
+public sealed class WaveEvidenceTests
+{
+    private readonly TestFleet _fleet = new(1, 1, 1);
+
+    [Fact]
+    public void Canary_tests_a_commit_that_edits_other_fields_in_later_waves()
+    {
+        _fleet.Set("spec.size", "5", 0).Push("new", 1, 2);
+
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    [Fact]
+    public void Reverted_canary_holds_a_commit_that_edits_other_fields_in_later_waves()
+    {
+        _fleet.Set("spec.size", "5", 0).Push("new", 1, 2);
+        _fleet.Set("spec.size", null, 0).Commit().Pass();
+
+        AssertStopped(_fleet.CompleteWave(), "etcd/c00 no longer has the change");
+    }
+
+    [Fact]
+    public void Fix_of_a_field_that_only_the_canary_changed_releases_later_waves()
+    {
+        _fleet.Set("spec.memory", "1Mi", 0).Push("new");
+        _fleet.Fail(0);
+        _fleet.Pass();
+        _fleet.Set("spec.memory", "1Gi", 0).Commit().Pass();
+
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    [Fact]
+    public void Fix_of_one_field_in_all_manifests_releases_the_other_fields_of_the_commit()
+    {
+        _fleet.Set("spec.memory", "1Mi").Push("new");
+        _fleet.Fail(0);
+        _fleet.Pass();
+        _fleet.Set("spec.memory", "1Gi").Commit().Pass();
+
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    [Fact]
+    public void Failure_of_a_suspended_canary_holds_later_waves_although_another_canary_passed()
+    {
+        var fleet = new TestFleet(2, 1, 1);
+        fleet.Push("new");
+        fleet.Fail(0);
+        fleet.CompleteWave();
+
+        AssertStopped(fleet.Set("spec.suspend", "true", 0).Commit().Pass(), "etcd/c00 failed with it");
+    }
+
+    [Fact]
+    public void Tolerated_failure_of_the_only_canary_does_not_release_later_waves()
+    {
+        _fleet.StopAfterFailures = 2;
+        _fleet.Push("new");
+        _fleet.Fail(0);
+
+        AssertStopped(_fleet.CompleteWave(), "etcd/c00 failed with it");
+    }
+
+    [Fact]
+    public void Approval_skips_one_wave_for_one_change()
+    {
+        _fleet.Set("spec.suspend", "true", 0);
+        _fleet.Approvals = _fleet.Push("new").Held[Key(1)].Blocker.Approval!;
+
+        Assert.Equal(Keys(1), _fleet.Commit().Pass().Begins);
+        Assert.Equal(Keys(2), _fleet.CompleteWave().Begins);
+        _fleet.Push("old");
+        _fleet.CompleteWave();
+        AssertStopped(_fleet.Push("new"), "etcd/c00 is suspended");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Commit_with_too_many_edits_to_store_is_tested_as_a_whole(bool isCanaryEdited)
+    {
+        foreach (var number in Enumerable.Range(0, 300))
+        {
+            _fleet.Set($"PrometheusRule a/rule-{number} spec.groups[0].name", "new");
+        }
+
+        _fleet.Commit().Pass();
+        Assert.True(_fleet.Record.Length < 1000, _fleet.Record);
+        _fleet.Set("spec.size", "5", 1);
+        if (isCanaryEdited)
+        {
+            _fleet.Set("PrometheusRule a/rule-7 spec.groups[0].name", null, 0);
+        }
+
+        _fleet.Commit().Pass();
+
+        Assert.Equal(isCanaryEdited ? [] : Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    private static void AssertStopped(RolloutPlan plan, string cause)
+    {
+        Assert.Empty(plan.Begins);
+        Assert.Equal(2, plan.Held.Count);
+        Assert.All(plan.Held.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
+        Assert.Contains($"wave 'canary', because {cause}", plan.Report!.Stopped, StringComparison.Ordinal);
+    }
+}
