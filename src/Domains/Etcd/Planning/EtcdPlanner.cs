@@ -68,7 +68,7 @@ public static class EtcdPlanner
             return (renewal, PlannerRules.Certificates);
         }
 
-        var mode = SelectionMode.Postponed(live.Record, mayRun);
+        var mode = SelectionMode.Postponed(context, mayRun);
         var selection = mode.Select(context, PlannerRules.All);
         if (selection is (null, { Traits: RuleTraits.Restores }, _))
         {

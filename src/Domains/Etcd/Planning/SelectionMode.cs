@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 
@@ -30,10 +29,12 @@ internal sealed record SelectionMode(
     /// overtake the postponed step, unless a member change or a restore is in progress.
     /// </summary>
     /// <param name="mayRun">Returns whether a step may run now.</param>
-    public static SelectionMode Postponed(EtcdRecord record, Func<EtcdStep, bool> mayRun)
+    public static SelectionMode Postponed(EtcdPlanningContext context, Func<EtcdStep, bool> mayRun)
     {
-        // After a failed join, another attempt could delay the restarts when the maintenance window opens.
-        var independent = record.FailedJoins == 0 ? RuleTraits.Routine | RuleTraits.Grows : RuleTraits.Routine;
+        // After a failed join, another attempt could delay the restarts when the window opens. Only a lost member justifies that.
+        var record = context.Record;
+        var mayGrow = record.FailedJoins == 0 || context.Voters.Length < record.Voters;
+        var independent = mayGrow ? RuleTraits.Routine | RuleTraits.Grows : RuleTraits.Routine;
         var overtaking = record is { Intent: null, Successor: null }
             ? new SelectionMode((rule, step) => rule.HasAny(independent) && mayRun(step), (mode, _) => mode)
             : null;

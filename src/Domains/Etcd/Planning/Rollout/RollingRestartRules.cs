@@ -34,14 +34,12 @@ internal static class RollingRestartRules
             return unhealthy;
         }
 
-        if (context.DefersRollout && RaiseQuota(context) is { } cure)
+        // A larger quota must not wait for a rollout that cannot begin, because etcd rejects all writes in the meantime.
+        var snapshot = SnapshotRules.SnapshotFirst(context) ?? SnapshotRules.TakeAgainBeforeVersion(context);
+        var cure = context.DefersRollout || snapshot is Blocked ? RaiseQuota(context) : null;
+        if ((cure ?? snapshot) is { } first)
         {
-            return cure;
-        }
-
-        if ((SnapshotRules.SnapshotFirst(context) ?? SnapshotRules.TakeAgainBeforeVersion(context)) is { } snapshot)
-        {
-            return snapshot;
+            return first;
         }
 
         if (context.Accepted.Spec.Storage is EtcdStorage.Ephemeral)
