@@ -33,7 +33,7 @@ internal sealed class HttpEndpoint(
     private const int MaxConnections = 100;
 
     private readonly OperatorMetrics _metrics = new(state, options.CommonId, options.Shard, [.. domains], cache, time);
-    private readonly MetricsRoutes _exposition = new(options.Meters, () => state.Clusters.All.Length);
+    private readonly MetricsRoutes _exposition = new(options.Meters);
     private readonly PageRoutes? _page = options.HasPage
         ? new(options.OperatorId, options.ConfigMap, state, domains, new(options.Viewers, logger), time, options.Settings)
         : null;

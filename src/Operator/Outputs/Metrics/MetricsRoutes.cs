@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using GitOpsOperator.Reconcile.Loop;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Sync;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -11,18 +10,14 @@ namespace GitOpsOperator.Operator.Outputs.Metrics;
 
 /// <summary>
 /// Serves <c>/metrics</c> for Prometheus. The exporter preallocates memory for its maximum number of series and drops any series beyond
-/// that limit. This class therefore creates a larger exporter when the number of clusters exceeds the current capacity. Replacing the
-/// exporter resets counters to 0, in the same way as a restart.
+/// that limit. This class therefore creates a new exporter before a gauge exceeds its capacity. Replacing the exporter
+/// resets counters to 0, in the same way as a restart.
 /// </summary>
 /// <param name="furtherMeters">
 /// The names of additional meters, from the workload modules (etcd, Prometheus and Alertmanager) and the Kubernetes client.
 /// </param>
-/// <param name="clusters">Returns the current number of clusters.</param>
-internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int> clusters) : IDisposable
+internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters) : IDisposable
 {
-    /// <summary>The number of clusters that the first exporter can hold. An exporter of this size uses about 4 MB.</summary>
-    private const int AtFirst = 1_000;
-
     private static readonly double[] Seconds = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
     private readonly string[] _meters = [OperatorMetrics.MeterName, ReconcileMetrics.MeterName, SyncMetrics.MeterName, .. furtherMeters];
@@ -31,7 +26,7 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int>
 
     public void Map(WebApplication web)
     {
-        _current = Create(web, AtFirst);
+        _current = Create(web, new([]));
         web.MapGet("/metrics", context => HandleRequestAsync(web, context));
     }
 
@@ -54,11 +49,11 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int>
     {
         lock (_gate)
         {
-            var known = clusters();
-            if (known > _current!.Clusters)
+            var series = SeriesCapacity.Measure(_meters);
+            if (!_current!.Capacity.TryUse(series))
             {
                 var before = _current;
-                _current = Create(web, 2 * known);
+                _current = Create(web, new(series));
                 DisposeUnused(before);
             }
 
@@ -85,36 +80,29 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int>
         }
     }
 
-    private Exporter Create(IApplicationBuilder web, int room)
+    private Exporter Create(IApplicationBuilder web, SeriesCapacity capacity)
     {
         var provider = Sdk.CreateMeterProviderBuilder()
             .AddMeter(_meters)
-            .AddView(instrument => ConfigureStream(instrument, room))
+            .AddView(instrument => ConfigureStream(instrument, capacity))
             .AddPrometheusExporter(exporter => (exporter.ScopeInfoEnabled, exporter.TargetInfoEnabled) = (false, false))
             .Build();
         var answer = web.New().UseOpenTelemetryPrometheusScrapingEndpoint(provider, _ => true, null, null, null).Build();
-        return new(room, provider, answer);
+        return new(capacity, provider, answer);
     }
 
-    private static MetricStreamConfiguration? ConfigureStream(Instrument instrument, int clusters)
+    private static MetricStreamConfiguration? ConfigureStream(Instrument instrument, SeriesCapacity capacity)
     {
-        // A cluster has one series for each phase, and at most two or three series for each other metric.
-        if (instrument.Name == OperatorMetrics.PhaseName)
+        if (instrument.IsObservable)
         {
-            return new() { CardinalityLimit = clusters * Enum.GetValues<ClusterPhase>().Length };
-        }
-
-        if (instrument.Name.StartsWith(OperatorMetrics.ClusterPrefix, StringComparison.Ordinal))
-        {
-            return new() { CardinalityLimit = clusters * 2 };
+            return new() { CardinalityLimit = capacity.LimitOf(instrument.Name) };
         }
 
         var isDuration = instrument.Unit == "s" && instrument.Name.EndsWith(".duration", StringComparison.Ordinal);
         return isDuration ? new ExplicitBucketHistogramConfiguration { Boundaries = Seconds } : null;
     }
 
-    /// <param name="Clusters">The exporter's capacity, in clusters.</param>
-    private sealed record Exporter(int Clusters, MeterProvider Provider, RequestDelegate Answer)
+    private sealed record Exporter(SeriesCapacity Capacity, MeterProvider Provider, RequestDelegate Answer)
     {
         /// <summary>The number of scrapes in progress.</summary>
         public int Scrapes { get; set; }

@@ -15,10 +15,7 @@ internal sealed class OperatorMetrics : IDisposable
 {
     public const string MeterName = "GitOpsOperator.Operator";
 
-    /// <summary>The name prefix of per-cluster metrics.</summary>
-    public const string ClusterPrefix = "gitops_operator.cluster.";
-
-    public const string PhaseName = ClusterPrefix + "phase";
+    public const string PhaseName = "gitops_operator.cluster.phase";
 
     /// <summary>
     /// How long a cluster's event metric is exported after the event. The period is long enough for infrequent scrapes. The series is then

@@ -194,6 +194,40 @@ public sealed partial class HttpEndpointTests
         }
     }
 
+    /// <summary>In the second round, new series replace the old series. The exporter never frees the memory of an old series.</summary>
+    [Fact]
+    [Tier(Tier.Long)]
+    public async Task Metrics_do_not_overflow_if_clusters_have_many_series_or_their_series_change()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var host = await world.StartOperatorAsync("operator");
+        var clusters = host.Services.GetRequiredService<OperatorState>().Clusters;
+        foreach (var round in (string[])["first", "second", "third"])
+        {
+            CertificateReport[] certificates =
+            [
+                .. Enumerable.Range(0, 5).Select(at => new CertificateReport($"{round}-{at}", default, default)),
+            ];
+            for (var number = 0; number < 500; number++)
+            {
+                var report = ClusterReport.Unseen(new("etcd", "default", $"c{number}"), revision: null);
+                clusters.Report("fleet", report with { Certificates = [.. certificates] });
+            }
+
+            await OperatorWorld.UntilAsync(
+                async () =>
+                {
+                    var (_, text) = await OperatorWorld.AskAsync(host, "/metrics");
+                    Assert.DoesNotContain("overflow", text, StringComparison.Ordinal);
+
+                    // Each certificate has one series for its expiry and one for its renewal.
+                    return text.AsSpan().Count($"certificate=\"{round}-") == 500 * 5 * 2;
+                },
+                $"the {round} certificates"
+            );
+        }
+    }
+
     [GeneratedRegex("(?m)^gitops_operator_cluster_phase{.*phase=\"orphaned\"} 1$")]
     private static partial Regex OrphanedCluster();
 

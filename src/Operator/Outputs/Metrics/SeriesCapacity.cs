@@ -1,0 +1,72 @@
+using System.Diagnostics.Metrics;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Operator.Outputs.Metrics;
+
+/// <summary>
+/// Tracks how many series one exporter can hold for each gauge, and how many it has used. An exporter never frees a series. A gauge with
+/// changing labels, such as the applied revision, therefore fills its capacity even if it has only a few series at a time.
+/// </summary>
+/// <param name="initial">The series that exist when the exporter is created, as returned by <see cref="Measure"/>.</param>
+internal sealed class SeriesCapacity(Dictionary<string, HashSet<int>> initial)
+{
+    /// <summary>The number of clusters that fit into the smallest exporter. An exporter of this size uses about 4 MB.</summary>
+    private const int MinClusters = 1_000;
+
+    private readonly Dictionary<string, int> _initialCounts = initial.ToDictionary(gauge => gauge.Key, gauge => gauge.Value.Count);
+    private readonly Dictionary<string, HashSet<int>> _used = initial;
+
+    /// <summary>Evaluates all gauges of the given meters. Returns a hash of each series' labels, keyed by the name of the gauge.</summary>
+    public static Dictionary<string, HashSet<int>> Measure(IReadOnlyCollection<string> meters)
+    {
+        var series = new Dictionary<string, HashSet<int>>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.IsObservable && meters.Contains(instrument.Meter.Name))
+            {
+                self.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<int>((instrument, _, labels, _) => Add(instrument, labels));
+        listener.SetMeasurementEventCallback<long>((instrument, _, labels, _) => Add(instrument, labels));
+        listener.SetMeasurementEventCallback<double>((instrument, _, labels, _) => Add(instrument, labels));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return series;
+
+        void Add(Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> labels)
+        {
+            var hash = new HashCode();
+            foreach (var label in labels)
+            {
+                hash.Add(label.Value);
+            }
+
+            SeriesOf(series, instrument.Name).Add(hash.ToHashCode());
+        }
+    }
+
+    /// <summary>Returns the exporter's limit for a gauge. The limit includes 10% for series that appear during a scrape.</summary>
+    public int LimitOf(string gauge) => CapacityOf(gauge) / 10 * 11;
+
+    /// <summary>Marks the given series as used. Returns false if a gauge exceeds its capacity.</summary>
+    public bool TryUse(Dictionary<string, HashSet<int>> current)
+    {
+        foreach (var (gauge, series) in current)
+        {
+            SeriesOf(_used, gauge).UnionWith(series);
+        }
+
+        return _used.All(gauge => gauge.Value.Count <= CapacityOf(gauge.Key));
+    }
+
+    private static HashSet<int> SeriesOf(Dictionary<string, HashSet<int>> all, string gauge) =>
+        all.TryGetValue(gauge, out var series) ? series : all[gauge] = [];
+
+    private int CapacityOf(string gauge)
+    {
+        var seriesPerCluster = gauge == OperatorMetrics.PhaseName ? Enum.GetValues<ClusterPhase>().Length : 2;
+        return Math.Max(MinClusters * seriesPerCluster, 2 * _initialCounts.GetValueOrDefault(gauge));
+    }
+}
