@@ -75,6 +75,25 @@ internal sealed class ClusterReportStore
         }
     }
 
+    /// <summary>
+    /// Returns all clusters of a repository in one atomic read. With separate reads, a reconcile pass could finish in between, and an
+    /// outdated report would appear to be current. The report is null for a cluster that has not been observed yet.
+    /// </summary>
+    public ImmutableArray<(ClusterKey Cluster, ClusterReport? Report, bool IsPending)> TakeSnapshot(string repository)
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. ListByRepository(repository).Select(report => Entry(report.Cluster, report)),
+                .. ListUnobserved(repository).Select(cluster => Entry(cluster, null)),
+            ];
+        }
+
+        (ClusterKey, ClusterReport?, bool) Entry(ClusterKey cluster, ClusterReport? report) =>
+            (cluster, report, _pending.Contains(cluster));
+    }
+
     /// <summary>Returns a cluster's report, or null if the repository has no report for the cluster.</summary>
     public ClusterReport? Find(string repository, ClusterKey cluster)
     {

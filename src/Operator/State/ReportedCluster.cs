@@ -10,6 +10,9 @@ namespace GitOpsOperator.Operator.State;
 /// <param name="Links">The links to the repository's web pages, or null if they are unknown.</param>
 public sealed record ReportedCluster(string Repository, ForgeLinks? Links, ClusterReport Report)
 {
+    /// <summary>True if the cluster has received a new desired state that <see cref="Report"/> does not reflect yet.</summary>
+    public bool IsPending { get; init; }
+
     /// <summary>Returns all known clusters in no particular order, including clusters that exist only as an invalid manifest.</summary>
     internal static ImmutableArray<ReportedCluster> All(OperatorState state)
     {
@@ -19,22 +22,12 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
             var findings = repository
                 .Report.Findings.Where(finding => finding.Subject is not null)
                 .ToLookup(finding => finding.Subject!.Value);
-            all.AddRange(
-                state
-                    .Clusters.ListByRepository(repository.Name)
-                    .Select(report => new ReportedCluster(repository.Name, repository.Links, report))
-            );
-            var notLookedAt = state.Clusters.ListUnobserved(repository.Name);
-            all.AddRange(
-                notLookedAt.Select(cluster => new ReportedCluster(
-                    repository.Name,
-                    repository.Links,
-                    ClusterReport.Unseen(cluster, repository.Report.Revision) with
-                    {
-                        Phase = ClusterPhase.Progressing,
-                    }
-                ))
-            );
+            foreach (var (cluster, known, isPending) in state.Clusters.TakeSnapshot(repository.Name))
+            {
+                var report = known ?? ClusterReport.Unseen(cluster, repository.Report.Revision) with { Phase = ClusterPhase.Progressing };
+                all.Add(new(repository.Name, repository.Links, report) { IsPending = isPending });
+            }
+
             all.AddRange(
                 findings
                     .Where(found => state.Clusters.Find(found.Key) is null && state.Clusters.RepositoryOf(found.Key) is null)

@@ -75,15 +75,16 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                         Findings = [.. repository.Report.ListedFindings.Select(finding => finding.ToString())],
                     }),
             ],
+            // Read the clusters after the repositories. A revision is published only after its clusters have been marked as pending.
             Clusters = [.. ReportedCluster.All(state).Where(cluster => viewer.Sees(cluster.Repository)).Select(Written)],
         };
     }
 
-    private ClusterReportDto Written(ReportedCluster cluster)
+    private static ClusterReportDto Written(ReportedCluster cluster)
     {
         var written = ClusterReportDto.Complete(cluster.Report);
         written.Repository = cluster.Repository;
-        written.Pending = state.Clusters.IsPending(cluster.Report.Cluster) ? true : null;
+        written.Pending = cluster.IsPending ? true : null;
         return written;
     }
 }

@@ -1,0 +1,53 @@
+using System.Text.Json;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace GitOpsOperator.Operator.Tests.Outputs;
+
+/// <summary>Reads <c>/api/status</c> while reconcile passes finish. <c>wait --revision</c> needs consistent responses.</summary>
+[Tier(Tier.Long)]
+public sealed class StatusRaceTests
+{
+    private const int Fleet = 500;
+    private const int Rounds = 10;
+
+    [Fact]
+    public async Task Outdated_report_is_always_marked_as_pending_and_no_cluster_is_omitted()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var host = await world.StartOperatorAsync("operator");
+        var store = host.Services.GetRequiredService<OperatorState>().Clusters;
+        ClusterKey[] fleet = [.. Enumerable.Range(0, Fleet).Select(number => new ClusterKey("etcd", "fleet", $"c{number}"))];
+        for (var round = 0; round < Rounds; round++)
+        {
+            var revision = $"commit-{round}";
+            foreach (var cluster in fleet)
+            {
+                if (round == 0)
+                {
+                    store.Manage("platform", cluster);
+                }
+
+                store.MarkReportPending(cluster);
+            }
+
+            var answer = OperatorWorld.AskAsync(host, ReportRoutes.Status);
+            foreach (var cluster in fleet)
+            {
+                store.Report("platform", ClusterReport.Unseen(cluster, revision) with { Phase = ClusterPhase.Converged });
+
+                // Spread the reports over the time that the operator needs to respond.
+                Thread.SpinWait(answer.IsCompleted ? 0 : 2_000);
+            }
+
+            var status = JsonSerializer.Deserialize<OperatorStatusDto>((await answer).Text, OperatorStatusDto.Json)!;
+            var listed = status.Clusters!.FindAll(cluster => cluster.Cluster!.Contains("fleet", StringComparison.Ordinal));
+            Assert.Equal(Fleet, listed.Count);
+            Assert.DoesNotContain(listed, cluster => cluster.Pending != true && cluster.Revision != revision);
+        }
+    }
+}
