@@ -117,6 +117,9 @@ internal sealed class ClusterSupervisor(
             .Values.SelectMany(domain => domain.ManagedClusters)
             .Where(running => scopes.Find(running.Value, running.Key)?.Name == repository);
 
+    /// <summary>Returns true if this process has found that the repository no longer defines the running cluster.</summary>
+    public bool IsOrphaned(string repository, ClusterKey cluster) => known.Find(repository, cluster) is { Phase: ClusterPhase.Orphaned };
+
     /// <summary>Returns true if the cluster is assigned to another shard with the same operator ID.</summary>
     public bool BelongsToAnotherShard(ClusterKey cluster) => !_shard.Has(cluster);
 

@@ -134,6 +134,9 @@ internal sealed class RepositoryDocuments(
     public bool WasManaged(ClusterKey cluster) =>
         _statuses.Find(cluster) is not null || _statuses.ReportOf(cluster) is { Phase: not ClusterPhase.Orphaned };
 
+    /// <summary>Returns whether the status branch lists the cluster as orphaned.</summary>
+    public bool WasOrphaned(ClusterKey cluster) => _statuses.ReportOf(cluster) is { Phase: ClusterPhase.Orphaned };
+
     /// <summary>Returns the manifests of an earlier revision. The result is empty if the revision is missing or unreadable.</summary>
     public IReadOnlyDictionary<ClusterKey, SourcedDocument> At(string revision, RenderMode? render = null) =>
         mirror.Has(revision) && mirror.ReadFiles(revision, mode: render) is RevisionFiles.Read read

@@ -206,13 +206,18 @@ internal sealed class RevisionHandover(
         ImmutableArray<Finding> findings
     )
     {
-        var places = clusters.RunningFrom(repository).ToDictionary(running => running.Key, running => running.Value.Path);
+        // An orphan has no manifest that could be lost, regardless of what its former file contains now.
+        ImmutableArray<ClusterDocument> defined = [.. said.Documents.Select(document => document.Document)];
+        var places = clusters
+            .RunningFrom(repository)
+            .ExceptBy(defined.Select(document => document.Key), running => running.Key)
+            .Where(running => !IsOrphan(running.Key))
+            .ToDictionary(running => running.Key, running => running.Value.Path);
         foreach (var (cluster, file) in managed)
         {
             places[cluster] = file ?? places.GetValueOrDefault(cluster, "");
         }
 
-        ImmutableArray<ClusterDocument> defined = [.. said.Documents.Select(document => document.Document)];
         ImmutableArray<Finding> lost =
         [
             .. LostManifests.Find(
@@ -234,6 +239,10 @@ internal sealed class RevisionHandover(
         return lost.Concat(LostManifests.FindMoved(unseen, defined, findings.AddRange(lost)));
 
         bool IsLetGo(ClusterKey cluster) => !managed.ContainsKey(cluster) && !documents.WasManaged(cluster);
+
+        // Unlike IsLetGo, this requires evidence. If a cluster has no recorded status after a restart, it may still have been managed.
+        bool IsOrphan(ClusterKey cluster) =>
+            !managed.ContainsKey(cluster) && (clusters.IsOrphaned(repository, cluster) || documents.WasOrphaned(cluster));
     }
 
     /// <summary>Returns the clusters that the revision no longer defines, each with the file that contained its manifest.</summary>

@@ -51,6 +51,32 @@ public sealed class LostDefinitionTests : IDisposable
         Assert.Empty(repository.Errors);
     }
 
+    [Theory]
+    [InlineData("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: orders}\n", false)]
+    [InlineData("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: orders}\n", true)]
+    [InlineData("", false)]
+    [InlineData("kind: [EtcdCluster\n", false)]
+    public async Task Orphan_stays_unmanaged_if_a_new_file_has_the_name_of_its_former_file(string content, bool isRestarted)
+    {
+        Define("orders.yaml", "stock.yaml");
+        _repository.Commit("Gone", ("orders.yaml", null));
+        var domain = new RecordingDomain();
+        domain.There[Orders] = new(_repository.FileUrl, "orders.yaml");
+        var statuses = isRestarted ? RecordedClusterStatuses.None with { ReportOf = cluster => ClusterReport.Orphan(cluster) } : null;
+        await using var life = new OperatorLife(domain, Scope);
+        await using var repository = new FollowedRepository("platform", _repository, life, statuses: statuses);
+        if (!isRestarted)
+        {
+            await repository.PassAsync();
+        }
+
+        _repository.Commit("Other manifests", ("orders.yaml", content));
+
+        Assert.DoesNotContain("etcd/orders kept", await repository.PassAsync());
+        Assert.DoesNotContain(repository.Errors, error => error.Subject == Orders);
+        Assert.Equal(ClusterPhase.Orphaned, life.Known.Find(Orders)?.Report.Phase);
+    }
+
     [Fact]
     [Tier(Tier.Test)]
     public async Task Cluster_outside_the_configured_path_is_kept_until_its_file_is_deleted()
