@@ -352,6 +352,20 @@ public sealed partial class AfterTheMergeTests
         Assert.Null(repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(4))));
     }
 
+    /// <summary>Without the reviewed plan, the operator would not hold a change that has become riskier.</summary>
+    [GitHubFact]
+    public async Task Reviewed_plan_is_kept_if_a_later_review_cannot_compute_the_plan()
+    {
+        await using var repository = await ReviewedAsync();
+        var reviewed = repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(5)));
+        repository.Clusters.BeforePlan = () => throw new InvalidOperationException("a bug");
+
+        await repository.PassAsync();
+
+        Assert.NotNull(reviewed);
+        Assert.Equal(reviewed, repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(5))));
+    }
+
     private static ClusterDocument Read(string document) =>
         Assert.Single(
             new DocumentReader(new EtcdModule().Kinds).Read([new(File, "b10b", System.Text.Encoding.UTF8.GetBytes(document))]).Documents

@@ -12,6 +12,7 @@ using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
@@ -50,6 +51,7 @@ internal sealed class SceneClusters : ILiveClusters
         var live = Live.GetValueOrDefault(document.Key, Scene.Nothing with { Cluster = document.Key });
         var desired = EtcdDomain.DesiredOf(new OwnerId("default"), (EtcdClusterDocument)document, source);
         var plan = _faults.Check(desired, live, EtcdForecast.Unfold(desired, live, Scene.Hashes), Scene.Hashes);
+        VerdictAgreement.Check(plan);
         return Task.FromResult(plan with { LeftOut = LeftOut(document) });
     }
 

@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using Microsoft.Extensions.Time.Testing;
@@ -25,6 +26,17 @@ public sealed class ClusterStatusTests
         status.Publish(Report(ClusterPhase.Progressing, isHealthy: false));
 
         Assert.Equal(isLost, events.Exists(news => news.Kind == ClusterEventKind.MemberLost));
+    }
+
+    /// <summary>Otherwise, the comment on a merged pull request would report the postponed commit as done.</summary>
+    [Fact]
+    public void Drift_in_report_mode_does_not_hide_a_postponed_commit()
+    {
+        var wave = new Blocker(new("wave-not-begun"), "the canary is not done", "Wait");
+        var drifted = Report(ClusterPhase.Blocked, isHealthy: true) with { Blocker = new(ReconcileBlockers.ReportOnly, "drift", "Undo it") };
+
+        Assert.True(drifted.IsAtRest);
+        Assert.Equal((wave, false), (drifted.NotNewest(wave).Blocker, drifted.NotNewest(wave).IsAtRest));
     }
 
     private static ClusterReport Report(ClusterPhase phase, bool isHealthy) =>

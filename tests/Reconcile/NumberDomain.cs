@@ -22,6 +22,8 @@ internal sealed class NumberDomain(DomainServices services)
     /// <summary>An unreadable manifest, which leaves the previous manifest active.</summary>
     public const string Unreadable = "?";
 
+    private volatile Decision<NumberStep>? _decided;
+
     public required Func<string, CancellationToken, Task<int>> Observe { get; init; }
 
     public required Func<string, int, Decision<NumberStep>> Next { get; init; }
@@ -41,6 +43,12 @@ internal sealed class NumberDomain(DomainServices services)
 
     /// <summary>Parses a manifest.</summary>
     public Func<string, string> Read { get; init; } = wanted => wanted;
+
+    /// <summary>Called before each plan is computed.</summary>
+    public Action BeforePlan { get; init; } = () => { };
+
+    /// <summary>Adds the fault analysis to a plan.</summary>
+    public Func<PlanForecast, PlanForecast> Analyze { get; init; } = plan => plan;
 
     public override string Domain => Cluster.Domain;
 
@@ -80,7 +88,7 @@ internal sealed class NumberDomain(DomainServices services)
     protected internal override NumberLive WithDrifts(NumberLive live, ImmutableArray<DriftFact> drifts) => live;
 
     protected internal override (Decision<NumberStep> Decision, string Rule) Decide(NumberDesired desired, NumberLive live) =>
-        (Next(desired.Wanted, live.Number), "next");
+        (_decided = Next(desired.Wanted, live.Number), "next");
 
     protected internal override (Decision<NumberStep> Decision, string Rule)? DecideWhilePostponed(
         NumberDesired desired,
@@ -117,17 +125,21 @@ internal sealed class NumberDomain(DomainServices services)
                 _ => "waits",
             },
             Blocker = decision.Blocker,
-            Remaining = decision is Decision<NumberStep>.Act(var next) ? [next.Sentence] : [],
         };
 
     protected internal override ImmutableArray<DriftEntry> ExplainDrift(NumberDesired desired, ImmutableArray<DriftEntry> entries) =>
         entries;
 
-    protected override PlanForecast Plan(NumberDesired desired, NumberLive live) =>
-        new(Cluster, "", "", [], [], default, [], $"{live.Number}" == desired.Wanted ? PlanVerdict.NothingToDo : PlanVerdict.Changes, null)
-        {
-            Noun = "number",
-        };
+    /// <summary>The plan repeats the last decision, because tests count the calls to <see cref="Next"/>.</summary>
+    protected override PlanForecast Plan(NumberDesired desired, NumberLive live)
+    {
+        BeforePlan();
+        ImmutableArray<PlannedStep> steps = _decided is Decision<NumberStep>.Act(var step) ? [PlannedStep.FromStep(step, live, [])] : [];
+        var verdict = $"{live.Number}" == desired.Wanted ? PlanVerdict.NothingToDo : PlanVerdict.Changes;
+        return new(Cluster, "", "", [], steps, default, [], verdict, null) { Noun = "number" };
+    }
+
+    protected override PlanForecast AnalyzeFaults(NumberDesired desired, NumberLive live, PlanForecast plan) => Analyze(plan);
 
     protected internal override object Facts(NumberDesired desired, NumberLive live, Decision<NumberStep> decision) => live;
 

@@ -12,11 +12,11 @@ namespace GitOpsOperator.Domains.Etcd;
 public sealed partial class EtcdDomain
 {
     /// <inheritdoc/>
-    protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live)
-    {
-        var hashes = EtcdHashes.Rendered.Remembering();
-        return _faults.Check(desired, live, EtcdForecast.Unfold(desired, live, hashes), hashes);
-    }
+    protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live) => EtcdForecast.Unfold(desired, live);
+
+    /// <inheritdoc/>
+    protected override PlanForecast AnalyzeFaults(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
+        _faults.Check(desired, live, plan, EtcdHashes.Rendered);
 
     /// <inheritdoc/>
     protected override async Task<ImmutableArray<PlanForecast>> PlanAfterAsync(

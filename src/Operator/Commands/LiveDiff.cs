@@ -29,11 +29,17 @@ internal static class LiveDiff
                 // newest one in Git.
                 var domain = look.Domains[document.Key.Domain];
                 var plan = (await domain.PlanAsync(document, source, cancellationToken)).Forecast;
+                if (plan is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
+                {
+                    unknown.Add($"{document.Key}: cannot compute the plan: {failure.Reason}");
+                    continue;
+                }
+
                 var drifts = await domain.DriftsAsync(document, source, cancellationToken);
                 var isFollowed = IsFollowed(plan, domain.IsChange(document), hasDrift: drifts.Any(DriftFiles.IsOpen));
                 answers.Add(CommandRoutes.DriftOf(document.Key, drifts, isFollowed));
                 leftOut.AddRange(plan.LeftOut.Select(resource => resource.Message));
-                if (isFollowed || document.IsSwitchedOff)
+                if (isFollowed || document.IsSwitchedOff || plan.Verdict == PlanVerdict.Suspended)
                 {
                     continue;
                 }

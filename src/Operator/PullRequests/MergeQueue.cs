@@ -105,15 +105,13 @@ internal sealed partial class MergeQueue(
     /// Returns the commit status for an entry in the merge queue. A user who queues a pull request accepts its risks, so the status fails
     /// only if a change is invalid or refused.
     /// </summary>
-    private static CommitState StateOf(Review review)
-    {
-        if (review.Verdict is ReviewVerdict.Invalid or ReviewVerdict.Refused)
+    private static CommitState StateOf(Review review) =>
+        review.Verdict switch
         {
-            return CommitState.Failure;
-        }
-
-        return review.Clusters.Any(cluster => cluster.Error is not null) ? CommitState.Pending : CommitState.Success;
-    }
+            ReviewVerdict.Invalid or ReviewVerdict.Refused => CommitState.Failure,
+            ReviewVerdict.Unknown => CommitState.Pending,
+            _ => CommitState.Success,
+        };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: cannot read the merge queue: {Error}")]
     private partial void LogUnreadable(string repository, string error);

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
@@ -48,8 +47,8 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         }
 
         // An invalid manifest in a later commit does not supersede the merged manifest, which remains in effect.
-        var isSuperseded = newest?.DiffersFrom(document) ?? documents.IsWithdrawn(followed, change.Cluster);
-        if (isSuperseded)
+        var inEffect = newest is null ? change.Fields : ListInEffect(change.Fields, document, newest.After(document));
+        if (inEffect.IsEmpty || (newest is null && documents.IsWithdrawn(followed, change.Cluster)))
         {
             return new(change.Cluster, ProgressStage.Superseded);
         }
@@ -77,9 +76,34 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             );
         }
 
-        return newest is null || report.Revision == commits.GetValueOrDefault(newest.Files)
-            ? Evaluate(change, report)
+        // A failed pass prevents any progress, even if the cluster still uses an older commit because it waits for its wave.
+        var isCurrent = newest is null || report.Revision == commits.GetValueOrDefault(newest.Files);
+        return isCurrent || report.Blocker?.Kind == ReconcileBlockers.PassFailed
+            ? Evaluate(change with { Fields = inEffect }, report)
             : new(change.Cluster, ProgressStage.NotYetSeen);
+    }
+
+    /// <summary>
+    /// Returns the pull request's changes that no later commit has replaced. The changes to a selected resource, such as a rule, count as
+    /// one change, because the operator loads or skips the resource as a whole. Labels and approvals count only if the pull request changes
+    /// nothing else.
+    /// </summary>
+    private static ImmutableArray<FieldChange> ListInEffect(
+        ImmutableArray<FieldChange> changes,
+        ClusterDocument merged,
+        ClusterDocument newest
+    )
+    {
+        var desired = changes.RemoveAll(field => !ClusterDocument.IsDesired(field.Path));
+        return
+        [
+            .. (desired.IsEmpty ? changes : desired)
+                .GroupBy(field => field.Part ?? field.Path)
+                .Where(group =>
+                    group.All(field => merged.Fields.GetValueOrDefault(field.Path) == newest.Fields.GetValueOrDefault(field.Path))
+                )
+                .SelectMany(group => group),
+        ];
     }
 
     private ProgressStage StageOfRemoved(ClusterKey cluster, ClusterDocument? newest)
@@ -97,23 +121,33 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
 
     private ClusterProgress Evaluate(ProposedChange change, ClusterReport report)
     {
-        var leftOut = SkippedByChange.FindEdited(change.Fields, report.LeftOut).FirstOrDefault();
-        var stage = report.Phase switch
+        var reviewed = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster)?.Verdict;
+        var obstacle = SkippedByChange.FindEdited(change.Fields, report.LeftOut).FirstOrDefault()?.Message;
+        if (report.IsAtRest)
         {
-            ClusterPhase.Converged => leftOut is null ? ProgressStage.Done : ProgressStage.Stopped,
-            ClusterPhase.Progressing => ProgressStage.Underway,
-            _ => ProgressStage.Stopped,
-        };
-        var reviewed = review?.Clusters.FirstOrDefault(cluster => cluster.Cluster == change.Cluster)?.Plan?.Verdict;
-        var wasFine = reviewed is PlanVerdict.Changes or PlanVerdict.NothingToDo;
+            // A cluster that is hibernating or in report mode is at rest even if its manifest was rejected.
+            obstacle ??= report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false })?.Message;
+        }
+
+        // A hibernating cluster reports that it has converged, although the operator defers all changes until the cluster wakes up.
+        var isDeferred = report.IsAtRest && reviewed == ReviewVerdict.Suspended && !report.Members.Any(member => member.Healthy);
+        var isSuspended = report.Phase == ClusterPhase.Suspended || isDeferred;
+        if (report.IsAtRest || isSuspended)
+        {
+            var finished = isSuspended ? ProgressStage.Suspended : ProgressStage.Done;
+            return new(change.Cluster, obstacle is null ? finished : ProgressStage.Stopped, report.Summary, obstacle);
+        }
+
+        var stage = report.Phase == ClusterPhase.Progressing ? ProgressStage.Underway : ProgressStage.Stopped;
+        var isUnexpected = stage == ProgressStage.Stopped && reviewed?.AllowsMerge() == true;
         return new(
             change.Cluster,
             stage,
             report.Summary,
-            report.CurrentStep ?? leftOut?.Message,
+            report.CurrentStep ?? obstacle,
             report.Remaining,
             report.Blocker,
-            WorseThanReviewed: report.Blocker?.Rule == ReconcileBlockers.WorseThanReviewed.Id || (stage == ProgressStage.Stopped && wasFine)
+            WorseThanReviewed: isUnexpected || report.Blocker?.Kind == ReconcileBlockers.WorseThanReviewed
         );
     }
 }

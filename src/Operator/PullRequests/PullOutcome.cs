@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Forges;
@@ -16,29 +15,43 @@ internal static class PullOutcome
     public static CommitStatus Status(string context, Review review, string? url) =>
         new(
             context,
-            review.Verdict switch
+            review.Verdict.ToAdvice() switch
             {
-                ReviewVerdict.NothingToDo or ReviewVerdict.Safe => CommitState.Success,
-                // These risks do not fail the check, because a user accepts them by merging. A required check that waited for a separate
-                // approval would never pass.
-                ReviewVerdict.LetsGo or ReviewVerdict.Outage or ReviewVerdict.Irreversible => CommitState.Notice,
-                ReviewVerdict.Refused or ReviewVerdict.Invalid => CommitState.Failure,
-                ReviewVerdict.Waits => CommitState.Pending,
-                _ => CommitState.ActionRequired,
+                MergeAdvice.Merge => CommitState.Success,
+                MergeAdvice.MergeWithCare => CommitState.Notice,
+                MergeAdvice.Wait => CommitState.Pending,
+                MergeAdvice.ActFirst => CommitState.ActionRequired,
+                _ => CommitState.Failure,
             },
             ReviewMessages.Verdict(review),
             url
         );
 
-    /// <summary>Returns each changed manifest with the plan that the review comment showed for it.</summary>
-    public static ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)> Promised(int number, Proposal proposal, Review review)
+    /// <summary>
+    /// Returns each changed manifest with the plan that the review comment showed for it. If a plan is unknown, the plan from an earlier
+    /// review of the same manifest still applies. Otherwise, a failed review would allow a riskier change after the merge.
+    /// </summary>
+    /// <param name="findEarlier">Returns the plan that was last shown for a manifest, or null if no plan was shown.</param>
+    public static ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)> Promised(
+        int number,
+        Proposal proposal,
+        Review review,
+        Func<ClusterDocument, ReviewedPlan?> findEarlier
+    )
     {
-        var plans = review.Clusters.Select(cluster => cluster.Plan).OfType<PlanForecast>().ToDictionary(plan => plan.Cluster);
-        return
-        [
-            .. proposal
-                .Changes.Where(change => change.Document is not null && plans.ContainsKey(change.Cluster))
-                .Select(change => (change.Document!, PlanReview.Summarize(plans[change.Cluster], $"pull request {number}"))),
-        ];
+        var reviews = review.Clusters.ToDictionary(cluster => cluster.Cluster);
+        var promised = ImmutableArray.CreateBuilder<(ClusterDocument, ReviewedPlan)>();
+        foreach (var document in proposal.Changes.Select(change => change.Document).OfType<ClusterDocument>())
+        {
+            var cluster = reviews.GetValueOrDefault(document.Key);
+            var earlier = cluster?.Verdict == ReviewVerdict.Unknown ? findEarlier(document) : null;
+            var shown = cluster?.Plan is { } plan ? PlanReview.Summarize(plan, $"pull request {number}") : null;
+            if ((earlier ?? shown) is { } reviewed)
+            {
+                promised.Add((document, reviewed));
+            }
+        }
+
+        return promised.ToImmutable();
     }
 }

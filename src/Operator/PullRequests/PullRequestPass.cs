@@ -188,7 +188,7 @@ internal sealed partial class PullRequestPass(
             LogLocked(settings.Repository, pull.Number);
         }
 
-        reviewedPlans.Set(pull.Number, PullOutcome.Promised(pull.Number, proposal, review));
+        reviewedPlans.Set(pull.Number, PullOutcome.Promised(pull.Number, proposal, review, reviewedPlans.Find));
         status = Status();
         if (known.Status != (pull.Head, status))
         {

@@ -138,10 +138,9 @@ internal sealed partial class Reviewer(
                 Note = windows.State(change.Cluster)?.Reason,
             };
             var plan = await clusters.PlanAsync(document, source, cancellationToken);
-            return review with
+            return await AddLeftOutAsync(review, change, plan, source, cancellationToken) with
             {
                 Plan = plan,
-                LeftOut = await FindLeftOutAsync(change, plan, source, cancellationToken),
                 Approved = plan.Stop?.Approval is { } approval
                     ? await clusters.PlanAsync(Approving(document, approval), source, cancellationToken)
                     : null,
@@ -163,11 +162,12 @@ internal sealed partial class Reviewer(
     }
 
     /// <summary>
-    /// Returns the monitors, rules and other selected resources that the cluster would skip as a result of the change. The method compares
+    /// Adds the monitors, rules and other selected resources that the cluster would skip as a result of the change. The method compares
     /// the plans with and without the change. The cluster's current report is not a reliable baseline, because the cluster may be on an
     /// older commit or belong to another shard.
     /// </summary>
-    private async Task<ImmutableArray<SkippedResource>> FindLeftOutAsync(
+    private async Task<ClusterReview> AddLeftOutAsync(
+        ClusterReview review,
         ProposedChange change,
         PlanForecast plan,
         DocumentSource source,
@@ -176,11 +176,19 @@ internal sealed partial class Reviewer(
     {
         if (plan.LeftOut.IsEmpty || change.Former is not { } former)
         {
-            return plan.LeftOut;
+            return review with { LeftOut = plan.LeftOut };
         }
 
         var without = await clusters.PlanAsync(former, source, cancellationToken);
-        return SkippedByChange.FindIntroduced(change.Fields, without.LeftOut, plan.LeftOut);
+        if (without is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
+        {
+            return review with { Error = failure.Reason };
+        }
+
+        return review with
+        {
+            LeftOut = SkippedByChange.FindIntroduced(change.Fields, without.LeftOut, plan.LeftOut),
+        };
     }
 
     private static ClusterDocument Approving(ClusterDocument document, string approval) =>

@@ -113,6 +113,13 @@ public static class ReconcileBlockers
     public static readonly BlockerRule PassFailed = new("pass-failed");
 
     /// <summary>
+    /// An internal error prevented the operator from computing a plan. The operator still repairs the cluster and applies changes, but it
+    /// cannot list the remaining steps. A reviewed change is put on hold if its plan cannot be compared with the reviewed plan.
+    /// </summary>
+    /// <remarks>Report the error from the operator's log as a bug.</remarks>
+    public static readonly BlockerRule PlanFailed = new("plan-failed");
+
+    /// <summary>
     /// Extends a blocker with the repairs that the repository's policy forbids while the cluster uses its last accepted manifest. The user
     /// is therefore warned before such a repair is needed.
     /// </summary>

@@ -8,6 +8,7 @@ using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Specs;
+using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
@@ -197,7 +198,14 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// </summary>
     protected internal abstract ImmutableArray<DriftEntry> ExplainDrift(TDesired desired, ImmutableArray<DriftEntry> entries);
 
+    /// <summary>
+    /// Simulates the steps that remain. The engine calls this method in every reconcile pass of a change. If the method throws, the plan is
+    /// unknown and the pass continues.
+    /// </summary>
     protected abstract PlanForecast Plan(TDesired desired, TLive live);
+
+    /// <summary>Adds <see cref="PlanForecast.Faults"/> to a plan that a user requested. If this method throws, the plan is kept.</summary>
+    protected virtual PlanForecast AnalyzeFaults(TDesired desired, TLive live, PlanForecast plan) => plan;
 
     /// <summary>Returns the names of members that are running but unresponsive.</summary>
     protected virtual IEnumerable<string> ListUnresponsive(TLive live) => [];
@@ -219,6 +227,11 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     /// <summary>The measured step durations for this workload type.</summary>
     internal StepTimes Times { get; } = new(services.Time);
+
+    internal PlanGuard Guard { get; } = new(services.Loggers.CreateLogger<PlanGuard>());
+
+    /// <summary>Calls <see cref="Plan(TDesired, TLive)"/>. If that method throws, the result is an unknown plan.</summary>
+    internal PlanForecast PlanSafely(TDesired desired, TLive live) => Guard.Compute(desired, () => Plan(desired, live));
 
     /// <exception cref="UnreadableObjectException">One of the cluster's objects cannot be deserialized.</exception>
     internal void EnsureReadable(ClusterKey cluster) => View.EnsureReadable(cluster.Namespace, cluster.Name, Application);
@@ -277,7 +290,14 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         var desired = DesiredAfterCurrent(document, source);
         var live = await ObserveForPlanAsync(desired, Seen(document.Key), cancellationToken);
         Services.Connections?.EnsureReached();
-        return [.. (await PlanAfterAsync(loss, desired, live, cancellationToken)).Select(plan => PlanView.Create(plan, source))];
+        try
+        {
+            return [.. (await PlanAfterAsync(loss, desired, live, cancellationToken)).Select(plan => PlanView.Create(plan, source))];
+        }
+        catch (Exception error) when (error is not OperationCanceledException && !ExpectedErrors.Includes(error))
+        {
+            return [PlanView.Create(PlanGuard.Unknown(desired, Guard.Report(desired, error)), source)];
+        }
     }
 
     /// <summary>
@@ -349,8 +369,13 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// </summary>
     protected internal PlanForecast PlanWithNote(TDesired desired, TLive live)
     {
-        var plan = Times.Estimate(Plan(desired, live));
-        return DescribeUnresponsive(live) is { } note ? plan with { Warnings = plan.Warnings.Add(note) } : plan;
+        var plan = Times.Estimate(PlanSafely(desired, live));
+        var analyzed = Guard.Run(
+            desired,
+            () => AnalyzeFaults(desired, live, plan),
+            cause => plan.WithWarning($"the effect of a fault during the change is unknown, because the analysis failed with {cause}")
+        );
+        return DescribeUnresponsive(live) is { } note ? analyzed.WithWarning(note) : analyzed;
     }
 
     /// <summary>Releases this instance's resources. Called once, after the last reconcile loop has ended.</summary>

@@ -250,12 +250,20 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         return pass;
     }
 
-    private void Record(Pass<TDesired, TLive, TStep> pass, string rule) =>
-        _services.Recorder?.Record(
-            _cluster,
-            DecisionText.Format(pass.Decision, rule, step => step.Describe(pass.Live).Sentence),
-            _domain.Facts(pass.Target.Desired, pass.Live, pass.Decision)
-        );
+    private void Record(Pass<TDesired, TLive, TStep> pass, string rule)
+    {
+        if (_services.Recorder is not { } recorder)
+        {
+            return;
+        }
+
+        // The facts can include a plan. If that plan cannot be computed, the recording omits the pass.
+        var desired = pass.Target.Desired;
+        if (_domain.Guard.Run<object?>(desired, () => _domain.Facts(desired, pass.Live, pass.Decision), _ => null) is { } facts)
+        {
+            recorder.Record(_cluster, DecisionText.Format(pass.Decision, rule, step => step.Describe(pass.Live).Sentence), facts);
+        }
+    }
 
     /// <summary>Waits until the concurrency limiter allows a step. Returns null if the pass has no step.</summary>
     private async Task<StepConcurrencyLimiter.Turn?> TakeTurnAsync(
@@ -298,7 +306,9 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             _services.Admission.Release(_cluster);
         }
 
-        _reporter.ReportFailure(error, target.Desired.Commit, _schedule);
+        var isFirstPass = _reported != target;
+        _reported = target;
+        _reporter.ReportFailure(error, target, isFirstPass, _schedule);
     }
 
     /// <summary>

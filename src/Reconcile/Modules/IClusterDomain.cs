@@ -97,7 +97,10 @@ public interface IClusterControl
     /// <summary>The cluster's last report. Null before the first reconcile pass.</summary>
     ClusterReport? Report { get; }
 
-    /// <summary>True if <see cref="Report"/> is based on the manifest that the operator currently uses.</summary>
+    /// <summary>
+    /// True if <see cref="Report"/> is the result of a reconcile pass with the manifest that the operator currently uses. That pass may
+    /// have failed.
+    /// </summary>
     bool IsCurrent { get; }
 
     /// <summary>
@@ -225,6 +228,11 @@ public sealed record PlanView(PlanForecast Forecast, string Text, string Markdow
     /// </summary>
     public PlanView StoppedBy(Blocker blocker, PlanVerdict verdict)
     {
+        if (blocker.Kind == ReconcileBlockers.ReportOnly && Verdict is not (PlanVerdict.Waits or PlanVerdict.Refused))
+        {
+            verdict = PlanVerdict.ReportOnly;
+        }
+
         var stopped = Forecast with { Steps = [], Summary = default, Assumptions = [], Verdict = verdict, Stop = blocker };
         return new(stopped, PlanText.Write(stopped), PlanMarkdown.Write(stopped), PlanJson.Write(stopped));
     }

@@ -1,11 +1,10 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs;
 using Microsoft.Extensions.Logging;
 
@@ -25,6 +24,9 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
 {
     private readonly DecisionReporter<TStep> _decisions = new(cluster, status.Add, logger);
 
+    /// <summary>The last commit for which the history records that the plan could not be computed.</summary>
+    private string? _unplanned;
+
     /// <summary>
     /// Logs the decision of a reconcile pass, adds the decision to the cluster's history and returns the report to publish.
     /// </summary>
@@ -32,9 +34,9 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     {
         _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.NotYet, pass.Target.Desired.Commit);
         var report = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.NotYet) with { Drifts = DriftsOf(pass) };
-        if (pass.Postponed is { } step)
+        if (pass.IsPostponed || pass.Decision is Decision<TStep>.Act or Decision<TStep>.Progress)
         {
-            report = report with { Remaining = Remaining(pass, step) };
+            report = WithRemainingSteps(report, pass);
         }
 
         NoteStep(pass, report);
@@ -48,14 +50,16 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         return report;
     }
 
-    public void ReportFailure(Exception error, string commit, PassSchedule schedule)
+    /// <param name="isFirstPass">Whether the failed pass was the first pass with this target.</param>
+    public void ReportFailure(Exception error, PassTarget<TDesired> target, bool isFirstPass, PassSchedule schedule)
     {
+        var commit = target.Desired.Commit;
         LogFailure(error, schedule);
         ReconcileMetrics.Passed(cluster.Domain, "failed");
         try
         {
             _decisions.ReportFailure(error, commit);
-            status.PublishFailure(error, commit);
+            status.PublishFailure(error, commit, isFirstPass, target.Newer);
         }
         catch (Exception unreported)
         {
@@ -74,9 +78,28 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             ? ReconcileBlockers.WithForbiddenRepairs(newer, violations)
             : pass.Target.Newer;
 
-    /// <summary>Returns the steps that the operator plans to run after the postponement ends.</summary>
-    private ImmutableArray<string> Remaining(Pass<TDesired, TLive, TStep> pass, TStep postponed) =>
-        domain.Report(pass.Target.Desired, pass.Live, new Decision<TStep>.Act(postponed), note: null).Remaining;
+    /// <summary>Adds the planned steps to the report. If the plan cannot be computed, adds a condition with the reason instead.</summary>
+    private ClusterReport WithRemainingSteps(ClusterReport report, Pass<TDesired, TLive, TStep> pass)
+    {
+        var plan = domain.PlanSafely(pass.Target.Desired, pass.Live);
+        if (plan is not { Verdict: PlanVerdict.Unknown, Stop: { } failure })
+        {
+            return report with { Remaining = [.. plan.MajorSteps.Select(step => step.Sentence)] };
+        }
+
+        var reason = ConditionReason.FromRule(failure.Rule);
+        var message = $"cannot list the remaining steps: {failure.Reason}. The operator continues to reconcile the cluster";
+        if (_unplanned != plan.Commit)
+        {
+            _unplanned = plan.Commit;
+            status.Add(new(cluster, ClusterEventKind.Failed, reason, message));
+        }
+
+        return report with
+        {
+            Conditions = report.Conditions.Add(new("Planned", false, reason, message)),
+        };
+    }
 
     private ImmutableArray<DriftEntry> DriftsOf(Pass<TDesired, TLive, TStep> pass)
     {
@@ -117,15 +140,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     private void LogFailure(Exception error, PassSchedule schedule)
     {
         // Log expected errors without a stack trace, which would only distract from the message.
-        var isExpected =
-            error
-                is KubernetesCallException
-                    or HttpRequestException
-                    or IOException
-                    or TimeoutException
-                    or StaleViewException
-                    or UnreadableObjectException
-            || TransientWriteError.IsNotYet(error);
+        var isExpected = ExpectedErrors.Includes(error);
         logger.Log(
             isExpected ? LogLevel.Warning : LogLevel.Error,
             isExpected ? null : error,

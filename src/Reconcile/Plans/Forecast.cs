@@ -44,6 +44,7 @@ public static class Forecast
     /// </param>
     /// <param name="figures">Returns the values to show before and after a step, such as the quorum size.</param>
     /// <param name="size">The number of members or replicas. Set this parameter if a cluster can have thousands of them.</param>
+    /// <param name="isSuspended">Whether the manifest suspends all changes to the cluster.</param>
     /// <exception cref="InvalidOperationException">The planner exceeded the limit on decisions.</exception>
     public static Forecast<TLive, TStep> Unfold<TLive, TStep>(
         ClusterKey cluster,
@@ -52,7 +53,8 @@ public static class Forecast
         Func<TLive, TStep, TLive> apply,
         Func<TLive, TLive> advance,
         Func<TLive, TLive, ImmutableArray<PlanFigure>> figures,
-        int size = 0
+        int size = 0,
+        bool isSuspended = false
     )
         where TLive : class
         where TStep : IStep<TLive>
@@ -78,7 +80,7 @@ public static class Forecast
                     live = advance(live);
                     break;
                 case Decision<TStep>.Blocked blocked:
-                    return End(PlanVerdict.Waits, blocked.By);
+                    return End(Classify(blocked.By, isSuspended), blocked.By);
                 case Decision<TStep>.Refused refused:
                     return End(PlanVerdict.Refused, refused.By);
                 case Decision<TStep>.Converged:
@@ -105,5 +107,16 @@ public static class Forecast
 
         Forecast<TLive, TStep> End(PlanVerdict verdict, Blocker? stop) =>
             new(steps.ToImmutable(), actions.ToImmutable(), live, verdict, stop);
+    }
+
+    /// <summary>Distinguishes a stop that the user requested from a stop at which the change waits for an external condition.</summary>
+    private static PlanVerdict Classify(Blocker stop, bool isSuspended)
+    {
+        if (isSuspended && !stop.NeedsApproval())
+        {
+            return PlanVerdict.Suspended;
+        }
+
+        return stop.Kind == ReconcileBlockers.ReportOnly ? PlanVerdict.ReportOnly : PlanVerdict.Waits;
     }
 }

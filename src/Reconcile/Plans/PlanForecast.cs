@@ -5,6 +5,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>The plan for one cluster. The reconcile loop chooses its steps with the same planner that computed this plan.</summary>
+/// <param name="Source">The file and line of the manifest. Empty if the plan is unknown.</param>
 /// <param name="Change">The changed fields of the manifest, such as <c>size 3 -> 5</c>. Empty if no field has changed.</param>
 /// <param name="Assumptions">The conditions that the plan relies on.</param>
 /// <param name="Stop">The reason why the plan does not reach the desired state, or null if it does.</param>
@@ -62,16 +63,15 @@ public sealed record PlanForecast(
     /// are needed.
     /// </summary>
     internal PlanForecast NotNewest(Blocker newer) =>
-        Verdict == PlanVerdict.NothingToDo
+        Verdict is PlanVerdict.NothingToDo or PlanVerdict.ReportOnly && Steps.IsEmpty
             ? this with
             {
                 Verdict = PlanVerdict.Waits,
                 Stop = newer,
             }
-            : this with
-            {
-                Warnings = Warnings.Add($"a newer commit has not been applied yet: {newer.Reason}"),
-            };
+            : WithWarning($"a newer commit has not been applied yet: {newer.Reason}");
+
+    internal PlanForecast WithWarning(string warning) => this with { Warnings = Warnings.Add(warning) };
 }
 
 /// <summary>The numbers of members or replicas that a plan adds, removes, replaces and restarts.</summary>
@@ -83,6 +83,7 @@ public readonly record struct PlanSummary(int Add, int Remove, int Replace, int 
         + $"replace{(Restart > 0 ? $", {Restart} to restart" : "")}";
 }
 
+/// <summary>The way a plan ends. The operator sends the numeric value to the CLI, so add new values at the end.</summary>
 public enum PlanVerdict
 {
     NothingToDo,
@@ -95,4 +96,13 @@ public enum PlanVerdict
 
     /// <summary>An external condition must change before the plan can continue.</summary>
     Waits,
+
+    /// <summary>The manifest stops the operator from changing the cluster. Pending changes are planned when the cluster resumes.</summary>
+    Suspended,
+
+    /// <summary>The plan applies the whole manifest. Drift remains, because the cluster is in <c>report</c> mode.</summary>
+    ReportOnly,
+
+    /// <summary>The plan could not be computed, so the steps are unknown.</summary>
+    Unknown,
 }

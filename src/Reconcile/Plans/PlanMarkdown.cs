@@ -11,7 +11,7 @@ public static class PlanMarkdown
     public static string Write(PlanForecast plan)
     {
         var text = new StringBuilder();
-        text.Append($"### {Escape(plan.Cluster.ToString())}\n\n{Escape(plan.Source)} at {Escape(PlanText.ShortCommit(plan.Commit))}\n\n");
+        text.Append($"### {Escape(plan.Cluster.ToString())}\n\n{Escape(PlanText.Origin(plan))}\n\n");
         foreach (var change in plan.Change)
         {
             text.Append($"- {Escape(change)}\n");
@@ -44,10 +44,8 @@ public static class PlanMarkdown
 
         if (plan.Stop is { } stop)
         {
-            text.Append(
-                $"\n**{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waiting")}** `{stop.Rule}`: {Escape(stop.Reason)}.\n"
-                    + $"Remediation: {Escape(stop.Remediation)}.\n"
-            );
+            var (state, fix) = PlanText.StopLabels(plan);
+            text.Append($"\n**{state}** `{stop.Rule}`: {Escape(stop.Reason)}.\n{fix}: {Escape(stop.Remediation)}.\n");
         }
 
         return text.Append($"\n**{Escape(PlanText.LastLine(plan))}**\n").ToString();

@@ -10,7 +10,7 @@ public static class PlanText
     public static string Write(PlanForecast plan, bool verbose = false)
     {
         var text = new StringBuilder();
-        text.Append($"{plan.Cluster}  ({Printable(plan.Source)} at {ShortCommit(plan.Commit)})\n");
+        text.Append($"{plan.Cluster}  ({Printable(Origin(plan))})\n");
         foreach (var change in plan.Change)
         {
             text.Append($"  {Printable(change)}\n");
@@ -46,10 +46,8 @@ public static class PlanText
 
         if (plan.Stop is { } stop)
         {
-            text.Append(
-                $"\n{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waiting")} [{stop.Rule}]: {Printable(stop.Reason)}.\n"
-                    + $"  Remediation: {Printable(stop.Remediation)}.\n"
-            );
+            var (state, fix) = StopLabels(plan);
+            text.Append($"\n{state} [{stop.Rule}]: {Printable(stop.Reason)}.\n  {fix}: {Printable(stop.Remediation)}.\n");
         }
 
         return text.Append($"\n{LastLine(plan)}\n").ToString();
@@ -61,10 +59,27 @@ public static class PlanText
         {
             { Steps.Length: 0, Verdict: PlanVerdict.NothingToDo } => "No changes. The cluster matches the desired state.",
             { Steps.Length: 0, Verdict: PlanVerdict.Refused } => "Plan: refused. No changes will be made.",
+            { Steps.Length: 0, Verdict: PlanVerdict.Suspended } => "Plan: suspended. No changes will be made until the cluster resumes.",
+            { Steps.Length: 0, Verdict: PlanVerdict.ReportOnly } => "Plan: report only. The cluster has drift that will not be corrected.",
+            { Verdict: PlanVerdict.Unknown } => "Plan: unknown. The steps could not be computed.",
             { Steps.Length: 0 } => "Plan: waiting. No changes will be made yet.",
             { Summary: { Add: 0, Remove: 0, Replace: 0, Restart: 0 } } =>
                 $"Plan: {Count(plan.Steps.Length, "step")}, no {plan.Noun}s to add, remove or replace{Then(plan)}.",
             _ => $"Plan: {plan.Summary.Describe(plan.Noun)}{Then(plan)}.",
+        };
+
+    /// <summary>Returns the manifest's location and commit. The result is not sanitized.</summary>
+    internal static string Origin(PlanForecast plan) => $"{plan.Source} at {ShortCommit(plan.Commit)}".TrimStart();
+
+    /// <summary>Returns the labels for the reason and the remediation of <see cref="PlanForecast.Stop"/>.</summary>
+    internal static (string State, string Fix) StopLabels(PlanForecast plan) =>
+        plan.Verdict switch
+        {
+            PlanVerdict.Refused => ("Refused", "Remediation"),
+            PlanVerdict.Suspended => ("Suspended", "To resume"),
+            PlanVerdict.ReportOnly => ("Not corrected", "To correct the drift"),
+            PlanVerdict.Unknown => ("Unknown", "Remediation"),
+            _ => ("Waiting", "Remediation"),
         };
 
     /// <summary>Sanitizes untrusted text, such as names and server responses, while preserving its line breaks.</summary>
@@ -75,6 +90,8 @@ public static class PlanText
         {
             PlanVerdict.Refused => ". The rest of the change is refused",
             PlanVerdict.Waits => ". The rest of the change must wait",
+            PlanVerdict.Suspended => ". All other changes are suspended",
+            PlanVerdict.ReportOnly => ". The remaining drift will not be corrected",
             _ => "",
         };
 

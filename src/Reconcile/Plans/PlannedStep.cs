@@ -32,6 +32,9 @@ public sealed record PlannedStep(
 
     public bool Reversible => WayBack is not null;
 
+    /// <summary>True if the step deletes data or cannot be undone.</summary>
+    public bool IsPermanent => !Reversible || Risk == RiskClass.Data;
+
     /// <param name="figures">Values such as the quorum size before and after the step.</param>
     public static PlannedStep FromStep<TLive>(IStep<TLive> step, TLive before, ImmutableArray<PlanFigure> figures)
     {

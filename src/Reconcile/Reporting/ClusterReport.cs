@@ -109,6 +109,11 @@ public sealed record ClusterReport
         }
     }
 
+    /// <summary>
+    /// True if the operator has no more steps for the manifest that it uses. In <c>report</c> mode, the cluster may still have drift.
+    /// </summary>
+    public bool IsAtRest => Phase == ClusterPhase.Converged || Blocker?.Kind == ReconcileBlockers.ReportOnly;
+
     /// <summary>The time at which the current blocking rule started to block the cluster.</summary>
     public DateTimeOffset? BlockedSince { get; init; }
 
@@ -246,12 +251,12 @@ public sealed record ClusterReport
 
     /// <summary>
     /// Returns the report for a cluster that still uses an older commit because the newest commit is postponed. The report shows the
-    /// postponement as a blocker only if the cluster has converged on the older commit.
+    /// postponement as a blocker only if the older commit is fully applied.
     /// </summary>
     public ClusterReport NotNewest(Blocker held)
     {
         var report = AfterRefusal(held);
-        return Phase == ClusterPhase.Converged
+        return IsAtRest
             ? report with
             {
                 Phase = ClusterPhase.Blocked,

@@ -97,7 +97,22 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
 
     /// <summary>Publishes a report for a failed reconcile pass. The report keeps the last observed state.</summary>
     /// <param name="commit">The last commit that changed the cluster's manifest, as of the failed pass.</param>
-    public void PublishFailure(Exception error, string commit) => Publish(Last.AfterFailure(error) with { Revision = commit });
+    /// <param name="isNewManifest">Whether the last report describes an earlier manifest.</param>
+    /// <param name="held">The reason why the newest manifest is not active, or null if it is active.</param>
+    public void PublishFailure(Exception error, string commit, bool isNewManifest = false, Blocker? held = null)
+    {
+        var report = Last.AfterFailure(error) with { Revision = commit };
+        if (isNewManifest)
+        {
+            // The new manifest may correct a rejected manifest. Keeping the rejection would make `wait` give up on the correction.
+            report = report with
+            {
+                Conditions = report.Conditions.RemoveAll(condition => condition is { Type: "Accepted", Status: false }),
+            };
+        }
+
+        Publish(held is null ? report : report.NotNewest(held));
+    }
 
     /// <summary>
     /// Publishes that the cluster is blocked because its desired state is unknown. The report keeps the last observed state.

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
@@ -31,10 +29,4 @@ public static class DecisionReport
         };
         return step is not null && note is not null ? $"{step} ({note})" : step;
     }
-
-    /// <summary>
-    /// Returns the remaining planned steps, excluding bookkeeping steps. The result is empty if no change is in progress.
-    /// </summary>
-    public static ImmutableArray<string> Remaining<TStep>(Decision<TStep> decision, Func<PlanForecast> plan) =>
-        decision is Decision<TStep>.Act or Decision<TStep>.Progress ? [.. plan().MajorSteps.Select(step => step.Sentence)] : [];
 }

@@ -18,7 +18,8 @@ internal static class ClusterReviewMarkdown
     public static string Row(IdenticalChangeGroup clusters, ReviewLinks links) =>
         $"| {Names(clusters, links)} | {Change(clusters.First)} | {RiskMessages.Describe(clusters.First)} |\n";
 
-    public static string Details(IdenticalChangeGroup clusters)
+    /// <param name="overall">The verdict on the whole pull request.</param>
+    public static string Details(IdenticalChangeGroup clusters, ReviewVerdict overall)
     {
         var review = clusters.First;
         var others = clusters.Others.Length == 0 ? "" : $" and {ReviewMessages.Count(clusters.Others.Length, "other")}";
@@ -49,7 +50,7 @@ internal static class ClusterReviewMarkdown
             WriteDrift(text, review.Drift);
         }
 
-        return text.Append($"\n**Next steps**\n\n{Next(review)}\n\n</details>\n").ToString();
+        return text.Append($"\n**Next steps**\n\n{AdviceMessages.Describe(review, overall)}\n\n</details>\n").ToString();
     }
 
     private static string Names(IdenticalChangeGroup clusters, ReviewLinks links)
@@ -83,7 +84,8 @@ internal static class ClusterReviewMarkdown
         review switch
         {
             { Change: DocumentChange.Removed } => "removed from Git",
-            { Error: not null } => "cannot read the live state",
+            { LeftOut.IsEmpty: false } => ReviewMessages.DescribeSkipped(review.LeftOut.Length),
+            { Error: not null } => "cannot compute the plan",
             { Plan: { } plan } => PlanText.LastLine(plan),
             _ => "not planned",
         };
@@ -211,10 +213,8 @@ internal static class ClusterReviewMarkdown
         text.Append("\n**Blockers and assumptions**\n\n");
         if (plan.Stop is { } stop)
         {
-            text.Append(
-                $"- **{(plan.Verdict == PlanVerdict.Refused ? "Refused" : "Waiting")}** [{stop.Rule}]: {Escape(stop.Reason)}. Remediation: "
-                    + $"{Escape(stop.Remediation)}.\n"
-            );
+            var (state, fix) = PlanText.StopLabels(plan);
+            text.Append($"- **{state}** [{stop.Rule}]: {Escape(stop.Reason)}. {fix}: {Escape(stop.Remediation)}.\n");
         }
 
         if (plan.Steps.Length > 0)
@@ -240,7 +240,7 @@ internal static class ClusterReviewMarkdown
 
     private static void WriteIrreversible(StringBuilder text, PlanForecast plan)
     {
-        var forGood = plan.Steps.Where(step => !step.Reversible).ToArray();
+        var forGood = plan.Steps.Where(step => step.IsPermanent).ToArray();
         if (forGood.Length == 0)
         {
             return;
@@ -277,26 +277,4 @@ internal static class ClusterReviewMarkdown
             text.Append($"| and {drift.Length - MaxFields} more | | | | |\n");
         }
     }
-
-    private static string Next(ClusterReview review) =>
-        review switch
-        {
-            { Change: DocumentChange.Removed } =>
-                "After the merge, the cluster keeps running and keeps its data, but the operator no longer manages it. "
-                    + "To keep the cluster managed, restore the manifest.",
-            { Error: { } error } => $"Cannot read the live state: {Escape(error, 500)}. The operator retries automatically.",
-            { Plan: null } => "A plan is shown only if the branch is pushed to this repository by a user who may view the live state.",
-            { NeedsApproval: true, Plan.Stop: { } stop } =>
-                $"Without an approval, this change will not be applied. {Escape(stop.Remediation)}.",
-            { Plan: { Verdict: PlanVerdict.Refused, Stop: { } stop } } =>
-                $"Do not merge this change in its current form. {Escape(stop.Remediation)}.",
-            { Plan: { Verdict: PlanVerdict.Waits, Stop: { } stop } } =>
-                $"If you merge now, the operator runs only the steps shown and then waits. {Escape(stop.Remediation)}.",
-            { CannotBeUndone: true } => "Review the irreversible steps carefully, because merging this pull request approves them. "
-                + "After the merge, "
-                + "the operator recomputes the plan from the live state and runs one step at a time.",
-            { Plan.Verdict: PlanVerdict.NothingToDo } => "You can merge this pull request. The cluster needs no changes.",
-            _ => "To apply the change, merge this pull request. "
-                + "The operator then recomputes the plan from the live state and runs one step at a time.",
-        };
 }

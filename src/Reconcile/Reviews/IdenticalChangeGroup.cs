@@ -30,7 +30,7 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
         string?[] said =
         [
             review.Cluster.Domain,
-            $"{review.Change}",
+            $"{review.Change} {review.Verdict}",
             review.Error,
             $"{review.Plan?.Verdict} {review.Plan?.Stop} {review.Plan?.Faults?.Verdict}",
             .. review.Plan?.Warnings ?? [],

@@ -33,8 +33,7 @@ public sealed record ClusterProgress(
 )
 {
     /// <summary>True if this operator has finished processing the pull request for this cluster.</summary>
-    public bool IsOver =>
-        Stage is ProgressStage.Done or ProgressStage.Unmanaged or ProgressStage.Superseded or ProgressStage.OfAnotherShard;
+    public bool IsOver => Stage is not (ProgressStage.NotYetSeen or ProgressStage.Underway or ProgressStage.Stopped);
 }
 
 public enum ProgressStage
@@ -50,10 +49,13 @@ public enum ProgressStage
     /// <summary>The cluster matches the merge commit.</summary>
     Done,
 
+    /// <summary>The operator has read the merge commit, and applies no changes until a later commit resumes the cluster.</summary>
+    Suspended,
+
     /// <summary>The manifest was removed. The cluster keeps running unmanaged.</summary>
     Unmanaged,
 
-    /// <summary>A later commit has changed the manifest.</summary>
+    /// <summary>Later commits have replaced all changes that the pull request made to the cluster.</summary>
     Superseded,
 
     /// <summary>Another operator shard manages the cluster. That shard reports the progress separately.</summary>

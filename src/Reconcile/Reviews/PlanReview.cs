@@ -27,6 +27,23 @@ public static class PlanReview
         );
 
     /// <summary>
+    /// Computes the current plan and compares it with the reviewed plan. A plan that cannot be computed counts as worse. The change is
+    /// therefore held, and the planner can still decide on repairs.
+    /// </summary>
+    public static string? WorseThan(ReviewedPlan reviewed, Func<PlanForecast> computePlan)
+    {
+        try
+        {
+            return WorseThan(reviewed, computePlan());
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            // Planners cannot log. The reconcile loop logs this text as part of the decision.
+            return $"the current plan is unknown because of an internal error ({error.GetType().Name}: {error.Message})";
+        }
+    }
+
+    /// <summary>
     /// Returns the reason why the current plan is worse than the reviewed plan, or null if the current plan is not worse. The text has no
     /// trailing period.
     /// </summary>
@@ -50,6 +67,7 @@ public static class PlanReview
                 reviewed.Completes && !now.Completes,
                 $"the change would stop before completion: {plan.Stop?.Reason ?? "no further step is possible"}"
             ),
+            (plan.Verdict == PlanVerdict.Unknown, "the current plan is unknown"),
             (!reviewed.LosesData && now.LosesData, "data would be permanently deleted"),
             (
                 now.Tolerates < reviewed.Tolerates,
@@ -76,7 +94,8 @@ public static class PlanReview
                 + "commit another change to the manifest. The earlier review does not apply to the new commit"
         );
 
-    private static bool Completes(PlanForecast plan) => plan.Verdict is PlanVerdict.NothingToDo or PlanVerdict.Changes;
+    private static bool Completes(PlanForecast plan) =>
+        plan.Verdict is PlanVerdict.NothingToDo or PlanVerdict.Changes or PlanVerdict.ReportOnly;
 
     private static int? LowestTolerance(PlanForecast plan) =>
         plan

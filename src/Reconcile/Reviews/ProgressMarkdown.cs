@@ -103,8 +103,10 @@ public static class ProgressMarkdown
             var others = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.OfAnotherShard);
             var superseded = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Superseded);
             var unmanaged = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Unmanaged);
-            var updated = done - others - superseded - unmanaged;
+            var suspended = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Suspended);
+            var updated = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Done);
             return (updated == done ? $" {clusters} updated" : $" {updated} of {clusters} updated")
+                + (suspended == 0 ? "" : $", {suspended} suspended")
                 + (unmanaged == 0 ? "" : $", {unmanaged} no longer managed")
                 + (superseded == 0 ? "" : $", {superseded} superseded by a later commit")
                 + (others == 0 ? "" : $", {others} handled by other operator shards");
@@ -127,6 +129,7 @@ public static class ProgressMarkdown
             ProgressStage.Underway => "in progress",
             ProgressStage.Stopped => "**waiting**",
             ProgressStage.Done => "done",
+            ProgressStage.Suspended => "suspended, so no changes are applied until the cluster resumes",
             ProgressStage.Unmanaged => "still running, but no longer managed",
             ProgressStage.OfAnotherShard => "handled by another operator shard (see that shard's status)",
             _ => "superseded by a later commit",

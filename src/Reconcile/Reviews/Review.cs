@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
@@ -65,53 +66,19 @@ public sealed record Review
                 return ReviewVerdict.Invalid;
             }
 
-            if (!LeftOut.IsEmpty || Clusters.Any(cluster => cluster is { Plan.Verdict: PlanVerdict.Refused, NeedsApproval: false }))
-            {
-                return ReviewVerdict.Refused;
-            }
-
-            if (Held is not null || Clusters.Any(cluster => cluster.NeedsApproval))
-            {
-                return ReviewVerdict.NeedsApproval;
-            }
-
-            if (Clusters.Any(cluster => cluster.Error is not null || cluster.Plan is { Verdict: PlanVerdict.Waits }))
-            {
-                return ReviewVerdict.Waits;
-            }
-
-            if (WithoutLiveState is not null && Clusters.Any(cluster => cluster.Change != DocumentChange.Removed))
-            {
-                return ReviewVerdict.Unplanned;
-            }
-
-            return VerdictOfSteps;
+            var least = Held is null ? ReviewVerdict.NothingToDo : ReviewVerdict.NeedsApproval;
+            return Clusters.Select(cluster => cluster.Verdict).Append(least).Max();
         }
     }
 
-    private ReviewVerdict VerdictOfSteps
-    {
-        get
-        {
-            if (Steps.Any(step => !step.Reversible))
-            {
-                return ReviewVerdict.Irreversible;
-            }
-
-            if (Steps.Any(step => step.Risk == RiskClass.Outage))
-            {
-                return ReviewVerdict.Outage;
-            }
-
-            if (Clusters.Any(cluster => cluster.Change == DocumentChange.Removed))
-            {
-                return ReviewVerdict.LetsGo;
-            }
-
-            var isUnchanged = Clusters.All(cluster => cluster.Plan is null or { Verdict: PlanVerdict.NothingToDo });
-            return isUnchanged ? ReviewVerdict.NothingToDo : ReviewVerdict.Safe;
-        }
-    }
+    /// <summary>
+    /// The exit code of <c>plan --revision</c>. If nothing prevents the merge, the code also covers the less severe verdicts, so that it
+    /// reports any planned change or removed manifest.
+    /// </summary>
+    public ExitCode ExitCode =>
+        Verdict.ToExitCode() is var code && code is ExitCode.Success or ExitCode.Changes
+            ? Clusters.Select(cluster => cluster.Verdict.ToExitCode()).Append(code).Max()
+            : code;
 }
 
 /// <param name="Places">The affected paths, if any.</param>
@@ -121,43 +88,9 @@ public sealed record ReviewBlocker(Blocker By, ImmutableArray<string> Places)
         : this(new Blocker(rule, reason, remediation), places) { }
 }
 
-public enum ReviewVerdict
-{
-    NothingToDo,
-
-    /// <summary>Every step can be undone, and clients are served throughout.</summary>
-    Safe,
-
-    /// <summary>The pull request removes manifests. Their clusters keep running, but the operator no longer manages them.</summary>
-    LetsGo,
-
-    /// <summary>A step causes an outage for clients. The step can be undone.</summary>
-    Outage,
-
-    /// <summary>A step cannot be undone. Merging the pull request approves that step.</summary>
-    Irreversible,
-
-    /// <summary>An external condition must change first, or the live state could not be observed.</summary>
-    Waits,
-
-    /// <summary>The change waits for an approval annotation in a manifest.</summary>
-    NeedsApproval,
-
-    /// <summary>
-    /// The manifests are valid. No plan was computed, because the author of the pull request is not allowed to see live state.
-    /// </summary>
-    Unplanned,
-
-    /// <summary>A rule forbids the change.</summary>
-    Refused,
-
-    /// <summary>The manifests contain errors or could not be read.</summary>
-    Invalid,
-}
-
 /// <summary>The effect of a pull request on one cluster.</summary>
 /// <param name="Plan">The plan, or null if live state was unavailable or the pull request removes the manifest.</param>
-/// <param name="Error">The error that prevented observing the live state, or null if no error occurred.</param>
+/// <param name="Error">The error that prevented reviewing the cluster, or null if no error occurred.</param>
 public sealed record ClusterReview(
     ClusterKey Cluster,
     DocumentChange Change,
@@ -178,11 +111,28 @@ public sealed record ClusterReview(
     /// <summary>The plan that would run if the manifest contained the approval. Null if no approval is needed.</summary>
     public PlanForecast? Approved { get; init; }
 
+    /// <summary>The most severe verdict that applies to this cluster.</summary>
+    public ReviewVerdict Verdict =>
+        this switch
+        {
+            { Change: DocumentChange.Removed } => ReviewVerdict.LetsGo,
+            { LeftOut.IsEmpty: false } or { IsForbidden: true } => ReviewVerdict.Refused,
+            { Error: not null } or { Plan.Verdict: PlanVerdict.Unknown } => ReviewVerdict.Unknown,
+            { Plan: null } => ReviewVerdict.Unplanned,
+            { NeedsApproval: true } => ReviewVerdict.NeedsApproval,
+            { Plan.Verdict: PlanVerdict.Waits } => ReviewVerdict.Waits,
+            _ when Plan.Steps.Any(step => step.IsPermanent) => ReviewVerdict.Irreversible,
+            _ when Plan.Steps.Any(step => step.Risk == RiskClass.Outage) => ReviewVerdict.Outage,
+            { Plan.Verdict: PlanVerdict.Suspended } => ReviewVerdict.Suspended,
+            { Plan: { Verdict: PlanVerdict.ReportOnly, Steps.IsEmpty: true } } => ReviewVerdict.ReportOnly,
+            { Plan.Verdict: PlanVerdict.NothingToDo } => ReviewVerdict.NothingToDo,
+            _ => ReviewVerdict.Safe,
+        };
+
+    /// <summary>True if a rule forbids the change, and an approval cannot override that rule.</summary>
+    public bool IsForbidden => Plan?.Verdict == PlanVerdict.Refused && !NeedsApproval;
+
     public bool NeedsApproval => Plan?.Stop?.Approval is not null;
-
-    public bool CannotBeUndone => Plan?.Steps.Any(step => !step.Reversible) == true;
-
-    public bool DestroysData => Plan?.Steps.Any(step => step.Risk == RiskClass.Data) == true;
 }
 
 public enum DocumentChange

@@ -64,7 +64,7 @@ public static class ReviewMarkdown
     private static void WriteClusters(StringBuilder text, Review review, int longest, ReviewLinks links)
     {
         var byGravity = IdenticalChangeGroup
-            .Group(review.Clusters.OrderByDescending(GetSeverityRank).ThenBy(cluster => cluster.Cluster))
+            .Group(review.Clusters.OrderByDescending(cluster => cluster.Verdict).ThenBy(cluster => cluster.Cluster))
             .ToArray();
         if (byGravity.Length > 0)
         {
@@ -72,7 +72,11 @@ public static class ReviewMarkdown
         }
 
         var rows = text.AppendWhileFits(longest - Reserve, byGravity.Select(alike => ClusterReviewMarkdown.Row(alike, links)));
-        var details = text.AppendWhileFits(longest - Reserve, byGravity[..rows].Select(ClusterReviewMarkdown.Details));
+        var verdict = review.Verdict;
+        var details = text.AppendWhileFits(
+            longest - Reserve,
+            byGravity[..rows].Select(alike => ClusterReviewMarkdown.Details(alike, verdict))
+        );
         if (details == byGravity.Length)
         {
             return;
@@ -136,15 +140,4 @@ public static class ReviewMarkdown
         var field = finding.Field.Length > 0 ? $"{Escape(finding.Field, 200)}: " : "";
         return $"- {severity} {links.To(finding.Location)} {field}{Escape(finding.Message, 500)} [{finding.Rule}]\n";
     }
-
-    private static int GetSeverityRank(ClusterReview cluster) =>
-        cluster switch
-        {
-            { Plan.Verdict: PlanVerdict.Refused } => 5,
-            { Error: not null } or { Plan.Verdict: PlanVerdict.Waits } => 4,
-            { DestroysData: true } => 3,
-            { Change: DocumentChange.Removed } => 2,
-            { Plan.Verdict: PlanVerdict.Changes } => 1,
-            _ => 0,
-        };
 }

@@ -13,37 +13,46 @@ public static class ReviewMessages
     /// </summary>
     public static string Verdict(Review review)
     {
+        var verdict = review.Verdict;
         var changed = review.Clusters.Length;
-        return review.Verdict switch
+        var all = Count(changed, "changed cluster");
+        var affected = review.Clusters.Count(cluster => cluster.Verdict == verdict);
+        return verdict switch
         {
             ReviewVerdict.Invalid when review.Blocker is { } blocker => Blocker(blocker),
             ReviewVerdict.Invalid =>
                 $"Invalid: {Count(review.Findings.Count(IsError), "error")} in the manifests. Invalid manifests will not be applied",
             ReviewVerdict.NothingToDo when changed == 0 => "No clusters are affected",
             ReviewVerdict.NothingToDo => $"No changes needed for {FormatClusterCount(review)}",
-            ReviewVerdict.Refused when review.Clusters.Any(IsRefused) =>
-                $"Refused: the change is not allowed for {review.Clusters.Count(IsRefused)} of {Count(changed, "changed cluster")}",
-            ReviewVerdict.Refused => $"Refused: {Count(review.LeftOut.Length, "manifest")} would be skipped because of errors",
-            ReviewVerdict.Waits =>
-                $"Waiting: {review.Clusters.Count(Waits)} of {Count(changed, "changed cluster")} cannot be fully updated yet",
-            ReviewVerdict.LetsGo => $"Stops managing {review.Clusters.Count(cluster => cluster.Change == DocumentChange.Removed)} of "
-                + $"{Count(review.ClustersInAll, "cluster")}, which will keep running"
-                + (Steps(review) is > 0 and var steps ? $". Also runs {Count(steps, "step")} on other clusters" : ""),
+            ReviewVerdict.Refused when review.Clusters.Any(cluster => cluster.IsForbidden) =>
+                $"Refused: the change is not allowed for {review.Clusters.Count(cluster => cluster.IsForbidden)} of {all}",
+            ReviewVerdict.Refused => $"Refused: {DescribeSkipped(review.LeftOut.Length)}",
+            ReviewVerdict.Unknown => $"Unknown: cannot compute the plan for {affected} of {all}",
+            ReviewVerdict.Waits => $"Waiting: {affected} of {all} cannot be fully updated yet",
+            ReviewVerdict.ReportOnly => $"Report only: no steps are planned, and drift remains on {affected} of {all}",
+            ReviewVerdict.Suspended => $"Suspended: {affected} of {all} will not be updated until resumed{DescribeOtherSteps(review)}",
+            ReviewVerdict.LetsGo => $"Stops managing {affected} of {Count(review.ClustersInAll, "cluster")}, which will keep running"
+                + DescribeOtherSteps(review),
             ReviewVerdict.NeedsApproval => "Needs approval: "
-                + (
-                    review.Held
-                    ?? $"{review.Clusters.Count(cluster => cluster.NeedsApproval)} of {Count(changed, "changed cluster")} would lose data, "
-                        + "and the data loss has not been approved"
-                ),
-            ReviewVerdict.Irreversible => $"Cannot be undone: {Named(review.Steps.Where(step => !step.Reversible))}",
+                + (review.Held ?? $"{affected} of {all} would lose data, and the data loss has not been approved"),
+            ReviewVerdict.Irreversible => $"Cannot be undone: {Named(review.Steps.Where(step => step.IsPermanent))}",
             ReviewVerdict.Outage => $"Outage: {Named(review.Steps.Where(step => step.Risk == RiskClass.Outage))}",
             ReviewVerdict.Unplanned => $"Valid: {FormatClusterCount(review)} changed, but not checked against the live state",
-            ReviewVerdict.Safe => $"Safe: {Count(Steps(review), "step")} for {FormatClusterCount(review)}",
-            _ => throw new ArgumentOutOfRangeException(nameof(review), review.Verdict, "Unknown review verdict"),
+            ReviewVerdict.Safe => $"Safe: {Count(Steps(review.Clusters), "step")} for {FormatClusterCount(review)}",
+            _ => throw new ArgumentOutOfRangeException(nameof(review), verdict, "Unknown review verdict"),
         };
     }
 
     public static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
+
+    internal static string DescribeSkipped(int count) => $"{Count(count, "manifest")} would be skipped because of errors";
+
+    private static string DescribeOtherSteps(Review review)
+    {
+        var verdict = review.Verdict;
+        var steps = Steps(review.Clusters.Where(cluster => cluster.Verdict != verdict));
+        return steps > 0 ? $". Also runs {Count(steps, "step")} on other clusters" : "";
+    }
 
     private static string Blocker(ReviewBlocker blocker) =>
         blocker.By.Kind == ProposalBlockers.MergeConflict
@@ -63,11 +72,7 @@ public static class ReviewMessages
             ? $"{first.Sentence}{(others.Length > 0 ? $" (and {Count(others.Length, "more step")})" : "")}"
             : throw new ArgumentException("This verdict requires at least one step", nameof(steps));
 
-    private static int Steps(Review review) => review.Clusters.Sum(cluster => cluster.Plan?.MajorSteps.Count() ?? 0);
-
-    private static bool Waits(ClusterReview cluster) => cluster.Error is not null || cluster.Plan is { Verdict: PlanVerdict.Waits };
-
-    private static bool IsRefused(ClusterReview cluster) => cluster is { Plan.Verdict: PlanVerdict.Refused, NeedsApproval: false };
+    private static int Steps(IEnumerable<ClusterReview> clusters) => clusters.Sum(cluster => cluster.Plan?.MajorSteps.Count() ?? 0);
 
     private static bool IsError(Specs.Finding finding) => finding.Severity == Specs.FindingSeverity.Error;
 }

@@ -9,22 +9,36 @@ internal static class RiskMessages
     private const int MaxNamed = 3;
 
     /// <summary>Renders the risk cell of the review table. Names are the only user-supplied text in the result.</summary>
-    public static string Describe(ClusterReview review) =>
-        review switch
+    public static string Describe(ClusterReview review)
+    {
+        // The operator runs the steps of a plan even if the plan ends early, so their risks apply under every verdict.
+        string[] words = [.. Label(review.Verdict) is { } label ? [label] : Array.Empty<string>(), .. ListStepRisks(review.Plan)];
+        return words.Length == 0 ? "none" : string.Join("; ", words);
+    }
+
+    /// <summary>Returns null if the risks of the steps explain the verdict.</summary>
+    private static string? Label(ReviewVerdict verdict) =>
+        verdict switch
         {
-            { NeedsApproval: true } => "**needs approval**",
-            { Plan.Verdict: PlanVerdict.Refused } => "**refused**",
-            { Change: DocumentChange.Removed } => "keeps running, **no longer managed**",
-            { Error: not null } => "unknown",
-            { Plan: null } => "not planned",
-            { Plan.Verdict: PlanVerdict.Waits } => "waiting",
-            _ => Describe(review.Plan),
+            ReviewVerdict.Refused => "**refused**",
+            ReviewVerdict.Unknown => "unknown",
+            ReviewVerdict.NeedsApproval => "**needs approval**",
+            ReviewVerdict.Waits => "waiting",
+            ReviewVerdict.Unplanned => "not planned",
+            ReviewVerdict.LetsGo => "keeps running, **no longer managed**",
+            ReviewVerdict.Suspended => "**suspended**: no updates or repairs",
+            _ => null,
         };
 
-    private static string Describe(PlanForecast plan)
+    private static string[] ListStepRisks(PlanForecast? plan)
     {
+        if (plan is null)
+        {
+            return [];
+        }
+
         var deleted = plan.Steps.Where(step => step.Risk == RiskClass.Data).Select(step => step.Subject).Distinct().ToArray();
-        string[] words =
+        return
         [
             .. deleted.Length > 0 ? [$"**deletes** the data for {Named(deleted)}"] : Array.Empty<string>(),
             .. plan.Steps.Any(step => !step.Reversible && step.Risk != RiskClass.Data) ? ["**cannot be undone**"] : Array.Empty<string>(),
@@ -34,7 +48,6 @@ internal static class RiskMessages
                 .Distinct(),
             .. Tolerance(plan),
         ];
-        return words.Length == 0 ? "none" : string.Join("; ", words);
     }
 
     /// <summary>Describes the reduction in fault tolerance during and after the change.</summary>

@@ -20,7 +20,7 @@ internal static class ReviewRules
         var commit = context.Desired.Commit;
         var held = context.Live.Held?.IsOf(context.DesiredHash, commit) == true ? context.Live.Held : null;
         var reviewed = held?.Reviewed ?? context.Desired.Reviewed;
-        if (reviewed is null || PlanReview.WorseThan(reviewed, unfold()) is not { } worse)
+        if (reviewed is null || PlanReview.WorseThan(reviewed, unfold) is not { } worse)
         {
             return null;
         }

@@ -71,6 +71,7 @@ internal static partial class CliReference
             - Code 0 means that the command checked everything that you requested and found no problems.
             - If a command cannot check something, it reports the item and the reason on standard error.
             - If several codes apply, the command returns the first one in this order: 2, 4, 5, 1, 3.
+              `plan --revision` instead returns the code of its [verdict](git/pull-requests.md#verdicts).
             - Commands that only display state, such as `status` and `explain`, return 0 even if a cluster is unhealthy.
 
             | Code | Meaning | Meaning for each command |

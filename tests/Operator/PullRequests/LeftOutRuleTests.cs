@@ -46,6 +46,21 @@ public sealed class LeftOutRuleTests : IDisposable
         Assert.Equal("success", (await StatusAsync(forge, harmless)).State);
     }
 
+    [GitHubFact]
+    public async Task Rule_change_for_a_paused_Prometheus_passes_unless_the_rule_would_be_skipped()
+    {
+        await using var forge = await GitHubStandIn.StartAsync();
+        await using var world = await OperatorWorld.StartAsync();
+        _git.Commit("Monitoring", ("main.yaml", Prometheus.Replace("replicas: 1", "replicas: 1, paused: true", StringComparison.Ordinal)));
+        var sound = Propose(forge, 1, Rule("added", "up == 0"));
+        var faulty = Propose(forge, 2, Rule("added", "rate(up)"));
+
+        await StartOperatorAsync(world, forge);
+
+        Assert.Equal(("success", "Suspended: 1 of 1 changed cluster will not be updated until resumed"), await StatusAsync(forge, sound));
+        Assert.Equal("failure", (await StatusAsync(forge, faulty)).State);
+    }
+
     private static (string Path, string? Content) Rule(string name, string expression) =>
         (
             $"{name}.yaml",

@@ -67,7 +67,8 @@ public static class AlertmanagerForecast
                 [
                     new("replicas", before.Set?.Replicas ?? 0, after.Set?.Replicas ?? 0),
                     new("serving", before.Replicas.Count(ServerComparison.Serves), after.Replicas.Count(ServerComparison.Serves)),
-                ]
+                ],
+            isSuspended: desired.Paused
         );
     }
 

@@ -46,7 +46,6 @@ public static class AlertmanagerReport
                 )),
             ],
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
-            Remaining = DecisionReport.Remaining(decision, () => AlertmanagerForecast.Unfold(desired, live)),
             Blocker = decision.Blocker,
             LeftOut = [.. live.Rendered.Selection.Select(item => item.LeftOut).OfType<SkippedResource>()],
             Findings = live.Rendered.Notes,

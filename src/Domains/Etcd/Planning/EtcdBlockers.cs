@@ -9,6 +9,10 @@ internal static class EtcdBlockers
     /// <remarks>Set the field to <c>false</c>.</remarks>
     public static readonly BlockerRule Suspended = new("suspended");
 
+    /// <summary>The manifest has changed while the cluster is hibernating. This rule appears only in plans.</summary>
+    /// <remarks>To apply the change, set <c>spec.hibernate</c> to <c>false</c>.</remarks>
+    public static readonly BlockerRule Hibernating = new("hibernating");
+
     /// <summary>
     /// A user approved deleting the cluster's data, but the manifest has been unreadable or invalid since the operator last started.
     /// </summary>

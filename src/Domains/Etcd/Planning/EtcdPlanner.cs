@@ -218,17 +218,18 @@ public static class EtcdPlanner
 
         return PlanReview.WorseThan(
             reviewed,
-            EtcdForecast.Unfold(
-                context.Desired with
-                {
-                    Reviewed = null,
-                },
-                context.Live with
-                {
-                    Record = context.Record with { Held = null },
-                },
-                context.Hashes
-            )
+            () =>
+                EtcdForecast.Unfold(
+                    context.Desired with
+                    {
+                        Reviewed = null,
+                    },
+                    context.Live with
+                    {
+                        Record = context.Record with { Held = null },
+                    },
+                    context.Hashes
+                )
         );
     }
 

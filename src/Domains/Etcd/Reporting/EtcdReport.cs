@@ -46,7 +46,6 @@ public static class EtcdReport
             Certificates = certificates,
             Backup = Backup(situation),
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
-            Remaining = DecisionReport.Remaining(decision, () => EtcdForecast.Unfold(desired, live)),
             // Report a postponed change even if the operator is currently busy with a repair.
             Blocker = decision.Blocker ?? ReviewRules.WorseThanReviewed(situation)?.By,
         };

@@ -90,7 +90,8 @@ public static class PrometheusForecast
             model.Apply,
             model.Advance,
             (before, after) => Figures(before, after, more),
-            size: Math.Max(Replicas(start), desired.Shards * desired.Replicas)
+            size: Math.Max(Replicas(start), desired.Shards * desired.Replicas),
+            isSuspended: desired.Paused
         );
     }
 

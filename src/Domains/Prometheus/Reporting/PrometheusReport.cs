@@ -40,7 +40,6 @@ public static class PrometheusReport
             Members = members,
             Parts = [.. SelectedResourceReports.Report(desired, live)],
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
-            Remaining = DecisionReport.Remaining(decision, () => PrometheusForecast.Unfold(desired, live)),
             Blocker = decision.Blocker,
             LeftOut = [.. live.Rendered.Selection.Select(item => item.LeftOut).OfType<SkippedResource>()],
             Findings = Bounded(live.Rendered.Notes),

@@ -35,8 +35,9 @@ internal static class ExitRule
         answer switch
         {
             { IsUnmanaged: true } => ExitCode.Unmanaged,
+            { Verdict: PlanVerdict.Unknown } => ExitCode.Error,
             { NeedsCommit: true } or { Verdict: PlanVerdict.Refused } => ExitCode.Blocked,
-            { Verdict: PlanVerdict.Changes } => ExitCode.Changes,
+            { Verdict: PlanVerdict.Changes or PlanVerdict.ReportOnly } => ExitCode.Changes,
             { Verdict: PlanVerdict.Waits } => ExitCode.Progressing,
             _ => ExitCode.Success,
         };

@@ -20,12 +20,7 @@ internal sealed record RevisionPlanResult(Review Review, ImmutableArray<Finding>
     /// <summary>The maximum length of the Markdown output. Text of this length fits in a comment on every major Git provider.</summary>
     private const int MaxTextLength = 65_536 - PlanComment.MaxMarkerLength;
 
-    public ExitCode Code =>
-        ExitRule.Worst([
-            ExitRule.CodeFor(Review.Findings),
-            Review.Blocker is null && Review.Held is null && Review.LeftOut.IsEmpty ? ExitCode.Success : ExitCode.Blocked,
-            .. Review.Clusters.Select(CodeOf),
-        ]);
+    public ExitCode Code => Review.ExitCode;
 
     private ImmutableArray<Finding> Findings => Review.Findings.AddRange(Ignored);
 
@@ -73,17 +68,6 @@ internal sealed record RevisionPlanResult(Review Review, ImmutableArray<Finding>
 
     private IEnumerable<string> Unplanned =>
         Review.Clusters.Where(cluster => cluster.Error is not null).Select(cluster => $"cannot plan {cluster.Cluster}: {cluster.Error}");
-
-    private static ExitCode CodeOf(ClusterReview cluster) =>
-        cluster switch
-        {
-            { Error: not null } => ExitCode.Error,
-            { Change: DocumentChange.Removed } => ExitCode.Unmanaged,
-            { NeedsApproval: true } or { Plan.Verdict: PlanVerdict.Refused } => ExitCode.Blocked,
-            { Plan.Verdict: PlanVerdict.NothingToDo } => ExitCode.Success,
-            { Plan.Verdict: PlanVerdict.Waits } => ExitCode.Progressing,
-            _ => ExitCode.Changes,
-        };
 
     private IEnumerable<string> Json() => Review.Clusters.Where(cluster => cluster.Error is null).Select(WriteJson);
 

@@ -3,6 +3,7 @@ using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
@@ -131,11 +132,11 @@ internal static class ReconcileCommand
             );
         }
 
-        var pending = clusters.FindAll(one => one.Pending == true);
+        var pending = clusters.FindAll(one => one.Pending == true || one.Blocked?.Rule == ReconcileBlockers.PassFailed.Id);
         string[] notes =
         [
             .. faults,
-            .. pending.Select(one => $"{one.Cluster}: not reconciled yet"),
+            .. pending.Select(one => $"{one.Cluster}: not reconciled yet{(one.Pending == true ? "" : $": {one.Blocked?.Reason}")}"),
             .. outcome.GoesOn == true ? [$"{outcome.Error}"] : Array.Empty<string>(),
         ];
         foreach (var note in notes)

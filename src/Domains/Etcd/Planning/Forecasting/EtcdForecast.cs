@@ -38,8 +38,10 @@ public static class EtcdForecast
             live => EtcdPlanner.Decide(desired, live, hashes).Decision,
             (live, step) => After(desired, model, live, step),
             live => Later(desired, model, live) is var later && !ReferenceEquals(later, live) ? later : PastGrace(desired, hashes, live),
-            QuorumFigures.Compare
+            QuorumFigures.Compare,
+            isSuspended: desired.Spec.Suspend
         );
+        forecast = UnappliedManifest.CorrectVerdict(desired, forecast);
         if (start.Import is { IsAskedAfterMerge: true } && forecast.Actions.IsEmpty && forecast.Stop?.Kind == ReconcileBlockers.Waiting)
         {
             return ProposedImport.Plan(desired, desired.Spec.ImportFrom!);

@@ -1,0 +1,38 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Domains.Etcd.Planning;
+
+/// <summary>
+/// During hibernation and in <c>report</c> mode, the planner stops before it reaches the rules that explain why a manifest is not accepted.
+/// The plan must not present such a manifest as applied.
+/// </summary>
+internal static class UnappliedManifest
+{
+    public static Forecast<EtcdLive, EtcdStep> CorrectVerdict(EtcdDesired desired, Forecast<EtcdLive, EtcdStep> forecast)
+    {
+        var isHibernating = forecast is { Stop: null, End.Record: { Hibernates: true, Deleted: null } };
+        var isUnapplied = desired.IsFromGit && forecast.End.Record?.Accepted is { } accepted && accepted.Spec != desired.Spec;
+        if (!isUnapplied || !(isHibernating || forecast.Verdict == PlanVerdict.ReportOnly))
+        {
+            return forecast;
+        }
+
+        if (VersionChangeRules.ChangeRefused(EtcdPlanner.Context(desired, forecast.End)) is { } refused)
+        {
+            return forecast with { Verdict = PlanVerdict.Refused, Stop = refused.By };
+        }
+
+        if (!isHibernating)
+        {
+            return forecast with { Verdict = PlanVerdict.Waits };
+        }
+
+        return forecast with
+        {
+            Verdict = PlanVerdict.Suspended,
+            Stop = new(EtcdBlockers.Hibernating, "changes are not applied while the cluster hibernates", "Set spec.hibernate to false"),
+        };
+    }
+}

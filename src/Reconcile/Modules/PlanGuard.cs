@@ -1,0 +1,73 @@
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs;
+using Microsoft.Extensions.Logging;
+
+namespace GitOpsOperator.Reconcile.Modules;
+
+/// <summary>
+/// Contains the exceptions that a simulation throws. A plan only describes the operator's next steps, so a bug in a domain's model must not
+/// fail a reconcile pass, a review or a command. This class is thread-safe.
+/// </summary>
+internal sealed class PlanGuard(ILogger logger)
+{
+    /// <summary>Limits the memory for failures, because each commit of a pull request can add an entry.</summary>
+    private const int MaxRemembered = 10_000;
+
+    private readonly Lock _gate = new();
+    private readonly HashSet<(ClusterKey Cluster, string Commit, Type Error)> _logged = [];
+
+    /// <summary>Returns the plan, or a plan with the verdict <see cref="PlanVerdict.Unknown"/> if the computation throws.</summary>
+    public PlanForecast Compute(IDesired desired, Func<PlanForecast> plan) => Run(desired, plan, cause => Unknown(desired, cause));
+
+    /// <param name="fallback">Receives the result of <see cref="Report"/> if the simulation throws.</param>
+    public T Run<T>(IDesired desired, Func<T> simulate, Func<string, T> fallback)
+    {
+        try
+        {
+            return simulate();
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            return fallback(Report(desired, error));
+        }
+    }
+
+    /// <summary>
+    /// Logs a failure once for each cluster, commit and exception type. Returns a description for users. The description omits the
+    /// exception's message, which could reveal sensitive data in a pull request.
+    /// </summary>
+    public string Report(IDesired desired, Exception error)
+    {
+        bool isNew;
+        lock (_gate)
+        {
+            if (_logged.Count >= MaxRemembered)
+            {
+                _logged.Clear();
+            }
+
+            isNew = _logged.Add((desired.Cluster, desired.Commit, error.GetType()));
+        }
+
+        if (isNew)
+        {
+            // A command logs only warnings and errors, and it prints them to the user's terminal. Omit the stack trace there.
+            var trace = logger.IsEnabled(LogLevel.Information) ? error : null;
+            logger.LogError(trace, "{Cluster}: cannot compute the plan: {Message}", desired.Cluster, error.Message);
+        }
+
+        return $"an internal error ({error.GetType().Name})";
+    }
+
+    /// <param name="cause">The result of <see cref="Report"/>.</param>
+    public static PlanForecast Unknown(IDesired desired, string cause)
+    {
+        var stop = new Blocker(
+            ReconcileBlockers.PlanFailed,
+            $"the simulation failed with {cause}",
+            "Report the error from the operator's log as a bug"
+        );
+        return new(desired.Cluster, "", desired.Commit, [], [], default, [], PlanVerdict.Unknown, stop) { Noun = "member" };
+    }
+}

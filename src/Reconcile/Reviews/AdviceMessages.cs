@@ -1,0 +1,54 @@
+using static GitOpsOperator.Reconcile.Plans.MarkdownText;
+
+namespace GitOpsOperator.Reconcile.Reviews;
+
+/// <summary>Renders the "Next steps" of a cluster in a review.</summary>
+internal static class AdviceMessages
+{
+    private const string Recomputes = "recomputes the plan from the live state and runs one step at a time.";
+
+    /// <param name="overall">The verdict on the whole pull request. A pull request cannot be merged for only some of its clusters.</param>
+    public static string Describe(ClusterReview cluster, ReviewVerdict overall)
+    {
+        var advice = overall.AllowsMerge() || cluster.Verdict == overall ? AdviseOnCluster(cluster.Verdict) : AdviseOnPullRequest(overall);
+        return $"{advice} {Explain(cluster)}".Trim();
+    }
+
+    private static string AdviseOnPullRequest(ReviewVerdict overall) =>
+        overall.ToAdvice() == MergeAdvice.DoNotMerge
+            ? "Do not merge this pull request in its current form. The verdict at the top of this comment states the reason."
+            : "This pull request is not ready to merge. The verdict at the top of this comment states the reason.";
+
+    private static string AdviseOnCluster(ReviewVerdict verdict) =>
+        verdict switch
+        {
+            ReviewVerdict.NothingToDo => "You can merge this pull request. The cluster needs no changes.",
+            ReviewVerdict.ReportOnly or ReviewVerdict.Suspended => "You can merge this pull request.",
+            ReviewVerdict.Safe or ReviewVerdict.Outage => $"To apply the change, merge this pull request. The operator then {Recomputes}",
+            ReviewVerdict.Irreversible => "Review the irreversible steps carefully, because merging this pull request approves them. "
+                + $"After the merge, the operator {Recomputes}",
+            ReviewVerdict.Waits => "If you merge now, the operator runs only the steps shown and then waits.",
+            ReviewVerdict.NeedsApproval => "Without an approval, this change will not be applied.",
+            ReviewVerdict.Refused => "Do not merge this change in its current form.",
+            _ => "",
+        };
+
+    /// <summary>Returns the consequence or the fix for one cluster. The text does not recommend whether to merge.</summary>
+    private static string Explain(ClusterReview cluster) =>
+        cluster.Verdict switch
+        {
+            ReviewVerdict.LetsGo => "After the merge, the cluster keeps running and keeps its data, but the operator no longer manages it. "
+                + "To keep the cluster managed, restore the manifest.",
+            ReviewVerdict.Suspended => "After the merge, the operator does not update or repair the cluster. "
+                + "Any pending changes are planned in the pull request that resumes the cluster.",
+            ReviewVerdict.ReportOnly => "The cluster is in report mode, so the operator does not correct its drift.",
+            ReviewVerdict.Unplanned =>
+                "A plan is shown only if the branch is pushed to this repository by a user who may view the live state.",
+            ReviewVerdict.Unknown => $"Cannot compute the plan: {Escape(cluster.Error ?? cluster.Plan?.Stop?.Reason ?? "", 500)}. "
+                + "The operator retries automatically.",
+            ReviewVerdict.Refused when !cluster.IsForbidden => "Correct the skipped manifests that are listed under Warnings.",
+            ReviewVerdict.Refused or ReviewVerdict.NeedsApproval or ReviewVerdict.Waits when cluster.Plan?.Stop is { } stop =>
+                $"{Escape(stop.Remediation)}.",
+            _ => "",
+        };
+}

@@ -1,0 +1,96 @@
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Reconcile.Reviews;
+
+/// <summary>
+/// The verdict on a pull request or on one of its clusters. The heading, risk, advice, commit status and exit code all derive from this
+/// value. The values are ordered by severity, and a pull request gets the most severe verdict that applies.
+/// </summary>
+public enum ReviewVerdict
+{
+    NothingToDo,
+
+    /// <summary>No step is planned. The cluster has drift that the operator does not correct in <c>report</c> mode.</summary>
+    ReportOnly,
+
+    /// <summary>Every step can be undone, and clients are served throughout.</summary>
+    Safe,
+
+    /// <summary>After the merge, the cluster is suspended or paused, or its changes are deferred until its hibernation ends.</summary>
+    Suspended,
+
+    /// <summary>The pull request removes manifests. Their clusters keep running, but the operator no longer manages them.</summary>
+    LetsGo,
+
+    /// <summary>A step causes an outage for clients. The step can be undone.</summary>
+    Outage,
+
+    /// <summary>A step deletes data or cannot be undone. Merging the pull request approves that step.</summary>
+    Irreversible,
+
+    /// <summary>
+    /// The manifests are valid. No plan was computed, because the author of the pull request is not allowed to see live state.
+    /// </summary>
+    Unplanned,
+
+    /// <summary>An external condition must change first.</summary>
+    Waits,
+
+    /// <summary>The change waits for an approval annotation in a manifest.</summary>
+    NeedsApproval,
+
+    /// <summary>The live state could not be observed, or the plan could not be computed.</summary>
+    Unknown,
+
+    /// <summary>A rule forbids the change, or the operator would skip a selected resource.</summary>
+    Refused,
+
+    /// <summary>The manifests contain errors or could not be read.</summary>
+    Invalid,
+}
+
+/// <summary>The recommendation for a pull request. Each value corresponds to one state of the commit status.</summary>
+public enum MergeAdvice
+{
+    Merge,
+
+    /// <summary>
+    /// Merging accepts a risk. The check passes, because a required check that waited for a separate approval would never pass.
+    /// </summary>
+    MergeWithCare,
+
+    /// <summary>The verdict can change without a user's action.</summary>
+    Wait,
+
+    /// <summary>A user must approve the change, or push it to a trusted branch.</summary>
+    ActFirst,
+
+    DoNotMerge,
+}
+
+/// <summary>The consequences of each verdict.</summary>
+public static class ReviewVerdicts
+{
+    public static MergeAdvice ToAdvice(this ReviewVerdict verdict) => Consequences(verdict).Advice;
+
+    public static ExitCode ToExitCode(this ReviewVerdict verdict) => Consequences(verdict).Code;
+
+    public static bool AllowsMerge(this ReviewVerdict verdict) => verdict.ToAdvice() is MergeAdvice.Merge or MergeAdvice.MergeWithCare;
+
+    private static (MergeAdvice Advice, ExitCode Code) Consequences(ReviewVerdict verdict) =>
+        verdict switch
+        {
+            ReviewVerdict.NothingToDo or ReviewVerdict.Suspended => (MergeAdvice.Merge, ExitCode.Success),
+            ReviewVerdict.ReportOnly or ReviewVerdict.Safe => (MergeAdvice.Merge, ExitCode.Changes),
+            ReviewVerdict.LetsGo => (MergeAdvice.MergeWithCare, ExitCode.Unmanaged),
+            ReviewVerdict.Outage or ReviewVerdict.Irreversible => (MergeAdvice.MergeWithCare, ExitCode.Changes),
+
+            // A command has this verdict only if the user asked it to skip the plan, so the command does not fail.
+            ReviewVerdict.Unplanned => (MergeAdvice.ActFirst, ExitCode.Changes),
+            ReviewVerdict.Waits => (MergeAdvice.Wait, ExitCode.Progressing),
+            ReviewVerdict.NeedsApproval => (MergeAdvice.ActFirst, ExitCode.Blocked),
+            ReviewVerdict.Unknown => (MergeAdvice.Wait, ExitCode.Error),
+            ReviewVerdict.Refused or ReviewVerdict.Invalid => (MergeAdvice.DoNotMerge, ExitCode.Blocked),
+            _ => throw new ArgumentOutOfRangeException(nameof(verdict), verdict, "Unknown review verdict"),
+        };
+}

@@ -1,0 +1,138 @@
+using GitOpsOperator.Domains.Etcd;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Reporting;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit.GitHub;
+
+namespace GitOpsOperator.Forge.Tests;
+
+/// <summary>
+/// Tests pull requests for clusters that the operator deliberately leaves unchanged: suspended, hibernating, deleted or in report mode.
+/// Plans and reports both come from the real planner.
+/// </summary>
+[Tier(Tier.Long)]
+public sealed class InactiveClusterTests
+{
+    private const string File = ReviewedRepository.File;
+    private const string Suspend = "  suspend: true";
+    private const string Hibernate = "  hibernate: true";
+    private const string Report = "  mode: report";
+
+    private static readonly DriftFact Edit = new("Service/orders-peers", "spec.x", DriftClass.Drift, "1", "2", null, true, "reverted");
+
+    [GitHubTheory]
+    [InlineData("", 3, Suspend, "Suspended: ", "0 of 1 cluster updated, 1 suspended")]
+    [InlineData(Suspend, 5, Suspend, "Suspended: ", "0 of 1 cluster updated, 1 suspended")]
+    [InlineData(Suspend, 5, "", "Safe: ", "1 cluster updated")]
+    [InlineData("", 3, Hibernate, "Outage: ", "1 cluster updated")]
+    [InlineData(Hibernate, 5, Hibernate, "Suspended: ", "0 of 1 cluster updated, 1 suspended")]
+    [InlineData(Hibernate, 3, "", "Safe: ", "1 cluster updated")]
+    [InlineData("", 3, Report, "Safe: ", "1 cluster updated")]
+    public async Task Change_passes_the_check_and_its_comment_finishes(string before, int size, string after, string heading, string result)
+    {
+        await using var repository = await StartAsync(before);
+
+        await AssertPassesAsync(repository, ReviewedRepository.Document(size, more: after), heading, result);
+    }
+
+    [GitHubFact]
+    public async Task Drift_in_report_mode_does_not_hold_a_pull_request()
+    {
+        await using var repository = await StartAsync(Report);
+        AddDrift(repository);
+
+        await AssertPassesAsync(repository, WithAnnotation("note: hello", Report), "", "1 cluster updated", AddDrift);
+    }
+
+    [GitHubFact]
+    public async Task Deletion_passes_the_check_and_its_comment_finishes()
+    {
+        await using var repository = await StartAsync("");
+        var uid = repository.Clusters.Live[Scene.Orders].Record!.Incarnation;
+
+        await AssertPassesAsync(repository, WithAnnotation($"{ClusterDocument.TombstoneAnnotation}: {uid}"), "", "1 cluster updated");
+    }
+
+    /// <summary>In both states, the planner stops before it reaches the rule that rejects the change.</summary>
+    [GitHubTheory]
+    [InlineData(Hibernate, Hibernate, Hibernate + "\n  tls: {}")]
+    [InlineData(Report, "3.5.16", "3.7.0")]
+    public async Task Forbidden_change_fails_the_check_and_is_not_done_after_a_forced_merge(string state, string was, string becomes)
+    {
+        await using var repository = await StartAsync(state);
+        AddDrift(repository);
+        var manifest = ReviewedRepository.Document(3, more: state).Replace(was, becomes, StringComparison.Ordinal);
+        repository.Propose(7, files: (File, manifest));
+
+        await repository.PassAsync();
+        Assert.Equal("failure", Assert.Single(repository.Forge.Statuses).State);
+
+        await MergeAsync(repository, manifest, AddDrift);
+        Assert.StartsWith("**Waiting: 1 of 1 cluster blocked", repository.Comment(7), StringComparison.Ordinal);
+    }
+
+    private static async Task AssertPassesAsync(
+        ReviewedRepository repository,
+        string manifest,
+        string heading,
+        string result,
+        Action<ReviewedRepository>? afterwards = null
+    )
+    {
+        repository.Propose(7, files: (File, manifest));
+
+        await repository.PassAsync();
+        var status = Assert.Single(repository.Forge.Statuses);
+        Assert.True(status.State == "success", repository.Comment(7));
+        Assert.StartsWith(heading, status.Description, StringComparison.Ordinal);
+
+        await MergeAsync(repository, manifest, afterwards);
+        Assert.StartsWith($"**Done: {result}**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.DoesNotContain("is waiting", repository.Comment(7), StringComparison.Ordinal);
+    }
+
+    /// <summary>Merges the pull request, runs the planner until it stops, and updates the comment.</summary>
+    private static async Task MergeAsync(ReviewedRepository repository, string manifest, Action<ReviewedRepository>? afterwards)
+    {
+        var merge = repository.Clusters.Followed = await repository.MergeAsync(7);
+        var desired = RunPlanner(repository, manifest, repository.Mirror.LastCommitsThatChanged(merge, [new(File)])[new(File)]);
+        afterwards?.Invoke(repository);
+        var live = repository.Clusters.Live[Scene.Orders];
+        repository.Clusters.Reports[Scene.Orders] = EtcdReport.Create(desired, live, Scene.Next(desired, live), null);
+        await repository.PassAsync();
+    }
+
+    private static async Task<ReviewedRepository> StartAsync(string fields)
+    {
+        var repository = await ReviewedRepository.StartAsync();
+        var manifest = ReviewedRepository.Document(3, more: fields);
+        if (fields.Length > 0)
+        {
+            repository.Git.Commit("Before", (File, manifest));
+            await repository.FollowAsync();
+        }
+
+        RunPlanner(repository, manifest, "before");
+        return repository;
+    }
+
+    private static EtcdDesired RunPlanner(ReviewedRepository repository, string manifest, string commit)
+    {
+        var read = new DocumentReader(new EtcdModule().Kinds).Read([new(File, commit, System.Text.Encoding.UTF8.GetBytes(manifest))]);
+        var desired = EtcdDomain.DesiredOf(new OwnerId("default"), (EtcdClusterDocument)Assert.Single(read.Documents), new("", commit));
+        repository.Clusters.Live[Scene.Orders] = Scene.AtRest(desired, repository.Clusters.Live[Scene.Orders]);
+        return desired;
+    }
+
+    private static void AddDrift(ReviewedRepository repository) =>
+        repository.Clusters.Live[Scene.Orders] = repository.Clusters.Live[Scene.Orders] with { Drifts = [Edit] };
+
+    private static string WithAnnotation(string annotation, string fields = "") =>
+        ReviewedRepository
+            .Document(3, more: fields)
+            .Replace("  name: orders", $"  name: orders\n  annotations:\n    {annotation}", StringComparison.Ordinal);
+}

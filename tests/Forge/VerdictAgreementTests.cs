@@ -1,0 +1,90 @@
+using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Sync.Forges;
+using GitOpsOperator.TestKit;
+
+namespace GitOpsOperator.Forge.Tests;
+
+/// <summary>The heading, risk, advice, commit status and exit code of a review agree for every combination of inputs.</summary>
+public sealed class VerdictAgreementTests
+{
+    private static readonly Dictionary<MergeAdvice, CommitState> States = new()
+    {
+        [MergeAdvice.Merge] = CommitState.Success,
+        [MergeAdvice.MergeWithCare] = CommitState.Notice,
+        [MergeAdvice.Wait] = CommitState.Pending,
+        [MergeAdvice.ActFirst] = CommitState.ActionRequired,
+        [MergeAdvice.DoNotMerge] = CommitState.Failure,
+    };
+
+    [Fact]
+    public void Outputs_agree_for_up_to_one_cluster()
+    {
+        var reviews = ReviewInputs.All(0).Concat(ReviewInputs.All(1)).ToList();
+
+        reviews.ForEach(Check);
+
+        Assert.Equal(Enum.GetValues<ReviewVerdict>(), reviews.Select(review => review.Verdict).Distinct().Order());
+    }
+
+    [Fact]
+    [Tier(Tier.Long)]
+    public void Outputs_agree_for_every_pair_of_clusters()
+    {
+        foreach (var review in ReviewInputs.All(2))
+        {
+            Check(review);
+        }
+    }
+
+    /// <summary>For a suspended cluster, the steps can only be certificate renewals, which do not affect the exit code of a plan.</summary>
+    [Fact]
+    public void Plan_has_the_same_exit_code_with_and_without_a_revision()
+    {
+        var plans = ReviewInputs.Plans(new("etcd", "default", "orders"));
+        foreach (var plan in plans.Where(plan => plan.Verdict != PlanVerdict.Suspended || plan.Steps.IsEmpty))
+        {
+            var reviewed = new ClusterReview(plan.Cluster, DocumentChange.Changed, [], plan).Verdict.ToExitCode();
+            var direct = ExitRule.CodeFor(CommandResponse.FromPlan(PlanView.Create(plan, new("", plan.Commit))));
+
+            Assert.Equal((plan.Verdict, plan.Stop, reviewed), (plan.Verdict, plan.Stop, direct));
+            Assert.True(plan.Verdict != PlanVerdict.Suspended || direct == ExitCode.Success);
+        }
+    }
+
+    private static void Check(Review review)
+    {
+        VerdictAgreement.Check(review);
+        var verdict = review.Verdict;
+        Assert.Equal(States[verdict.ToAdvice()], PullOutcome.Status("context", review, null).State);
+        Assert.Equal(review.ExitCode, new RevisionPlanResult(review, []).Code);
+        foreach (var cluster in review.Clusters)
+        {
+            CheckText(cluster, verdict);
+        }
+    }
+
+    /// <summary>Checks that the rendered risk and advice do not lose or contradict the typed values.</summary>
+    private static void CheckText(ClusterReview cluster, ReviewVerdict overall)
+    {
+        var advice = AdviceMessages.Describe(cluster, overall);
+        Assert.NotEmpty(advice);
+        Assert.Equal(overall.ToAdvice() == MergeAdvice.DoNotMerge, Has(advice, "Do not merge"));
+        Assert.True(overall.AllowsMerge() || !(Has(advice, "merge this pull request.") || Has(advice, "approves them")), advice);
+
+        var risk = RiskMessages.Describe(cluster);
+        var risks = (cluster.Plan?.Steps ?? []).Select(step => step.Risk).ToList();
+        Assert.Equal(cluster.Verdict == ReviewVerdict.Refused, Has(risk, "refused"));
+        Assert.Equal(risks.Contains(RiskClass.Data), Has(risk, "deletes"));
+        Assert.Equal(risks.Contains(RiskClass.Outage), Has(risk, "outage"));
+        Assert.Equal(cluster.Verdict <= ReviewVerdict.Safe, risk == "none");
+    }
+
+    private static bool Has(string text, string words) => text.Contains(words, StringComparison.Ordinal);
+}

@@ -1,0 +1,165 @@
+using System.Collections.Concurrent;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace GitOpsOperator.Reconcile.Tests;
+
+/// <summary>Tests what users see if a reconcile pass or the computation of a plan throws an exception.</summary>
+public sealed class FailureTests : IAsyncDisposable
+{
+    private const string Secret = "canary-in-an-exception";
+    private static readonly TimeSpan Never = TimeSpan.FromHours(1);
+    private static readonly DocumentSource Source = new("", "c0ffee");
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly KeptLog<FailureTests> _log = new();
+    private readonly ConcurrentQueue<ClusterReport> _reports = [];
+    private readonly ApiConnection _connection;
+    private readonly NumberDomain _domain;
+    private readonly IClusterControl _control;
+    private readonly Task _running;
+    private volatile bool _planThrows;
+    private volatile bool _analysisThrows;
+    private volatile bool _passThrows;
+    private volatile int _live;
+
+    public FailureTests()
+    {
+        // The cache is never started, so no request is sent to this host.
+        _connection = ApiConnection.Open(new() { Host = "http://kubernetes.invalid" }, Never, TimeProvider.System);
+        var cache = new KubernetesCache(_connection, new("test"), new(), TimeProvider.System, NullLoggerFactory.Instance);
+        var timing = new ReconcileTiming
+        {
+            Resync = Never,
+            MinInterval = TimeSpan.FromMilliseconds(1),
+            Failure = new(Never, Never),
+        };
+        _domain = new(new(_connection.Client, cache, cache.Owner, Leadership.Unconditional, timing, TimeProvider.System, new Loggers(_log)))
+        {
+            Observe = (_, _) => _passThrows ? throw new IOException("the webhook is down") : Task.FromResult(_live),
+            Next = (wanted, now) =>
+                $"{now}" == wanted ? new Decision<NumberStep>.Converged() : new Decision<NumberStep>.Act(new($"{now}+1")),
+            Execute = (_, _) =>
+            {
+                _live++;
+                return Task.FromResult<StepOutcome>(new StepOutcome.Done());
+            },
+            Analyze = plan => _analysisThrows ? throw new InvalidOperationException(Secret) : plan,
+            BeforePlan = () =>
+            {
+                if (_planThrows)
+                {
+                    throw new InvalidOperationException(Secret);
+                }
+            },
+        };
+        _control = _domain.Control(NumberDomain.Cluster, () => _reports.Enqueue(_control!.Report!));
+        _running = _control.RunAsync(_stop.Token);
+    }
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Change_completes_although_its_plan_throws()
+    {
+        _planThrows = true;
+
+        _control.Desire(NumberDomain.Document("3"), Source);
+        await UntilAsync(report => report.Phase != ClusterPhase.Progressing);
+
+        Assert.Equal(["0+1", "1+1", "2+1", "3 ok"], _reports.Select(NumberDomain.Told));
+        Assert.All(_reports, report => Assert.Empty(report.Remaining));
+        Assert.Equal([true, true, true, false], _reports.Select(report => report.Conditions.Any(one => one.Reason == "PlanFailed")));
+        Assert.Single(_control.Report!.History, entry => entry is { Reason: "PlanFailed", IsWarning: true });
+        Assert.Equal(Secret, Assert.Single(_log.Lines, line => line.Level >= LogLevel.Warning).Exception?.Message);
+    }
+
+    [Fact]
+    public async Task Plan_that_throws_is_unknown_and_is_logged_once()
+    {
+        _control.Desire(NumberDomain.Document("0"), Source);
+        await UntilAsync(report => report.Phase == ClusterPhase.Converged);
+        _planThrows = true;
+
+        PlanView[] views = [await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token), _domain.Plan(NumberDomain.Cluster)!];
+
+        foreach (var view in views)
+        {
+            Assert.Equal((PlanVerdict.Unknown, ReconcileBlockers.PlanFailed), (view.Verdict, view.Forecast.Stop?.Kind));
+            VerdictAgreement.Check(view.Forecast);
+            Assert.DoesNotContain(Secret, view.Text + view.Markdown + view.Json, StringComparison.Ordinal);
+        }
+
+        Assert.Contains("[plan-failed]", _domain.Explain(NumberDomain.Cluster), StringComparison.Ordinal);
+        Assert.Single(_log.Lines, line => line.Level >= LogLevel.Warning);
+    }
+
+    [Fact]
+    public async Task Plan_is_kept_with_a_warning_if_its_fault_analysis_throws()
+    {
+        _analysisThrows = true;
+
+        var plan = (await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token)).Forecast;
+
+        Assert.Equal((PlanVerdict.Changes, null), (plan.Verdict, plan.Faults));
+        Assert.Contains(nameof(InvalidOperationException), Assert.Single(plan.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Reviewed_change_is_held_if_its_plan_throws()
+    {
+        // No computable plan is worse than this plan.
+        var reviewed = new ReviewedPlan("pull request 7", Completes: false, Tolerates: null, LosesData: true, 99, 99, 99, 99);
+
+        Assert.NotNull(PlanReview.WorseThan(reviewed, () => throw new InvalidOperationException("a bug")));
+        Assert.NotNull(PlanReview.WorseThan(reviewed, PlanGuard.Unknown(new NumberDesired("3", "c0ffee"), "a bug")));
+    }
+
+    [Fact]
+    public async Task Report_of_a_failed_pass_is_current_and_drops_the_rejection_of_an_earlier_manifest()
+    {
+        var rejected = new Blocker(ReconcileBlockers.DocumentUnusable, "a typo", "Correct it") { RefusesDocument = true };
+        _control.Desire(NumberDomain.Document("0"), Source with { Held = rejected });
+        await UntilAsync(report => report.Conditions.Any(condition => condition is { Type: "Accepted", Status: false }));
+        _passThrows = true;
+
+        _control.Desire(NumberDomain.Document("1"), new("", "decaf"));
+        await UntilAsync(report => report.Blocker?.Kind == ReconcileBlockers.PassFailed);
+
+        Assert.True(_control.IsCurrent);
+        Assert.Equal("decaf", _control.Report!.Revision);
+        Assert.DoesNotContain(_control.Report.Conditions, condition => condition is { Type: "Accepted", Status: false });
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _running);
+        await _domain.DisposeAsync();
+        _connection.Dispose();
+        _stop.Dispose();
+    }
+
+    private Task UntilAsync(Func<ClusterReport, bool> isExpected) =>
+        Eventually.TrueAsync(() => _reports.Any(isExpected), () => string.Join(", ", _reports.Select(NumberDomain.Told)), Token);
+
+    private sealed class Loggers(ILogger log) : ILoggerFactory
+    {
+        public ILogger CreateLogger(string categoryName) => log;
+
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+        public void Dispose() { }
+    }
+}
