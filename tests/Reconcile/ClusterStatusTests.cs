@@ -33,7 +33,10 @@ public sealed class ClusterStatusTests
     public void Drift_in_report_mode_does_not_hide_a_postponed_commit()
     {
         var wave = new Blocker(new("wave-not-begun"), "the canary is not done", "Wait");
-        var drifted = Report(ClusterPhase.Blocked, isHealthy: true) with { Blocker = new(ReconcileBlockers.ReportOnly, "drift", "Undo it") };
+        var drifted = Report(ClusterPhase.Blocked, isHealthy: true) with
+        {
+            Blocker = new(ReconcileBlockers.ReportOnly, "drift", "Undo it"),
+        };
 
         Assert.True(drifted.IsAtRest);
         Assert.Equal((wave, false), (drifted.NotNewest(wave).Blocker, drifted.NotNewest(wave).IsAtRest));

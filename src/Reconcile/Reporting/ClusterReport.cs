@@ -256,14 +256,7 @@ public sealed record ClusterReport
     public ClusterReport NotNewest(Blocker held)
     {
         var report = AfterRefusal(held);
-        return IsAtRest
-            ? report with
-            {
-                Phase = ClusterPhase.Blocked,
-                Conditions = report.ConditionsAtRest,
-                Blocker = held,
-            }
-            : report;
+        return IsAtRest ? report with { Phase = ClusterPhase.Blocked, Conditions = report.ConditionsAtRest, Blocker = held } : report;
     }
 
     /// <summary>If the newest manifest was rejected, returns the report with an <c>Accepted</c> condition that states the reason.</summary>
