@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using GitOpsOperator.Operator.Commands.Completing;
 using GitOpsOperator.Operator.Commands.Help;
+using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands;
@@ -16,19 +17,27 @@ internal static class CommandLine
     )
     {
         invocation ??= new();
+        var terminal = new Terminal(invocation);
         var root = RootCommandFactory.Create(modules);
 
         // A shell completion request contains an incomplete command line, so handle it before parsing.
         if (arguments is [Completion.Command, ..])
         {
-            return await Completion.WriteAsync(root, [.. arguments.Skip(1)], invocation.Output, CancellationToken.None);
+            terminal.Print(await Completion.ListAsync(root, [.. arguments.Skip(1)]));
+            return (int)ExitCode.Success;
         }
 
         var parsed = root.Parse(arguments);
         if (UsageError.Find(parsed) is { } error)
         {
-            await invocation.Error.WriteLineAsync(error);
+            terminal.Warn(error);
             return (int)ExitCode.Error;
+        }
+
+        // By default, System.CommandLine ends the process two seconds after SIGTERM, which would interrupt a step.
+        if (parsed.CommandResult.Command.Name is "run" or "sync")
+        {
+            invocation.ProcessTerminationTimeout = OperatorHost.ShutdownTimeout;
         }
 
         if (parsed.Action is not HelpAction)

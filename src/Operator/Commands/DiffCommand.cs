@@ -1,9 +1,6 @@
 using System.CommandLine;
 using GitOpsOperator.Operator.Commands.Coloring;
-using GitOpsOperator.Operator.Commands.Running;
-using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -13,13 +10,7 @@ internal static class DiffCommand
     public static Command Create(ModuleFactory modules)
     {
         var options = new PlanningOptions(modules);
-        var output = new Option<string>("--output", "-o")
-        {
-            Description = "Output format: text, markdown, json or json-list. The json-list format contains only the list of clusters",
-            DefaultValueFactory = _ => "text",
-        };
-        output.AcceptOnlyFromAmong("text", "markdown", "json", "json-list");
-        var color = new ColorOption();
+        var output = new OutputOption("markdown", "json-list");
         var command = new OperatorCommand(
             "diff",
             """
@@ -36,26 +27,15 @@ internal static class DiffCommand
         )
         {
             output,
-            color,
         };
+        ColorOption.AddTo(command);
         options.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.Find(parsed);
-                var known = options.HasFile(parsed)
-                    ? await LiveDiff.CompareAsync(await options.ReadAsync(parsed, running, cancellationToken), cancellationToken)
-                    : await OperatorQueries.QueryAsync(running, CommandRoutes.Drift, cancellationToken);
-                await known.PrintAsync();
-                var colors = color.Read(parsed);
-                var text = ResultOutput.Write(
-                    known,
-                    parsed.GetRequiredValue(output),
-                    "\n",
-                    answer => ColoredText.ColorDrift(answer.Text, answer.Verdict == PlanVerdict.Changes, colors)
-                );
-                Console.WriteLine(text.TrimEnd('\n'));
-                return known.Code;
+                var result = new CommandResult { IsDiff = true };
+                await options.AddNewestAsync(parsed, result, loss: null, cancellationToken);
+                return ResultPrinter.Print(result, parsed.GetRequiredValue(output), terminal);
             }
         );
         return command;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Commands.Running;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Specs;
@@ -21,10 +20,8 @@ internal static class ExplainCommand
             Description = "Folder or file with the manifests to explain offline",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var output = new Option<string>("--output", "-o") { Description = "Output format: text, json", DefaultValueFactory = _ => "text" };
-        output.AcceptOnlyFromAmong("text", "json");
+        var output = new OutputOption();
         var render = new RenderOption();
-        var color = new ColorOption();
         var explained = modules();
         var command = new OperatorCommand(
             "explain",
@@ -47,8 +44,8 @@ internal static class ExplainCommand
             path,
             output,
             render,
-            color,
         };
+        ColorOption.AddTo(command);
         options.AddTo(command);
         foreach (var option in explained.SelectMany(module => module.Explainer?.Options ?? []))
         {
@@ -56,126 +53,113 @@ internal static class ExplainCommand
         }
 
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
                 var named = parsed.GetRequiredValue(cluster);
-                var isJson = parsed.GetRequiredValue(output) == "json";
-                if (parsed.GetValue(path) is { } documents)
-                {
-                    return await ExplainDocumentsAsync(
-                        explained,
-                        named,
-                        new(documents, explained, render.Read(parsed)),
-                        isJson,
-                        parsed,
-                        cancellationToken
-                    );
-                }
-
-                if (ClusterSelection.Parse(named, @namespace: null).Cluster is not { } key)
-                {
-                    throw new CommandException($"Invalid cluster name '{named}'. Use KIND/NAME, such as etcd/orders");
-                }
-
+                var colors = output.IsJson(parsed) ? TerminalColors.Disabled : terminal.Colors;
                 var findings = new List<Finding>();
-                var operators = await options.FindAsync(parsed, [key], cancellationToken);
-                using var running = operators[0].Operator;
-                var text =
-                    await QueryAsync(
-                        running,
-                        key,
-                        options.HasFile(parsed),
-                        isJson ? TerminalColors.Disabled : color.Read(parsed),
-                        cancellationToken
-                    ) ?? await ExplainAsync(await options.ReadAsync(parsed, running, cancellationToken), key, findings, cancellationToken);
-                if (text is not null)
+                string text;
+                var isUsable = true;
+                try
                 {
-                    Console.WriteLine(Written(named, text, findings, isJson));
-                    return ExitCode.Success;
+                    if (parsed.GetValue(path) is { } folder)
+                    {
+                        var local = new LocalFolder(folder, explained, render.Read(parsed));
+                        (text, isUsable) = await ExplainManifestAsync(explained, named, local, findings, parsed, cancellationToken);
+                    }
+                    else
+                    {
+                        text = await ExplainClusterAsync(options, named, findings, colors, parsed, cancellationToken);
+                    }
+                }
+                finally
+                {
+                    // An invalid manifest may be the reason why the cluster was not found.
+                    terminal.Warn(findings.Select(finding => finding.ToString()));
                 }
 
-                await Console.Error.WriteLineAsync(
-                    $"Cannot find a manifest for {named} in the configured repositories. Use a name such as etcd/orders"
-                );
-                return ExitCode.Error;
+                if (output.IsJson(parsed))
+                {
+                    terminal.PrintJson(ResultJson.Write(findings, ("cluster", named), ("explanation", text.TrimEnd('\n'))));
+                }
+                else
+                {
+                    terminal.PrintText(text);
+                }
+
+                return Verdicts.ToExitCode(isUsable ? Verdict.Done : Verdict.Blocked);
             }
         );
         return command;
     }
 
-    private static string Written(string cluster, string explanation, IEnumerable<Finding> findings, bool isJson) =>
-        isJson ? ResultJson.Write(findings, ("cluster", cluster), ("explanation", explanation.TrimEnd('\n'))) : explanation.TrimEnd('\n');
-
-    private static async Task<ExitCode> ExplainDocumentsAsync(
+    private static async Task<(string Text, bool IsUsable)> ExplainManifestAsync(
         ImmutableArray<IDomainModule> modules,
         string named,
         LocalFolder folder,
-        bool isJson,
+        List<Finding> findings,
         ParseResult parsed,
         CancellationToken cancellationToken
     )
     {
-        var path = folder.Path;
         var state = folder.Read().Interpret(new(modules.SelectMany(module => module.Kinds)));
-        foreach (var finding in state.Findings)
-        {
-            await Console.Error.WriteLineAsync(finding.ToString());
-        }
-
+        findings.AddRange(state.Findings);
         if (state.Documents.FirstOrDefault(document => IsNamed(document.Key, named)) is not { } found)
         {
             var there = string.Join(", ", state.Documents.Select(document => document.Key));
             var hint = there.Length == 0 ? "The path contains no cluster manifests" : $"Available clusters: {there}";
-            await Console.Error.WriteLineAsync($"Cannot find {named} in {path}. {hint}");
-            return ExitCode.Error;
+            throw new CommandException($"Cannot find {named} in {folder.Path}. {hint}");
         }
 
-        if (modules.First(module => module.Kinds.Any(kind => kind.Domain == found.Key.Domain)).Explainer is not { } explainer)
-        {
-            await Console.Error.WriteLineAsync(
+        var explainer =
+            modules.First(module => module.Kinds.Any(kind => kind.Domain == found.Key.Domain)).Explainer
+            ?? throw new CommandException(
                 $"Cannot explain {named} offline, because this kind of cluster must be inspected live. Omit the path, or run "
-                    + $"gitops-operator validate {path} to check the manifest"
+                    + $"gitops-operator validate {folder.Path} to check the manifest"
             );
-            return ExitCode.Error;
-        }
-
         var explanation = await explainer.ExplainAsync(found, parsed, cancellationToken);
-        Console.WriteLine(Written(named, explanation.Text, state.Findings, isJson));
-        return explanation.IsUsable ? ExitCode.Success : ExitCode.Blocked;
+        return (explanation.Text, explanation.IsUsable);
     }
 
     /// <summary>
-    /// Queries the running operator for an explanation of the cluster's state. If the operator has no explanation and <c>canLook</c> is
-    /// true, returns null. The command then observes the cluster directly.
+    /// Queries the running operator for an explanation of the cluster's state. If the operator has no explanation and a configuration file
+    /// specifies where to find the manifests, observes the cluster directly.
     /// </summary>
-    /// <param name="canLook">True if a configuration file specifies where to find the manifests.</param>
-    private static async Task<string?> QueryAsync(
-        OperatorShards running,
-        ClusterKey cluster,
-        bool canLook,
+    private static async Task<string> ExplainClusterAsync(
+        PlanningOptions options,
+        string named,
+        List<Finding> findings,
         TerminalColors colors,
+        ParseResult parsed,
         CancellationToken cancellationToken
     )
     {
+        var selection = ClusterSelection.Parse(named, @namespace: null);
+        var cluster = selection.Cluster!.Value;
+        var terminal = new Terminal(parsed.InvocationConfiguration);
+        using var running = (await options.FindAsync(parsed, [cluster], cancellationToken))[0].Operator;
         try
         {
-            var one = await running.FindAsync(cluster, cancellationToken);
-            var status = await one.ReadAsync(cancellationToken);
-            if (status.Clusters?.Find(written => written.Read()?.Cluster == cluster) is { } report)
-            {
-                var explanation = await one.ExplainAsync(cluster, cancellationToken);
-                var details = StatusText.Format(status, report, colors, showWarnings: true);
-                return $"{details}\n{WithoutFindings($"{explanation}", report.Findings ?? [])}";
-            }
-
-            // The operator does not know the cluster, so Select throws an error that lists the known clusters.
-            return canLook ? null : new ClusterSelection(cluster, null).Select(status).Single().Cluster;
+            var shard = await running.FindAsync(cluster, cancellationToken);
+            var status = await shard.ReadAsync(cancellationToken);
+            var report = selection.Select(status).Single();
+            var explanation = WithoutFindings($"{await shard.ExplainAsync(cluster, cancellationToken)}", report.Findings ?? []);
+            return $"{StatusText.Format(status, report, colors, showWarnings: true)}\n{explanation}";
         }
-        catch (CommandException unanswered) when (canLook)
+        catch (CommandException unanswered) when (options.HasFile(parsed))
         {
-            await Console.Error.WriteLineAsync($"{unanswered.Message}. Inspecting the cluster directly instead");
-            return null;
+            terminal.Warn($"{unanswered.Message}. Inspecting the cluster directly instead");
         }
+
+        var configuration = await options.ReadAsync(parsed, running, cancellationToken);
+        await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
+        var read = await session.ReadRepositoriesAsync(cancellationToken);
+        findings.AddRange(read.Findings);
+        return read.Documents.FirstOrDefault(found => found.Cluster == cluster) is var (document, source)
+            ? await session.Domains[cluster.Domain].ExplainAsync(document, source, cancellationToken)
+            : throw new CommandException(
+                $"Cannot find a manifest for {named} in the configured repositories. Use a name such as etcd/orders"
+            );
     }
 
     /// <summary>
@@ -186,27 +170,6 @@ internal static class ExplainCommand
     {
         var shown = findings.Select(finding => $"! {finding}".TrimEnd('.')).ToHashSet();
         return string.Join('\n', explanation.Split('\n').Where(line => !shown.Contains(line.TrimStart().TrimEnd('.'))));
-    }
-
-    private static async Task<string?> ExplainAsync(
-        OperatorConfiguration configuration,
-        ClusterKey cluster,
-        List<Finding> all,
-        CancellationToken cancellationToken
-    )
-    {
-        using var loggers = OperatorLogging.ForReading();
-        await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
-        var (documents, findings) = await look.ReadRepositoriesAsync(cancellationToken);
-        all.AddRange(findings);
-        foreach (var finding in findings)
-        {
-            await Console.Error.WriteLineAsync(finding.ToString());
-        }
-
-        return documents.FirstOrDefault(found => found.Cluster == cluster) is var (document, source)
-            ? await look.Domains[cluster.Domain].ExplainAsync(document, source, cancellationToken)
-            : null;
     }
 
     private static bool IsNamed(ClusterKey key, string named) =>

@@ -1,14 +1,13 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
-using System.Net;
+using GitOpsOperator.Operator.Commands.Checking;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -17,13 +16,15 @@ namespace GitOpsOperator.Operator.Commands;
 /// </summary>
 internal sealed class LiveClusterSession : IAsyncDisposable
 {
-    /// <summary>The message to print if the repositories are readable but define no clusters.</summary>
-    public const string NothingDefined = "The configured repositories contain no cluster manifests";
-
-    private readonly ScratchFolder _scratch;
+    private readonly ScratchFolder _scratch = new();
+    private readonly ILoggerFactory _loggers = OperatorLogging.Create(LogLevel.Warning);
     private readonly ServiceProvider _services;
 
-    private LiveClusterSession(ScratchFolder scratch, ServiceProvider services) => (_scratch, _services) = (scratch, services);
+    private LiveClusterSession(OperatorConfiguration configuration)
+    {
+        configuration.StateDirectory = _scratch.Path;
+        _services = OperatorServices.BuildForReading(configuration, _loggers);
+    }
 
     public IServiceProvider Services => _services;
 
@@ -40,14 +41,13 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     /// </param>
     public static async Task<LiveClusterSession> BeginAsync(
         OperatorConfiguration configuration,
-        ILoggerFactory loggers,
+        Terminal terminal,
         CancellationToken cancellationToken
     )
     {
-        var scratch = new ScratchFolder();
-        configuration.StateDirectory = scratch.Path;
-        configuration.SecretsDenied = await FindDeniedSecretsAsync(configuration, cancellationToken);
-        var look = new LiveClusterSession(scratch, OperatorServices.BuildForReading(configuration, loggers));
+        using var client = await ApiServerProbe.ConnectAsync(configuration, terminal, cancellationToken);
+        configuration.SecretsDenied = await FindDeniedSecretsAsync(new(client, account: null), configuration, cancellationToken);
+        var look = new LiveClusterSession(configuration);
         try
         {
             await look._services.GetRequiredService<BackgroundWork>().StartWithinAsync(KubernetesAccess.Timeout, cancellationToken);
@@ -84,6 +84,7 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _services.DisposeAsync();
+        _loggers.Dispose();
         _scratch.Dispose();
     }
 
@@ -91,39 +92,24 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     /// The reason why the user is not allowed to list Secrets. Null if the user can list Secrets in all watched namespaces, or if the API
     /// server rejects the access review.
     /// </returns>
-    private static async Task<string?> FindDeniedSecretsAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
+    private static async Task<string?> FindDeniedSecretsAsync(
+        AccessReviews reviews,
+        OperatorConfiguration configuration,
+        CancellationToken cancellationToken
+    )
     {
-        using var client = new Kubernetes(KubernetesAccess.Configuration(configuration.Kubeconfig, configuration.Context));
-        await ApiServerProbe.QueryAsync(client, TimeProvider.System, cancellationToken);
-        await ApiServerProbe.PrintApiAddressAsync(client);
-        string?[] everywhere = [null];
-        foreach (var @namespace in configuration.Namespaces.Count == 0 ? everywhere : [.. configuration.Namespaces])
+        var list = new RbacPermission("", "secrets", "list", Name: null);
+        var needed = configuration.Namespaces.DefaultIfEmpty().Select(name => list with { Namespace = name });
+        try
         {
-            var right = new V1ResourceAttributes
-            {
-                Resource = "secrets",
-                Verb = "list",
-                NamespaceProperty = @namespace,
-            };
-            try
-            {
-                var review = await client.AuthorizationV1.CreateSelfSubjectAccessReviewAsync(
-                    new() { Spec = new() { ResourceAttributes = right } },
-                    cancellationToken: cancellationToken
-                );
-                if (!review.Status.Allowed)
-                {
-                    var where = @namespace is null ? "all namespaces" : $"namespace {@namespace}";
-                    return $"the current user cannot list Secrets in {where}. Grant the permissions listed in deploy/plan/secrets.yaml, "
-                        + "or run the command inside the Kubernetes cluster";
-                }
-            }
-            catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
-            {
-                return null;
-            }
+            return await reviews.FindDeniedAsync(needed, cancellationToken) is [var denied, ..]
+                ? $"the current user cannot list Secrets in {(denied.Namespace is { } name ? $"namespace {name}" : "all namespaces")}. "
+                    + "Grant the permissions listed in deploy/plan/secrets.yaml, or run the command inside the Kubernetes cluster"
+                : null;
         }
-
-        return null;
+        catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
+        {
+            return null;
+        }
     }
 }

@@ -5,11 +5,9 @@ namespace GitOpsOperator.Operator.Commands;
 
 internal static class OperatorLogging
 {
-    /// <summary>
-    /// Creates loggers for a read-only command. The loggers write warnings and errors to standard error and discard other messages.
-    /// </summary>
-    public static ILoggerFactory ForReading() =>
-        LoggerFactory.Create(logging => Configure(logging, LogLevel.Warning, toStandardError: true));
+    /// <summary>Creates loggers for a command that prints a result. The loggers write to standard error.</summary>
+    public static ILoggerFactory Create(LogLevel least) =>
+        LoggerFactory.Create(logging => Configure(logging, least, toStandardError: true));
 
     /// <summary>
     /// Configures logging with one line per event. If a command prints its result to standard output, the log is written to standard error.

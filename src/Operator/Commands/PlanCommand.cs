@@ -1,7 +1,5 @@
 using System.CommandLine;
 using GitOpsOperator.Operator.Commands.Coloring;
-using GitOpsOperator.Operator.Commands.Running;
-using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -25,12 +23,7 @@ internal static class PlanCommand
             Description = "Folder of manifests to plan. Defaults to the repositories set in the configuration file or the running operator",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var output = new Option<string>("--output", "-o")
-        {
-            Description = "Output format: text, markdown, json or json-list. The json-list format contains only the list of plans",
-            DefaultValueFactory = _ => "text",
-        };
-        output.AcceptOnlyFromAmong("text", "markdown", "json", "json-list");
+        var output = new OutputOption("markdown", "json-list");
         var revision = new Option<string?>("--revision")
         {
             Description = "Branch or ref to plan as if it were merged, such as refs/heads/feature. The plan matches a pull request comment",
@@ -49,7 +42,6 @@ internal static class PlanCommand
         whatIf.AcceptOnlyFromAmong([.. Losses.Keys]);
         var verbose = new Option<bool>("--verbose") { Description = "Include the details of the fault analysis in the text output" };
         var render = new RenderOption();
-        var color = new ColorOption();
         var command = new OperatorCommand(
             "plan",
             """
@@ -80,7 +72,6 @@ internal static class PlanCommand
             whatIf,
             verbose,
             render,
-            color,
         };
         command.Validators.Add(parsed =>
         {
@@ -101,76 +92,43 @@ internal static class PlanCommand
                 parsed.AddError("--render requires a folder");
             }
         });
+        ColorOption.AddTo(command);
         options.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
-                var format = parsed.GetRequiredValue(output);
-                var colors = color.Read(parsed);
+                var result = new CommandResult { IsVerbose = parsed.GetValue(verbose) };
+                var loss = parsed.GetValue(whatIf) is { } lost ? Losses[lost] : (Loss?)null;
                 if (parsed.GetValue(revision) is { } proposed)
                 {
                     var isLive = !parsed.GetValue(documentsOnly);
                     using var running = options.Find(parsed);
-                    var review = await RevisionPlan.RunAsync(
-                        isLive ? await options.ReadAsync(parsed, running, cancellationToken) : options.ReadWithoutOperator(parsed),
+                    var settings = isLive
+                        ? await options.ReadAsync(parsed, running, cancellationToken)
+                        : options.ReadWithoutOperator(parsed);
+                    await RevisionPlan.AddAsync(
+                        settings,
                         proposed,
                         parsed.GetValue(repository),
                         !isLive,
+                        result,
+                        terminal,
                         cancellationToken
                     );
-                    (review with { IsVerbose = parsed.GetValue(verbose) }).Print(format, colors);
-                    return review.Code;
+                }
+                else if (parsed.GetValue(path) is { } folder)
+                {
+                    var local = new LocalFolder(folder, modules(), render.Read(parsed));
+                    await new FolderPlan(local, result, loss).AddAsync(options, parsed, cancellationToken);
+                }
+                else
+                {
+                    await options.AddNewestAsync(parsed, result, loss, cancellationToken);
                 }
 
-                var loss = parsed.GetValue(whatIf) is { } lost ? Losses[lost] : (Loss?)null;
-                var answers = parsed.GetValue(path) is { } folder
-                    ? await FolderPlan.RunAsync(
-                        options,
-                        parsed,
-                        modules(),
-                        new(folder, modules(), render.Read(parsed)),
-                        loss,
-                        cancellationToken
-                    )
-                    : await PlanNewestAsync(options, parsed, loss, cancellationToken);
-                await ResultOutput.PrintWarningsAsync(answers, format);
-                await answers.PrintAsync();
-                Write(answers, format, colors, parsed.GetValue(verbose));
-                return answers.Code;
+                return ResultPrinter.Print(result, parsed.GetRequiredValue(output), terminal);
             }
         );
         return command;
-    }
-
-    /// <summary>
-    /// Plans the newest commit. Uses the running operator's plans, unless a configuration file or <c>--what-if</c> requires local planning.
-    /// </summary>
-    private static async Task<ClusterResults> PlanNewestAsync(
-        PlanningOptions options,
-        ParseResult parsed,
-        Loss? loss,
-        CancellationToken cancellationToken
-    )
-    {
-        using var running = options.Find(parsed);
-        return options.HasFile(parsed) || loss is not null
-            ? await LivePlans.PlanRepositoriesAsync(
-                await options.ReadAsync(parsed, running, cancellationToken),
-                running,
-                loss,
-                cancellationToken
-            )
-            : await OperatorQueries.QueryAsync(running, CommandRoutes.Plan, cancellationToken);
-    }
-
-    private static void Write(ClusterResults answers, string output, TerminalColors colors, bool isVerbose)
-    {
-        var text = ResultOutput.Write(
-            answers,
-            output,
-            "\n\n",
-            answer => ColoredText.Format(answer.Verdict, (isVerbose ? answer.VerboseText : null) ?? answer.Text, colors)
-        );
-        Console.Write(text.Length == 0 ? "" : $"{text}\n");
     }
 }

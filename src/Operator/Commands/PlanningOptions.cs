@@ -4,6 +4,7 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
@@ -81,6 +82,28 @@ internal sealed class PlanningOptions(ModuleFactory modules)
     }
 
     /// <summary>
+    /// Adds the results for the newest commit. Uses the running operator's results, unless a configuration file or a simulated failure
+    /// requires the command to observe the clusters directly.
+    /// </summary>
+    public async Task AddNewestAsync(ParseResult parsed, CommandResult result, Loss? loss, CancellationToken cancellationToken)
+    {
+        using var running = Find(parsed);
+        if (!HasFile(parsed) && loss is null)
+        {
+            await OperatorQueries.AddAsync(running, result, cancellationToken);
+            return;
+        }
+
+        var configuration = await ReadAsync(parsed, running, cancellationToken);
+        await using var session = await LiveClusterSession.BeginAsync(
+            configuration,
+            new(parsed.InvocationConfiguration),
+            cancellationToken
+        );
+        await new LiveResults(session, result, loss).AddRepositoriesAsync(running, cancellationToken);
+    }
+
+    /// <summary>
     /// Reads the settings for planning. Prints a warning to standard error if the configuration file differs from the running operator's
     /// settings. Also prints a warning if the command must assume values for missing settings.
     /// </summary>
@@ -88,33 +111,36 @@ internal sealed class PlanningOptions(ModuleFactory modules)
     {
         // Validate the operator's name first. Otherwise, an invalid name would look like an unresponsive operator, and the command would
         // continue with assumed settings.
-        _ = running.Id;
-        string missing;
+        var (id, name) = (running.Named.Id, running.Named.Name);
+        var terminal = new Terminal(parsed.InvocationConfiguration);
+        string? settings = null;
+        var missing = $"Cannot read the settings of operator {name}, because the operator is older than this CLI";
         try
         {
-            if (await running.ReadSettingsAsync(cancellationToken) is { } settings)
-            {
-                return await ReadOverAsync(parsed, settings, running);
-            }
-
-            missing = $"Cannot read the settings of operator {running.Name}, because the operator is older than this CLI";
+            // All shards have the same settings.
+            settings = await (await running.FindAllAsync(cancellationToken))[0].ReadSettingsAsync(cancellationToken);
         }
         catch (CommandException unanswered)
         {
-            missing = unanswered.Message;
+            missing = unanswered.Message.TrimEnd('.');
         }
 
-        return await ReadAssumingAsync(parsed, running, missing);
-    }
+        if (settings is null)
+        {
+            var assumed = FindAssumed(parsed);
+            var options = assumed.SelectMany(section => section.Assumed.Select(option => $"{section.Section}.{option}: true"));
+            terminal.Warn(assumed.Count == 0 ? null : $"{missing}. Assuming these settings: {string.Join(", ", options)}");
 
-    private async Task<OperatorConfiguration> ReadOverAsync(ParseResult parsed, string settings, OperatorShards running)
-    {
+            // Include the operator ID, because the objects of managed clusters are labeled with that ID.
+            return _configuration.ReadOver(parsed, $"operatorId: \"{id}\"\n{AsYaml(assumed)}", differing: []);
+        }
+
         var differing = new List<string>();
         var configuration = _configuration.ReadOver(parsed, settings, differing);
         if (differing.Count > 0)
         {
-            await Console.Error.WriteLineAsync(
-                $"{configuration.File} and operator {running.Name} have different values for {string.Join(", ", differing)}. "
+            terminal.Warn(
+                $"{configuration.File} and operator {name} have different values for {string.Join(", ", differing)}. "
                     + "The values in the file take precedence"
             );
         }
@@ -125,20 +151,6 @@ internal sealed class PlanningOptions(ModuleFactory modules)
     /// <summary>Reads the settings for validating manifests without contacting the operator.</summary>
     public OperatorConfiguration ReadWithoutOperator(ParseResult parsed) =>
         _configuration.ReadOver(parsed, AsYaml(FindAssumed(parsed)), differing: []);
-
-    /// <param name="missing">The reason why the running operator's settings are unavailable.</param>
-    private async Task<OperatorConfiguration> ReadAssumingAsync(ParseResult parsed, OperatorShards running, string missing)
-    {
-        var assumed = FindAssumed(parsed);
-        if (assumed.Count > 0)
-        {
-            var options = assumed.SelectMany(section => section.Assumed.Select(option => $"{section.Section}.{option}: true"));
-            await Console.Error.WriteLineAsync($"{missing.TrimEnd('.')}. Assuming these settings: {string.Join(", ", options)}");
-        }
-
-        // Include the operator ID, because the objects of managed clusters are labeled with that ID.
-        return _configuration.ReadOver(parsed, $"operatorId: \"{running.Id}\"\n{AsYaml(assumed)}", differing: []);
-    }
 
     /// <summary>
     /// Returns the workload sections, such as <c>prometheus</c>, that are missing from the configuration file and need assumed values. A

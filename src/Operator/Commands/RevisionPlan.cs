@@ -6,6 +6,7 @@ using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -22,16 +23,18 @@ namespace GitOpsOperator.Operator.Commands;
 /// </summary>
 internal static class RevisionPlan
 {
-    public static async Task<RevisionPlanResult> RunAsync(
+    public static async Task AddAsync(
         OperatorConfiguration configuration,
         string revision,
         string? repository,
         bool documentsOnly,
+        CommandResult result,
+        Terminal terminal,
         CancellationToken cancellationToken
     )
     {
         using var scratch = new ScratchFolder();
-        using var loggers = OperatorLogging.ForReading();
+        using var loggers = OperatorLogging.Create(LogLevel.Warning);
         var chosen = Choose(configuration, repository);
         using var network = new GitNetwork(TimeProvider.System);
         var time = TimeProvider.System;
@@ -39,18 +42,19 @@ internal static class RevisionPlan
         var head = await FetchAsync(mirror, revision, cancellationToken);
         if (documentsOnly)
         {
-            return await ReviewAsync(new NoClusters(), "--documents-only was specified");
+            await ReviewAsync(new NoClusters(), "--documents-only was specified");
+            return;
         }
 
-        await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
+        await using var look = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
         var supervisor = look.Services.GetRequiredService<ClusterSupervisor>();
         var reader = new DocumentReader(configuration.KindsOf(chosen), policy: configuration.PolicyOf(chosen));
         var rendering = new RenderChoice(chosen.Name, mirror, reader, supervisor, look.Services.GetRequiredService<RepositoryRecords>());
         await rendering.DecideAsync(mirror.Revision!, cancellationToken);
         var live = new LiveClusters(look.Domains.Values, supervisor, look.Services.GetRequiredService<OperatorState>(), chosen.Name);
-        return await ReviewAsync(live, withoutLiveState: null);
+        await ReviewAsync(live, withoutLiveState: null);
 
-        async Task<RevisionPlanResult> ReviewAsync(ILiveClusters clusters, string? withoutLiveState)
+        async Task ReviewAsync(ILiveClusters clusters, string? withoutLiveState)
         {
             var proposal = new Proposals(mirror, configuration.KindsOf(chosen), configuration.PolicyOf(chosen)).Compare(
                 mirror.Revision!,
@@ -65,10 +69,8 @@ internal static class RevisionPlan
                 clusters,
                 loggers.CreateLogger<Reviewer>()
             );
-            return new(
-                await reviewer.ReviewAsync(proposal, withoutLiveState, cancellationToken),
-                FindIgnored(mirror, proposal, configuration)
-            );
+            result.Add(await reviewer.ReviewAsync(proposal, withoutLiveState, cancellationToken));
+            result.Findings.AddRange(FindIgnored(mirror, proposal, configuration));
         }
     }
 

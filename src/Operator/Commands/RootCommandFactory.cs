@@ -22,13 +22,9 @@ internal static class RootCommandFactory
                     new CacheOptions().MaxAge,
                     TimeProvider.System
                 ),
-            () => LoggerFactory.Create(logging => OperatorLogging.Configure(logging, LogLevel.Warning, toStandardError: true))
+            () => OperatorLogging.Create(LogLevel.Warning)
         );
-        foreach (var command in modules().SelectMany(module => module.Commands(program)))
-        {
-            root.Subcommands.Add(command);
-        }
-
+        modules().SelectMany(module => module.Commands(program)).ToList().ForEach(root.Subcommands.Add);
         return root;
     }
 

@@ -38,10 +38,8 @@ internal static class ValidateCommand
                 "Repository whose 'allow' and 'limits' settings to apply. Requires --config. Defaults to the repository that matches "
                 + "one of the folder's Git remotes. If none matches, the repository that produces the fewest errors is used",
         };
-        var output = new Option<string>("--output", "-o") { Description = "Output format: text, json", DefaultValueFactory = _ => "text" };
-        output.AcceptOnlyFromAmong("text", "json");
+        var output = new OutputOption();
         var render = new RenderOption();
-        var color = new ColorOption();
         var command = new OperatorCommand(
             "validate",
             """
@@ -64,8 +62,8 @@ internal static class ValidateCommand
             repository,
             output,
             render,
-            color,
         };
+        ColorOption.AddTo(command);
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(repository) is not null && parsed.GetValue(config) is null)
@@ -79,18 +77,16 @@ internal static class ValidateCommand
         }
 
         command.SetAction(
-            (parsed, cancellationToken) =>
+            (parsed, terminal, cancellationToken) =>
                 RunAsync(
                     modules,
                     new(parsed.GetRequiredValue(path), known, render.Read(parsed)),
                     parsed.GetValue(alsoRead) ?? [],
                     parsed.GetValue(config),
                     parsed.GetValue(repository),
-                    async state => await Task.WhenAll(checks.Select(check => check.CheckAsync(state, parsed, cancellationToken))),
-                    parsed.GetRequiredValue(output) == "json",
-                    color.Read(parsed),
-                    parsed.InvocationConfiguration.Output,
-                    cancellationToken
+                    state => Task.WhenAll(checks.Select(check => check.CheckAsync(state, parsed, cancellationToken))),
+                    output.IsJson(parsed),
+                    terminal
                 )
         );
         return command;
@@ -104,9 +100,7 @@ internal static class ValidateCommand
         string? repository,
         Func<DesiredState, Task<DocumentCheckResult[]>> checkAsync,
         bool isJson,
-        TerminalColors colors,
-        TextWriter output,
-        CancellationToken cancellationToken
+        Terminal terminal
     )
     {
         var path = folder.Path;
@@ -136,59 +130,41 @@ internal static class ValidateCommand
 
         // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
         outside = repository is null ? outside : [];
-        var judged = ValidatedFolder.Create(read, [.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
+        var judged = read.Validate([.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
         var state = judged.State;
         var checks = await checkAsync(state);
         var findings = state.Findings.AddRange(checks.SelectMany(check => check.Findings));
         findings = config is null ? findings : [.. findings, .. outside, .. DisabledDomains.Find(read.Files, modules)];
         var summary = new ValidationSummary(state, read.Files, findings, kinds);
+        var notChecked = checks.Select(check => check.Unread).OfType<string>();
         if (isJson)
         {
-            var clusters = ResultJson.Texts(state.Documents.Select(document => document.Key.ToString()));
-            var unread = ResultJson.Texts(checks.Select(check => check.Unread).OfType<string>());
-            await output.WriteLineAsync(
-                ResultJson
-                    .Write(
-                        findings,
-                        ("clusters", clusters),
-                        ("counts", summary.ToJson()),
-                        ("notChecked", unread),
-                        ("repositories", ResultJson.Texts(judged.Repositories)),
-                        ("repositoryGuessed", judged.IsGuessed)
-                    )
-                    .AsMemory(),
-                cancellationToken
+            terminal.PrintJson(
+                ResultJson.Write(
+                    findings,
+                    ("clusters", ResultJson.Texts(state.Documents.Select(document => document.Key.ToString()))),
+                    ("counts", summary.ToJson()),
+                    ("notChecked", ResultJson.Texts(notChecked)),
+                    ("repositories", ResultJson.Texts(judged.Repositories)),
+                    ("repositoryGuessed", judged.IsGuessed)
+                )
             );
         }
         else
         {
-            foreach (var finding in findings)
-            {
-                await output.WriteLineAsync(ColoredText.Format(finding, colors).AsMemory(), cancellationToken);
-            }
-
-            foreach (var note in checks.Select(check => check.Unread).Append(judged.Describe()).OfType<string>())
-            {
-                await output.WriteLineAsync(note.AsMemory(), cancellationToken);
-            }
-
-            await output.WriteLineAsync(summary.ToText().AsMemory(), cancellationToken);
+            terminal.Print(findings.Select(finding => ColoredText.Format(finding, terminal.Colors)));
+            terminal.Print([.. notChecked, judged.Describe(), summary.ToText()]);
         }
 
         // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit hook
         // passes every changed file.
         if (Directory.Exists(path) && findings.IsEmpty && state.Documents.Length + state.Parts.Length == 0)
         {
-            await Console.Error.WriteLineAsync($"cannot validate {path}: the folder contains no supported manifests. Check the path");
-            return ExitCode.Error;
+            throw new CommandException($"cannot validate {path}: the folder contains no supported manifests. Check the path");
         }
 
-        if (read.Files.IsEmpty && !outside.IsEmpty)
-        {
-            await Console.Error.WriteLineAsync($"cannot validate {path}: the path is outside the folders that the operator reads");
-            return ExitCode.Error;
-        }
-
-        return ExitRule.CodeFor(findings);
+        return read.Files.IsEmpty && !outside.IsEmpty
+            ? throw new CommandException($"cannot validate {path}: the path is outside the folders that the operator reads")
+            : Verdicts.ToExitCode(findings.Select(Verdicts.Of));
     }
 }

@@ -1,3 +1,5 @@
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Reconcile.Commands;
 using k8s;
 using k8s.Autorest;
 
@@ -18,7 +20,29 @@ internal static class ApiServerProbe
     /// <summary>
     /// Prints the address of the API server. The address is written to standard error to keep it separate from the command's results.
     /// </summary>
-    public static Task PrintApiAddressAsync(IKubernetes client) => Console.Error.WriteLineAsync($"Kubernetes API: {client.BaseUri}");
+    public static void PrintAddress(IKubernetes client, Terminal terminal) => terminal.Warn($"Kubernetes API: {client.BaseUri}");
+
+    /// <summary>Creates a client for a command, checks the connection and prints the address. The caller disposes of the client.</summary>
+    /// <exception cref="IOException">The API server does not respond. The message includes the cause and the fix.</exception>
+    public static async Task<Kubernetes> ConnectAsync(
+        OperatorConfiguration configuration,
+        Terminal terminal,
+        CancellationToken cancellationToken
+    )
+    {
+        var client = new Kubernetes(KubernetesAccess.Configuration(configuration.Kubeconfig, configuration.Context));
+        try
+        {
+            await QueryAsync(client, TimeProvider.System, cancellationToken);
+            PrintAddress(client, terminal);
+            return client;
+        }
+        catch
+        {
+            client.Dispose();
+            throw;
+        }
+    }
 
     /// <inheritdoc cref="QueryAsync(Kubernetes, TimeSpan, TimeProvider, CancellationToken)"/>
     public static Task<string> QueryAsync(Kubernetes client, TimeProvider time, CancellationToken cancellationToken) =>

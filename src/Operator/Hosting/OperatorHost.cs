@@ -11,6 +11,12 @@ internal static class OperatorHost
     /// <summary>The number of scheduled jobs per repository. The jobs poll Git, prune the local mirror and review pull requests.</summary>
     private const int JobsOfRepository = 3;
 
+    /// <summary>
+    /// How long the process may take to exit after SIGTERM. This time exceeds the 30-second limit of a step, and is shorter than the pod's
+    /// grace period of 45 seconds.
+    /// </summary>
+    public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(40);
+
     /// <param name="clock">The clock to use, or null for the system clock.</param>
     public static IHost Build(OperatorConfiguration configuration, Action<ILoggingBuilder> logging, TimeProvider? clock = null)
     {
@@ -20,6 +26,7 @@ internal static class OperatorHost
         logging(builder.Logging);
         builder
             .Services.AddSingleton(clock)
+            .Configure<HostOptions>(options => options.ShutdownTimeout = ShutdownTimeout)
             .AddOperator(configuration)
             .AddPodConnectionsFromOutside(configuration)
             .AddHttp(configuration)

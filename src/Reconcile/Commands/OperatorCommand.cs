@@ -26,11 +26,18 @@ public sealed class OperatorCommand : Command
 
     public static KeyValuePair<ExitCode, string> Exit(ExitCode code, string meaning) => new(code, meaning);
 
+    /// <summary>Creates the terminal for one run of the command. By default, the terminal has no colors.</summary>
+    public Func<ParseResult, Terminal> OpenTerminal { get; set; } = parsed => new(parsed.InvocationConfiguration);
+
     public void SetAction(Func<ParseResult, CancellationToken, Task<ExitCode>> run) =>
+        SetAction((parsed, _, cancellationToken) => run(parsed, cancellationToken));
+
+    public void SetAction(Func<ParseResult, Terminal, CancellationToken, Task<ExitCode>> run) =>
         base.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var code = await RunAsync(() => run(parsed, cancellationToken));
+                var terminal = OpenTerminal(parsed);
+                var code = await RunAsync(() => run(parsed, terminal, cancellationToken), terminal);
                 Debug.Assert(Exits.ContainsKey(code), $"{Name} exited with {code}, which is not listed in its help text");
                 return (int)code;
             }
@@ -40,7 +47,7 @@ public sealed class OperatorCommand : Command
     /// Runs the command. If the command fails with an error that the user can fix, prints only the error message. For any other error,
     /// prints the stack trace.
     /// </summary>
-    private static async Task<ExitCode> RunAsync(Func<Task<ExitCode>> run)
+    private static async Task<ExitCode> RunAsync(Func<Task<ExitCode>> run, Terminal terminal)
     {
         try
         {
@@ -49,7 +56,7 @@ public sealed class OperatorCommand : Command
         catch (Exception error)
             when (error is CommandException or KubeConfigException or HttpRequestException or IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync(error.Message);
+            terminal.WarnText(error.Message);
         }
         catch (OperationCanceledException)
         {
@@ -59,7 +66,7 @@ public sealed class OperatorCommand : Command
         catch (Exception error)
 #pragma warning restore CA1031
         {
-            await Console.Error.WriteLineAsync($"Unexpected error: {error}");
+            terminal.WarnText($"Unexpected error: {error}");
         }
 
         return ExitCode.Error;

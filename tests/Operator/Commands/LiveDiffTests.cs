@@ -28,7 +28,7 @@ public sealed class LiveDiffTests
             Noun = "member",
         };
 
-        Assert.Equal(isFollowed, LiveDiff.IsFollowed(plan, isSpecChanged: false, hasDrift));
+        Assert.Equal(isFollowed, LiveResults.IsApplied(plan, isSpecChanged: false, hasDrift));
     }
 
     [Fact]
@@ -37,8 +37,9 @@ public sealed class LiveDiffTests
         var rule = new BlockerRule("member-without-node");
         var offering = new Blocker(rule, "reason", $"Bring the node back, or add {ClusterDocument.ApprovalAnnotation}");
 
-        Assert.False(offering.NeedsApproval());
-        Assert.Equal($"reason. {offering.Remediation}", LiveDiff.DescribeApprovableBlocker(offering));
-        Assert.Null(LiveDiff.DescribeApprovableBlocker(new(rule, "reason", "Wait")));
+        var problem = Problem.Unapplied(new("etcd", "default", "orders"), offering, isRefused: false, activity: "");
+
+        Assert.Equal(Verdict.Waiting, problem.Verdict);
+        Assert.EndsWith($"reason. {offering.Remediation}", problem.Text, StringComparison.Ordinal);
     }
 }

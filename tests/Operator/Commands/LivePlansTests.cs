@@ -3,7 +3,7 @@ using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Outputs.Page;
 using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
@@ -14,10 +14,10 @@ public sealed class LivePlansTests
 {
     /// <summary>A user who runs <c>plan</c> while the window is closed wants to see the steps that will run when it opens.</summary>
     [Theory]
-    [InlineData("maintenance-window", PlanVerdict.Changes)]
-    [InlineData("operator-stopped", PlanVerdict.Changes)]
-    [InlineData("quorum-lost", PlanVerdict.Waits)]
-    public async Task Plan_shows_changes_despite_a_closed_window_or_stop_but_waits_on_quorum_loss(string rule, PlanVerdict verdict)
+    [InlineData("maintenance-window", ExitCode.Changes)]
+    [InlineData("operator-stopped", ExitCode.Changes)]
+    [InlineData("quorum-lost", ExitCode.Progressing)]
+    public async Task Plan_shows_changes_despite_a_closed_window_or_stop_but_waits_on_quorum_loss(string rule, ExitCode code)
     {
         await using var world = await OperatorWorld.StartAsync();
         var running = new PageSample(healthy: 0);
@@ -41,8 +41,11 @@ public sealed class LivePlansTests
             Repositories = [new() { Name = "platform", Url = world.RepositoryUrl }],
         };
 
-        var plans = await LivePlans.PlanRepositoriesAsync(configuration, operators, loss: null, TestContext.Current.CancellationToken);
+        var result = new CommandResult();
+        await using var session = await LiveClusterSession.BeginAsync(configuration, new(new()), TestContext.Current.CancellationToken);
 
-        Assert.Equal(verdict, Assert.Single(plans.Answers).Verdict);
+        await new LiveResults(session, result, loss: null).AddRepositoriesAsync(operators, TestContext.Current.CancellationToken);
+
+        Assert.Equal((1, code), (result.Clusters.Count, result.Code));
     }
 }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Commands.Running;
-using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Tests.Outputs.Page;
 using GitOpsOperator.Operator.Tests.Repositories;
@@ -150,10 +149,10 @@ public sealed class OperatorAnswersTests
         await using var page = await ServedPage.StartWithAsync(new RecordingDomain(), _sample);
         using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
 
-        var compared = await OperatorQueries.QueryAsync(running, CommandRoutes.Drift, TestContext.Current.CancellationToken);
+        var compared = await QueryAsync(running, new() { IsDiff = true });
 
-        Assert.StartsWith($"etcd/team-000: the change in Git was refused [{rule}]", Assert.Single(compared.LeftOut));
-        Assert.Contains($"[{rule}]", ResultOutput.Write(compared, "json", "", answer => answer.Text), StringComparison.Ordinal);
+        Assert.StartsWith($"etcd/team-000: the change in Git was refused [{rule}]", Assert.Single(compared.ListProblems(Verdict.Blocked)));
+        Assert.Contains($"[{rule}]", Print(compared, "json"), StringComparison.Ordinal);
         Assert.Equal(ExitCode.Blocked, compared.Code);
     }
 
@@ -166,51 +165,65 @@ public sealed class OperatorAnswersTests
         await using var page = await ServedPage.StartWithAsync(new RecordingDomain(), _sample);
         using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
 
-        var compared = await OperatorQueries.QueryAsync(running, CommandRoutes.Drift, TestContext.Current.CancellationToken);
+        var compared = await QueryAsync(running, new() { IsDiff = true });
 
-        Assert.Equal(["etcd/team-000: the cluster does not match Git yet: restart team-000-1"], compared.Waiting);
+        Assert.Equal(["etcd/team-000: not yet in sync with Git: restart team-000-1"], compared.ListProblems(Verdict.Waiting));
         Assert.StartsWith(
             "etcd/team-000: no changes were made outside Git",
-            Assert.Single(compared.Answers).Text,
+            Assert.Single(compared.Clusters).Text,
             StringComparison.Ordinal
         );
         Assert.Equal(ExitCode.Progressing, compared.Code);
         Assert.EndsWith(
             "No changes were made outside Git.\n\nProblems found: 1 item not yet in sync with Git.",
-            ResultOutput.Write(compared, "markdown", "", answer => answer.Text),
+            Print(compared, "markdown"),
             StringComparison.Ordinal
         );
-        Assert.Contains("restart team-000-1", ResultOutput.Write(compared, "json", "", answer => answer.Text), StringComparison.Ordinal);
+        Assert.Contains("restart team-000-1", Print(compared, "json"), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Text_output_reports_problems_even_without_cluster_results()
     {
         var finding = new Finding(FindingSeverity.Error, new("broken.yaml", 1, 1), "spec.size", "is no number", "size");
-        var answers = new ClusterResults([], [finding]) { NotChecked = ["Not checked: a limit."] };
+        var answers = new CommandResult { Findings = { finding }, NotChecked = { "Not checked: a limit." } };
 
-        Assert.Equal(
-            "Not checked: a limit.\n\nProblems found: 1 error in the manifests.",
-            ResultOutput.Write(answers, "text", "", answer => answer.Text)
-        );
+        Assert.Equal("Not checked: a limit.\n\nProblems found: 1 error in the manifests.", Print(answers, "text"));
     }
 
     [Fact]
     public async Task Only_the_verbose_text_of_a_plan_contains_the_details_of_the_fault_analysis()
     {
-        const string Verdict = "No single fault causes an outage";
+        const string Conclusion = "No single fault causes an outage";
         const string Detail = "12 of 12 states serve clients";
-        var plan = NothingToDo(First).Forecast with { Faults = new(Verdict, [Detail], States: 12, Served: 12, Complete: true) };
+        var plan = NothingToDo(First).Forecast with { Faults = new(Conclusion, [Detail], States: 12, Served: 12, Complete: true) };
         var domain = new RecordingDomain { Plans = _ => PlanView.Create(plan, new("", Commit)) };
         await using var page = await ServedPage.StartWithAsync(domain, _sample);
         using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
 
-        var planned = await OperatorQueries.QueryAsync(running, CommandRoutes.Plan, TestContext.Current.CancellationToken);
+        var planned = await QueryAsync(running, new());
 
-        var answer = Assert.Single(planned.Answers);
-        Assert.Contains(Verdict, answer.Text, StringComparison.Ordinal);
+        var answer = Assert.Single(planned.Clusters);
+        Assert.Contains(Conclusion, answer.Text, StringComparison.Ordinal);
         Assert.DoesNotContain(Detail, answer.Text, StringComparison.Ordinal);
-        Assert.Contains(Detail, answer.VerboseText, StringComparison.Ordinal);
+        Assert.Contains(Detail, Print(await QueryAsync(running, new() { IsVerbose = true }), "text"), StringComparison.Ordinal);
+    }
+
+    private static async Task<CommandResult> QueryAsync(OperatorShards running, CommandResult result)
+    {
+        await OperatorQueries.AddAsync(running, result, TestContext.Current.CancellationToken);
+        return result;
+    }
+
+    private static IEnumerable<string> ListUnsettled(CommandResult result) =>
+        result.ListProblems(Verdict.Unknown).Concat(result.ListProblems(Verdict.Waiting));
+
+    /// <returns>The standard output, without the final line break.</returns>
+    private static string Print(CommandResult result, string format)
+    {
+        using var output = new StringWriter();
+        ResultPrinter.Print(result, format, new(new() { Output = output, Error = TextWriter.Null }));
+        return output.ToString().TrimEnd('\n');
     }
 
     private void SetRepository(string name, RepositoryReport report) =>
@@ -229,15 +242,15 @@ public sealed class OperatorAnswersTests
         await using var page = await ServedPage.StartWithAsync(domain, _sample);
         using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
 
-        var planned = await OperatorQueries.QueryAsync(running, CommandRoutes.Plan, TestContext.Current.CancellationToken);
-        var compared = await OperatorQueries.QueryAsync(running, CommandRoutes.Drift, TestContext.Current.CancellationToken);
+        var planned = await QueryAsync(running, new());
+        var compared = await QueryAsync(running, new() { IsDiff = true });
 
-        Assert.Equal(named, planned.Unknown.Concat(planned.Waiting));
-        Assert.Equal(named, compared.Unknown.Concat(compared.Waiting));
+        Assert.Equal(named, ListUnsettled(planned));
+        Assert.Equal(named, ListUnsettled(compared));
         Assert.Equal((plan, diff), (planned.Code, compared.Code));
 
         // A user who reads only standard output must not see "No changes" as the last line after a failure.
-        var lastLine = ResultOutput.Write(planned, "text", "\n\n", answer => answer.Text).TrimEnd().Split('\n')[^1];
+        var lastLine = Print(planned, "text").TrimEnd().Split('\n')[^1];
         Assert.False(plan is ExitCode.Error or ExitCode.Blocked && lastLine.StartsWith("No changes", StringComparison.Ordinal), lastLine);
     }
 

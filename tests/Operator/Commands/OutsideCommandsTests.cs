@@ -123,6 +123,17 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         (_, text) = await RunAsync("plan", "--operator", $"{OperatorOptions.Namespace}/team-b", "--kubeconfig", world.Kubeconfig);
         Assert.StartsWith("etcd/orders  (", text, StringComparison.Ordinal);
 
+        string[] access = ["--operator", $"{OperatorOptions.Namespace}/team-b", "--kubeconfig", world.Kubeconfig];
+
+        // Shell completion gives up after two seconds, which a busy machine can exceed.
+        await OperatorWorld.UntilAsync(
+            async () => await RunAsync(["__complete", "status", .. access, "etcd/"]) == (0, "etcd/orders\n"),
+            "shell completion lists the cluster"
+        );
+        var config = world.Write("team-b.yaml", $"operatorId: team-b\nrepositories: [{{name: platform, url: {world.RepositoryUrl}}}]\n");
+        (_, text) = await RunAsync("check", "--config", config, "--kubeconfig", world.Kubeconfig);
+        Assert.Matches("(?m)^ok +operator: .+ reports 1 cluster$", text);
+
         (code, text) = await RunAsync("suspend", "--operator", $"{OperatorOptions.Namespace}/team-b", "--kubeconfig", world.Kubeconfig);
         Assert.Equal((0, 2), (code, hosts.Count(host => OperatorWorld.State(host).StoppedBecause is not null)));
         Assert.StartsWith("All changes are suspended: the operator is stopped by hand\n", text, StringComparison.Ordinal);

@@ -50,6 +50,23 @@ public sealed class SlowOperatorTests
     }
 
     [Fact]
+    public async Task Status_watch_cannot_send_commands_to_a_terminal_or_a_CI_runner()
+    {
+        var hostile = Status("Converged");
+        hostile.Clusters![0].Summary = "\u001b[2J##vso[task.complete]";
+        var answers = new Queue<RequestDelegate>([
+            context => SayAsync(context, Status("Progressing")),
+            context => SayAsync(context, hostile),
+            context => Fail(context, HttpStatusCode.Unauthorized),
+        ]);
+        await using var server = await ServeAsync(context => answers.Dequeue()(context));
+
+        var (_, text) = await RunAsync("status", "--watch", "--server", $"{server.Address}");
+
+        Assert.Contains("·[2J#\u200b#vso[task.complete]", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Wait_shows_the_last_status_and_its_age_if_the_operator_stops_responding()
     {
         var asked = 0;
@@ -105,8 +122,9 @@ public sealed class SlowOperatorTests
         Assert.Equal((3, $"Kubernetes API: {client.BaseUri}\nit goes on\n"), (code, text));
     }
 
-    [Fact]
-    public async Task Suspend_request_is_saved_before_any_shard_responds()
+    [Theory]
+    [InlineData("pod_1"), InlineData("2 shards")]
+    public async Task Suspend_request_is_saved_before_the_operator_responds(string commonHolder)
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -115,7 +133,7 @@ public sealed class SlowOperatorTests
             await OperatorWorld.UntilAsync(IsStoppedAsync, "the stop is written");
             await SayAsync(context, new() { Operator = new() { Stopped = StopSwitch.Shown("") } });
         });
-        await CreateLeaseAsync("databases", "2 shards");
+        await CreateLeaseAsync("databases", commonHolder);
         await CreateLeaseAsync("databases-shard-0", "pod-0_1");
         await CreateLeaseAsync("databases-shard-1", "pod-1_1");
 

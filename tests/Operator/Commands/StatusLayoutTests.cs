@@ -1,6 +1,6 @@
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 

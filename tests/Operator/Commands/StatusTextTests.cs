@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Commands;
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
@@ -62,26 +61,55 @@ public sealed class StatusTextTests
     }
 
     [Fact]
-    public async Task Errors_of_a_revision_from_the_local_mirror_are_listed_before_the_first_poll()
+    public void Errors_of_a_revision_from_the_local_mirror_are_listed_before_the_first_poll()
     {
         _platform.Polled = null;
         _platform.Error = Error;
 
         Assert.Contains(Fault, Table, StringComparison.Ordinal);
-        Assert.Equal(ExitCode.Progressing, await StatusCommand.CheckReadAsync(Status));
+        Assert.Equal(Verdict.Waiting, Assert.Single(StatusCommand.FindUnread(Status)).Verdict);
     }
 
     [Fact]
-    public async Task Sync_error_of_a_previously_read_repository_appears_in_the_table_and_details()
+    public void Sync_error_of_a_previously_read_repository_appears_in_the_table_and_details()
     {
-        Assert.Equal(ExitCode.Success, await StatusCommand.CheckReadAsync(Status));
+        Assert.Empty(StatusCommand.FindUnread(Status));
         Assert.Contains("  repository    platform at 91cca633\n", Page, StringComparison.Ordinal);
 
         _platform.Error = Error;
 
-        Assert.Equal(ExitCode.Success, await StatusCommand.CheckReadAsync(Status));
+        Assert.Empty(StatusCommand.FindUnread(Status));
         Assert.Contains(Error, Table, StringComparison.Ordinal);
         Assert.Contains($"platform at 91cca633, sync failed: {Error}\n", Page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Table_and_details_show_the_drift_that_is_still_open()
+    {
+        _main.Drifts =
+        [
+            new()
+            {
+                Object = "Service/main",
+                Path = "spec.type",
+                Git = "ClusterIP",
+                Live = "NodePort",
+                IsOpen = true,
+            },
+            new() { Object = "Service/corrected" },
+        ];
+
+        Assert.EndsWith("1       1 selected resource rejected or skipped\n", Table, StringComparison.Ordinal);
+        Assert.Contains("Service/main spec.type: NodePort in the live object, ClusterIP in Git\n", Page, StringComparison.Ordinal);
+        Assert.DoesNotContain("Service/corrected", Page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Warning_that_quotes_an_error_remains_a_warning()
+    {
+        _platform.Findings = ["a.yaml:1:1: warning: spec.note: \"b.yaml:2:2: error: x\" is too long [too-long]"];
+
+        Assert.EndsWith("1 warning. For details, run: gitops-operator status --warnings\n", Table, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
@@ -45,7 +46,9 @@ public sealed class WaitProgressTests
             ],
         };
 
-        Assert.Equal(new WaitProgress(isFinal, code, text), WaitProgress.FromStatus(status, Orders, "abcdef0"));
+        var progress = WaitProgress.FromStatus(status, Orders, "abcdef0");
+
+        Assert.Equal((isFinal, code, text, null), (progress.IsFinal, progress.Code, progress.Text, progress.Remediation));
     }
 
     [Theory]
@@ -228,7 +231,7 @@ public sealed class WaitProgressTests
         Assert.Equal(
             new WaitProgress(
                 IsFinal: true,
-                ExitCode.Blocked,
+                Verdict.Blocked,
                 "etcd/orders: 1 selected resource rejected or skipped, 2/2 ready",
                 "Correct the manifests in Git"
             ),

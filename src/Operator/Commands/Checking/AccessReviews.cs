@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using k8s;
 using k8s.Autorest;
@@ -31,27 +30,25 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
             "Run the command as a user who can create access reviews, or compare the account's roles with deploy/rbac.yaml"
         );
 
+    /// <returns>The denied permissions, in their original order.</returns>
     /// <exception cref="HttpOperationException">The API server rejected an access review.</exception>
-    public async Task<IReadOnlySet<RbacPermission>> FindDeniedAsync(IEnumerable<RbacPermission> rights, CancellationToken cancellationToken)
+    public async Task<List<RbacPermission>> FindDeniedAsync(IEnumerable<RbacPermission> rights, CancellationToken cancellationToken)
     {
-        var denied = new ConcurrentBag<RbacPermission>();
-        await Parallel.ForEachAsync(
-            rights.Distinct(),
-            new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken },
-            async (right, token) =>
-            {
-                if (!await IsAllowedAsync(right, token))
-                {
-                    denied.Add(right);
-                }
-            }
+        var asked = rights.Distinct().ToList();
+        var isAllowed = new bool[asked.Count];
+        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
+        await Parallel.ForAsync(
+            0,
+            asked.Count,
+            options,
+            async (index, token) => isAllowed[index] = await IsAllowedAsync(asked[index], token)
         );
-        return denied.ToHashSet();
+        return [.. asked.Where((_, index) => !isAllowed[index])];
     }
 
     /// <summary>Formats the permissions for one resource, such as <c>create, get secrets</c>.</summary>
     public static string Format(IEnumerable<RbacPermission> rights, string resource) =>
-        $"{string.Join(", ", rights.Select(right => right.Verb).Order(StringComparer.Ordinal))} {resource}";
+        $"{string.Join(", ", rights.Select(right => right.Verb).Distinct().Order(StringComparer.Ordinal))} {resource}";
 
     private async Task<bool> IsAllowedAsync(RbacPermission right, CancellationToken cancellationToken)
     {

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Commands.Coloring;
@@ -18,8 +17,7 @@ internal static class CheckCommand
     public static Command Create(ModuleFactory modules)
     {
         var options = new ConfigurationOptions(modules);
-        var output = new Option<string>("--output", "-o") { Description = "Output format: text, json", DefaultValueFactory = _ => "text" };
-        output.AcceptOnlyFromAmong("text", "json");
+        var output = new OutputOption();
         var account = new Option<string?>("--service-account")
         {
             Description =
@@ -33,7 +31,6 @@ internal static class CheckCommand
                 result.AddError($"--service-account: invalid value '{named}'. Use NAMESPACE/NAME");
             }
         });
-        var color = new ColorOption();
         var command = new OperatorCommand(
             "check",
             """
@@ -49,76 +46,47 @@ internal static class CheckCommand
         {
             output,
             account,
-            color,
         };
+        ColorOption.AddTo(command);
         options.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
-                var isJson = parsed.GetRequiredValue(output) == "json";
-                var colors = color.Read(parsed);
                 var results = new List<CheckResult>();
-                await foreach (var result in RunAsync(options, parsed, parsed.GetValue(account), cancellationToken))
+                await RunAsync(options, parsed, parsed.GetValue(account), Add, cancellationToken);
+                if (output.IsJson(parsed))
+                {
+                    terminal.PrintJson(ResultJson.Write([], ("checks", new JsonArray([.. results.Select(result => result.ToJson())]))));
+                }
+
+                return Verdicts.ToExitCode(
+                    results.Select(result => result.Severity == CheckSeverity.Error ? Verdict.Blocked : Verdict.Done)
+                );
+
+                // Print each result immediately, because some checks are slow.
+                void Add(CheckResult result)
                 {
                     results.Add(result);
-                    if (!isJson)
-                    {
-                        Console.WriteLine(Text(result, colors));
-                    }
+                    terminal.Print(output.IsJson(parsed) ? null : result.ToText(terminal.Colors));
                 }
-
-                if (isJson)
-                {
-                    Console.WriteLine(Json(results));
-                }
-
-                return results.Exists(result => result.Severity == CheckSeverity.Error) ? ExitCode.Blocked : ExitCode.Success;
             }
         );
         return command;
     }
 
-    /// <summary>Formats a check result as one line. The line starts with the severity, in color.</summary>
-    private static string Text(CheckResult result, TerminalColors colors) =>
-        colors.Write(
-            result.Word,
-            result.Severity switch
-            {
-                CheckSeverity.Ok => TextColor.Green,
-                CheckSeverity.Warning => TextColor.Yellow,
-                _ => TextColor.Red,
-            }
-        ) + result.ToString()[result.Word.Length..];
-
-    private static string Json(IEnumerable<CheckResult> results) =>
-        ResultJson.Write(
-            [],
-            (
-                "checks",
-                new JsonArray([
-                    .. results.Select(result => new JsonObject
-                    {
-                        ["check"] = result.Check,
-                        ["severity"] = result.Word,
-                        ["message"] = result.Message,
-                        ["remediation"] = result.Remediation,
-                    }),
-                ])
-            )
-        );
-
-    private static async IAsyncEnumerable<CheckResult> RunAsync(
+    private static async Task RunAsync(
         ConfigurationOptions options,
         ParseResult parsed,
         string? account,
-        [EnumeratorCancellation] CancellationToken cancellationToken
+        Action<CheckResult> report,
+        CancellationToken cancellationToken
     )
     {
         var (configuration, read) = Read(options, parsed);
-        yield return read;
+        report(read);
         if (configuration is null)
         {
-            yield break;
+            return;
         }
 
         using var connection = ApiConnection.Open(
@@ -128,28 +96,17 @@ internal static class CheckCommand
         );
         var cluster = new ClusterChecks(connection.Client, configuration, account);
         var server = await cluster.CheckServerAsync(cancellationToken);
-        yield return server;
+        report(server);
         if (server.Severity != CheckSeverity.Error)
         {
-            await foreach (var result in cluster.RunAsync(cancellationToken))
-            {
-                yield return result;
-            }
+            await cluster.RunAsync(report, cancellationToken);
         }
 
-        foreach (var result in ToolCheck.Run(configuration))
-        {
-            yield return result;
-        }
-
-        await foreach (var result in RepositoryChecks.RunAsync(configuration, cancellationToken))
-        {
-            yield return result;
-        }
-
+        ToolCheck.Run(configuration).ToList().ForEach(report);
+        await RepositoryChecks.RunAsync(configuration, report, cancellationToken);
         if (server.Severity != CheckSeverity.Error)
         {
-            yield return await CheckOperatorAsync(configuration, cancellationToken);
+            report(await CheckOperatorAsync(configuration, cancellationToken));
         }
     }
 
@@ -179,7 +136,7 @@ internal static class CheckCommand
     private static async Task<CheckResult> CheckOperatorAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {
         const string Check = "operator";
-        using var running = OperatorClient.FromConfiguration(configuration);
+        using var running = new OperatorShards(OperatorClient.FromConfiguration(configuration));
         try
         {
             var status = await running.ReadAsync(cancellationToken);
@@ -190,7 +147,7 @@ internal static class CheckCommand
         }
         catch (NoOperatorException)
         {
-            return CheckResult.Warning(Check, $"{running.Name} has never run in this Kubernetes cluster", ClusterChecks.InstallHint);
+            return CheckResult.Warning(Check, $"{running.Named.Name} has never run in this Kubernetes cluster", ClusterChecks.InstallHint);
         }
         catch (CommandException e)
         {

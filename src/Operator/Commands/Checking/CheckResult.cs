@@ -1,4 +1,5 @@
-using GitOpsOperator.Reconcile.Plans;
+using System.Text.Json.Nodes;
+using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
@@ -26,14 +27,25 @@ internal sealed record CheckResult(CheckSeverity Severity, string Check, string 
     public static CheckResult Error(string check, string message, string remediation) =>
         new(CheckSeverity.Error, check, message, remediation);
 
-    public string Word =>
-        Severity switch
+    /// <summary>Formats the result as one line. The line starts with the severity, in color.</summary>
+    public string ToText(TerminalColors colors) =>
+        $"{colors.Write(Label.Word, Label.Color)}{new string(' ', 9 - Label.Word.Length)}{Check}: {Message.TrimEnd('.')}"
+        + (Remediation is null ? "" : $". {Remediation}");
+
+    public JsonObject ToJson() =>
+        new()
         {
-            CheckSeverity.Ok => "ok",
-            CheckSeverity.Warning => "warning",
-            _ => "error",
+            ["check"] = Check,
+            ["severity"] = Label.Word,
+            ["message"] = Message,
+            ["remediation"] = Remediation,
         };
 
-    public override string ToString() =>
-        MarkdownText.Printable($"{Word, -8} {Check}: {Message.TrimEnd('.')}{(Remediation is null ? "" : $". {Remediation}")}");
+    private (string Word, TextColor Color) Label =>
+        Severity switch
+        {
+            CheckSeverity.Ok => ("ok", TextColor.Green),
+            CheckSeverity.Warning => ("warning", TextColor.Yellow),
+            _ => ("error", TextColor.Red),
+        };
 }

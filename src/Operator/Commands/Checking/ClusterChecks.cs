@@ -1,5 +1,4 @@
 using System.Net;
-using System.Runtime.CompilerServices;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
@@ -31,31 +30,25 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
         }
     }
 
-    public async IAsyncEnumerable<CheckResult> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    public async Task RunAsync(Action<CheckResult> report, CancellationToken cancellationToken)
     {
         using var running = OperatorClient.FromConfiguration(configuration);
         var home = (running.Lease.Namespace, running.Lease.Name);
-        foreach (var result in await new PermissionsCheck(new(client, account), configuration, home).RunAsync(cancellationToken))
-        {
-            yield return result;
-        }
-
+        (await new PermissionsCheck(new(client, account), configuration, home).RunAsync(cancellationToken)).ForEach(report);
         foreach (var repository in configuration.Repositories.Where(repository => repository.Impersonate.Length > 0))
         {
-            var check = new TeamAccountCheck(client, configuration, repository, account, home.Namespace);
-            foreach (var result in await check.RunAsync(cancellationToken))
-            {
-                yield return result;
-            }
+            (await new TeamAccountCheck(client, configuration, repository, account, home.Namespace).RunAsync(cancellationToken)).ForEach(
+                report
+            );
         }
 
         foreach (var @namespace in configuration.Namespaces.Append(home.Namespace).Distinct())
         {
-            yield return await CheckNamespaceAsync(@namespace, @namespace == home.Namespace, cancellationToken);
+            report(await CheckNamespaceAsync(@namespace, @namespace == home.Namespace, cancellationToken));
         }
 
-        yield return await CheckCrdsAsync(cancellationToken);
-        yield return await new MemberCheck(client, configuration).RunAsync(cancellationToken);
+        report(await CheckCrdsAsync(cancellationToken));
+        report(await new MemberCheck(client, configuration).RunAsync(cancellationToken));
     }
 
     private async Task<CheckResult> CheckNamespaceAsync(string @namespace, bool isHome, CancellationToken cancellationToken)
@@ -84,19 +77,14 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
     private async Task<CheckResult> CheckCrdsAsync(CancellationToken cancellationToken)
     {
         const string Check = "definitions";
-        try
+        var reading = client.CustomObjects.GetAPIResourcesAsync("gitops-operator.dev", "v1alpha1", cancellationToken);
+        if (await reading.NullIfAsync(HttpStatusCode.NotFound) is not { } kinds)
         {
-            var kinds = await client.CustomObjects.GetAPIResourcesAsync("gitops-operator.dev", "v1alpha1", cancellationToken);
-            var names = kinds.Resources.Where(kind => !kind.Name.Contains('/', StringComparison.Ordinal)).Select(kind => kind.Kind);
-            return CheckResult.Ok(Check, string.Join(", ", names.Order(StringComparer.Ordinal)));
+            const string Missing = "the gitops-operator.dev CRDs are not installed, so kubectl get cannot show clusters";
+            return CheckResult.Warning(Check, Missing, "To install the CRDs, apply deploy/definitions.yaml");
         }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
-        {
-            return CheckResult.Warning(
-                Check,
-                "the gitops-operator.dev CRDs are not installed, so kubectl get cannot show clusters",
-                "To install the CRDs, apply deploy/definitions.yaml"
-            );
-        }
+
+        var names = kinds.Resources.Where(kind => !kind.Name.Contains('/', StringComparison.Ordinal)).Select(kind => kind.Kind);
+        return CheckResult.Ok(Check, string.Join(", ", names.Order(StringComparer.Ordinal)));
     }
 }

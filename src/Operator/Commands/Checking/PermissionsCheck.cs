@@ -9,47 +9,33 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
 {
     private const string Check = "rights";
 
-    public async Task<IReadOnlyList<CheckResult>> RunAsync(CancellationToken cancellationToken)
+    public async Task<List<CheckResult>> RunAsync(CancellationToken cancellationToken)
     {
         var files = RoleFiles.List(configuration.Modules.Where(module => module.IsEnabled));
-        var asked = files.SelectMany(file => ListPermissions(file).Select(right => (File: file, RbacPermission: right))).ToList();
-        IReadOnlySet<RbacPermission> denied;
+        var asked = files.SelectMany(ListPermissions).ToList();
         try
         {
-            denied = await reviews.FindDeniedAsync(asked.Select(one => one.RbacPermission), cancellationToken);
+            var denied = await reviews.FindDeniedAsync(asked, cancellationToken);
+            var groups = denied.GroupBy(right => (right.File, right.Group, right.Resource, right.Namespace)).OrderBy(group => group.Key);
+            return denied.Count == 0
+                ? [CheckResult.Ok(Check, $"{reviews.Who} has all {asked.Count} permissions listed in {string.Join(" and ", files)}")]
+                : [.. groups.Select(group => Report([.. group]))];
         }
         catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
         {
             return [reviews.Unanswered(Check, e)];
         }
-
-        if (denied.Count == 0)
-        {
-            return [CheckResult.Ok(Check, $"{reviews.Who} has all {asked.Count} permissions listed in {string.Join(" and ", files)}")];
-        }
-
-        return
-        [
-            .. asked
-                .Where(one => denied.Contains(one.RbacPermission))
-                .GroupBy(
-                    one => (one.File, one.RbacPermission.Group, one.RbacPermission.Resource, one.RbacPermission.Namespace),
-                    one => one.RbacPermission
-                )
-                .OrderBy(group => group.Key)
-                .Select(group => Report(group.Key.File, [.. group])),
-        ];
     }
 
     /// <param name="denied">The missing permissions for one resource in one namespace.</param>
-    private CheckResult Report(string file, List<RbacPermission> denied)
+    private CheckResult Report(List<RbacPermission> denied)
     {
         var right = denied[0];
         return new(
             IsOptional(right) ? CheckSeverity.Warning : CheckSeverity.Error,
             Check,
             $"{reviews.Who} cannot {AccessReviews.Format(denied, right.FullResource)} in {right.Namespace ?? "all namespaces"}",
-            RemedyFor(file, right.Namespace)
+            RemedyFor(right.File, right.Namespace)
         );
     }
 
@@ -89,15 +75,18 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
             {
                 Namespace = space,
             };
-        return everywhere.Concat(RoleFiles.ReadRoles(file).Select(AtHome));
+        return everywhere.Concat(RoleFiles.ReadRoles(file).SelectMany(AtHome));
     }
 
-    private RbacPermission AtHome(RbacPermission right) =>
-        right with
-        {
-            Namespace = home.Namespace,
-
-            // The name of the Lease depends on the operator ID, so replace the name from the RBAC file with the actual name.
-            Name = right is { Group: "coordination.k8s.io", Name: not null } ? home.Name : right.Name,
-        };
+    /// <summary>
+    /// The name of the Lease depends on the operator ID, so the name from the RBAC file is replaced with the actual name. A shard needs its
+    /// own Lease in addition to the Lease that all shards share.
+    /// </summary>
+    private IEnumerable<RbacPermission> AtHome(RbacPermission right)
+    {
+        string?[] names = right is { Group: "coordination.k8s.io", Name: not null }
+            ? [home.Name, configuration.Shard.Shard.InstanceOf(home.Name)]
+            : [right.Name];
+        return names.Distinct().Select(name => right with { Namespace = home.Namespace, Name = name });
+    }
 }

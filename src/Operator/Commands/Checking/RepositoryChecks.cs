@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Specs;
@@ -16,38 +15,31 @@ namespace GitOpsOperator.Operator.Commands.Checking;
 /// </summary>
 internal static class RepositoryChecks
 {
-    public static async IAsyncEnumerable<CheckResult> RunAsync(
-        OperatorConfiguration configuration,
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
+    private const string CheckInPod =
+        "After installation, run the check there: kubectl -n gitops-operator-system exec deployment/gitops-operator -- "
+        + "/app/gitops-operator check --config /etc/gitops-operator/config.yaml";
+
+    public static async Task RunAsync(OperatorConfiguration configuration, Action<CheckResult> report, CancellationToken cancellationToken)
     {
         using var network = new GitNetwork(TimeProvider.System);
         foreach (var repository in configuration.Repositories)
         {
             if (CredentialsOf(repository).FirstOrDefault(file => file.Length > 0 && !File.Exists(file)) is { } file)
             {
-                yield return CheckResult.Warning(
-                    $"repository {repository.Name}",
-                    $"cannot check {repository.Url}, because {file} exists only in the operator's pod",
-                    "After installation, run the check there: kubectl -n gitops-operator-system exec deployment/gitops-operator -- "
-                        + "/app/gitops-operator check --config /etc/gitops-operator/config.yaml"
-                );
+                var reason = $"cannot check {repository.Url}, because {file} exists only in the operator's pod";
+                report(CheckResult.Warning($"repository {repository.Name}", reason, CheckInPod));
                 continue;
             }
 
-            foreach (var result in await FetchAsync(configuration, repository, network, cancellationToken))
-            {
-                yield return result;
-            }
-
+            (await FetchAsync(configuration, repository, network, cancellationToken)).ForEach(report);
             if (repository is { WriteBack: true, StatusAuthor.SigningKeyFile.Length: > 0 })
             {
-                yield return await SignAsync(repository, cancellationToken);
+                report(await SignAsync(repository, cancellationToken));
             }
 
             if (repository.PullRequests is { } pulls && PullRequestValidation.Options(repository, pulls) is { } forge)
             {
-                yield return await CheckForgeAsync(repository, forge, cancellationToken);
+                report(await CheckForgeAsync(repository, forge, cancellationToken));
             }
         }
     }
@@ -65,7 +57,7 @@ internal static class RepositoryChecks
             repository.PullRequests?.App?.PrivateKeyFile ?? "",
         ];
 
-    private static async Task<IReadOnlyList<CheckResult>> FetchAsync(
+    private static async Task<List<CheckResult>> FetchAsync(
         OperatorConfiguration configuration,
         RepositoryConfiguration repository,
         GitNetwork network,

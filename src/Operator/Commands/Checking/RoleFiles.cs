@@ -12,6 +12,9 @@ internal sealed record RbacPermission(string Group, string Resource, string Verb
     /// <summary>The namespace, or null for all namespaces.</summary>
     public string? Namespace { get; init; }
 
+    /// <summary>The RBAC file that grants the permission.</summary>
+    public string File { get; init; } = "";
+
     /// <summary>True if the resource is cluster-scoped.</summary>
     public bool IsOfCluster => Resource is "nodes" or "namespaces";
 
@@ -37,11 +40,11 @@ internal static class RoleFiles
 
     /// <summary>Returns the permissions from the ClusterRoles in an RBAC file.</summary>
     public static IEnumerable<RbacPermission> ReadClusterRoles(string file) =>
-        Read(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules).SelectMany(ListPermissions);
+        ListPermissions(file, Read(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules));
 
     /// <summary>Returns the permissions from the Roles in an RBAC file.</summary>
     public static IEnumerable<RbacPermission> ReadRoles(string file) =>
-        Read(file).OfType<V1Role>().SelectMany(role => role.Rules).SelectMany(ListPermissions);
+        ListPermissions(file, Read(file).OfType<V1Role>().SelectMany(role => role.Rules));
 
     /// <summary>Returns the name of the file's first ClusterRole.</summary>
     public static string ReadName(string file) => Read(file).OfType<V1ClusterRole>().First().Metadata.Name;
@@ -52,10 +55,11 @@ internal static class RoleFiles
         return KubernetesYaml.LoadAllFromString(reader.ReadToEnd());
     }
 
-    private static IEnumerable<RbacPermission> ListPermissions(V1PolicyRule rule) =>
+    private static IEnumerable<RbacPermission> ListPermissions(string file, IEnumerable<V1PolicyRule> rules) =>
+        from rule in rules
         from @group in rule.ApiGroups
         from resource in rule.Resources
         from verb in rule.Verbs
         from name in (rule.ResourceNames ?? []).DefaultIfEmpty()
-        select new RbacPermission(@group, resource, verb, name);
+        select new RbacPermission(@group, resource, verb, name) { File = file };
 }

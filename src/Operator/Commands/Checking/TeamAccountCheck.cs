@@ -1,4 +1,5 @@
 using System.Net;
+using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
 using k8s;
 using k8s.Autorest;
@@ -27,7 +28,7 @@ internal sealed class TeamAccountCheck(
     // The operator is not allowed to query the permissions of other accounts, so it impersonates the team's account for the access review.
     private readonly AccessReviews _team = new(client, repository.Impersonate, isImpersonated: operatorAccount is null);
 
-    public async Task<IReadOnlyList<CheckResult>> RunAsync(CancellationToken cancellationToken)
+    public async Task<List<CheckResult>> RunAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -145,7 +146,7 @@ internal sealed class TeamAccountCheck(
         }
 
         var policy = configuration.PolicyOf(repository);
-        var asked = (
+        var asked =
             from space in namespaces
             from file in RoleFiles.List(
                 configuration.Modules.Where(module =>
@@ -153,15 +154,14 @@ internal sealed class TeamAccountCheck(
                 )
             )
             from right in RoleFiles.ReadClusterRoles(file).Where(IsUsedByClusters)
-            select (File: file, RbacPermission: right with { Namespace = space })
-        ).ToList();
-        var denied = await _team.FindDeniedAsync(asked.Select(one => one.RbacPermission), cancellationToken);
+            select right with
+            {
+                Namespace = space,
+            };
+        var denied = await _team.FindDeniedAsync(asked, cancellationToken);
         return
         [
-            .. asked
-                .Where(one => denied.Contains(one.RbacPermission))
-                .GroupBy(one => (one.RbacPermission.Namespace, one.File), one => one.RbacPermission)
-                .Select(group => Report(group.Key.Namespace!, group.Key.File, group)),
+            .. denied.GroupBy(right => (right.Namespace, right.File)).Select(group => Report(group.Key.Namespace!, group.Key.File, group)),
         ];
     }
 
@@ -213,17 +213,13 @@ internal sealed class TeamAccountCheck(
         return [.. named.Where(configuration.PolicyOf(repository).Reaches).Distinct().Order(StringComparer.Ordinal)];
     }
 
+    /// <summary>
+    /// If the user is not allowed to list namespaces, returns the namespaces from the configuration. The command's output names each
+    /// namespace that was checked.
+    /// </summary>
     private async Task<IEnumerable<string>> ListExistingAsync(CancellationToken cancellationToken)
     {
-        try
-        {
-            return (await client.CoreV1.ListNamespaceAsync(cancellationToken: cancellationToken)).Items.Select(one => one.Metadata.Name);
-        }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
-        {
-            // The user is not allowed to list namespaces, so use the namespaces from the configuration. The command's output names each
-            // namespace that was checked.
-            return configuration.Namespaces.Append(_home);
-        }
+        var all = await client.CoreV1.ListNamespaceAsync(cancellationToken: cancellationToken).NullIfAsync(HttpStatusCode.Forbidden);
+        return all?.Items.Select(one => one.Metadata.Name) ?? configuration.Namespaces.Append(_home);
     }
 }

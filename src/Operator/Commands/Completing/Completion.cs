@@ -17,31 +17,14 @@ internal static class Completion
     /// <summary>The timeout for fetching cluster names. It is short because the user is waiting at the prompt.</summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2);
 
-    public static async Task<int> WriteAsync(
-        RootCommand root,
-        IReadOnlyList<string> words,
-        TextWriter output,
-        CancellationToken cancellationToken
-    )
+    public static async Task<IEnumerable<string>> ListAsync(RootCommand root, IReadOnlyList<string> words)
     {
         var last = words.Count == 0 ? "" : words[^1];
-        foreach (var candidate in await CandidatesAsync(root, [.. words.SkipLast(1)], last, cancellationToken))
-        {
-            if (candidate.StartsWith(last, StringComparison.Ordinal))
-            {
-                await output.WriteLineAsync(candidate);
-            }
-        }
-
-        return (int)ExitCode.Success;
+        var candidates = await CandidatesAsync(root, [.. words.SkipLast(1)], last);
+        return candidates.Where(candidate => candidate.StartsWith(last, StringComparison.Ordinal));
     }
 
-    private static async Task<IEnumerable<string>> CandidatesAsync(
-        RootCommand root,
-        string[] before,
-        string last,
-        CancellationToken cancellationToken
-    )
+    private static async Task<IEnumerable<string>> CandidatesAsync(RootCommand root, string[] before, string last)
     {
         if (before is not [var name, .. var given] || root.Subcommands.FirstOrDefault(one => one.Name == name) is not { } command)
         {
@@ -75,8 +58,8 @@ internal static class Completion
         return command.Arguments.ElementAtOrDefault(position) switch
         {
             null => [],
-            { Name: ClusterArgument.Name } => (await QueryAsync(given, cancellationToken)).Clusters,
-            { Name: ReconcileCommand.Target } => await TargetsAsync(given, cancellationToken),
+            { Name: ClusterArgument.Name } => await QueryAsync(given, withRepositories: false),
+            { Name: ReconcileCommand.Target } => await QueryAsync(given, withRepositories: true),
             var argument => Values(argument),
         };
     }
@@ -88,39 +71,27 @@ internal static class Completion
     private static IEnumerable<string> Values(Symbol symbol) =>
         symbol.GetCompletions(CompletionContext.Empty).Select(completion => completion.Label);
 
-    private static async Task<IEnumerable<string>> TargetsAsync(string[] given, CancellationToken cancellationToken)
-    {
-        var (clusters, repositories) = await QueryAsync(given, cancellationToken);
-        return repositories.Concat(clusters);
-    }
-
     /// <summary>
-    /// Returns the cluster and repository names from the running operator. Returns empty lists on an error or timeout, because shell
-    /// completion cannot display errors.
+    /// Returns the cluster and repository names from all shards of the running operator. Returns an empty list on an error or timeout,
+    /// because shell completion cannot display errors.
     /// </summary>
-    private static async Task<(IEnumerable<string> Clusters, IEnumerable<string> Repositories)> QueryAsync(
-        string[] given,
-        CancellationToken cancellationToken
-    )
+    private static async Task<IEnumerable<string>> QueryAsync(string[] given, bool withRepositories)
     {
         var options = new OperatorOptions();
         var command = new Command("operator") { TreatUnmatchedTokensAsErrors = false };
         options.AddTo(command);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(ResponseTimeout);
+        using var limit = new CancellationTokenSource(ResponseTimeout);
         try
         {
-            using var running = options.Find(command.Parse(given));
+            using var running = options.FindAll(command.Parse(given));
             var status = await running.ReadAsync(limit.Token);
-            return (
-                (status.Clusters ?? []).Select(cluster => cluster.Cluster).OfType<string>(),
-                (status.Repositories ?? []).Select(repository => repository.Name).OfType<string>()
-            );
+            var repositories = (status.Repositories ?? []).Where(_ => withRepositories).Select(repository => repository.Name);
+            return repositories.Concat((status.Clusters ?? []).Select(cluster => cluster.Cluster)).OfType<string>();
         }
         catch (Exception e)
             when (e is CommandException or KubeConfigException or IOException or HttpRequestException or OperationCanceledException)
         {
-            return ([], []);
+            return [];
         }
     }
 }

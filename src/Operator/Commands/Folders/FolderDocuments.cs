@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
@@ -28,10 +29,6 @@ internal sealed record FolderDocuments(
     /// <summary>The files that the operator would read.</summary>
     public ImmutableArray<SourceFile> Files { get; init; } = [];
 
-    /// <summary>Returns the clusters that the folder defines, regardless of which operator manages them.</summary>
-    public static ImmutableArray<ClusterKey> ClustersIn(LocalDocuments read, ImmutableArray<IDomainModule> modules) =>
-        [.. read.Interpret(new(Modules.KindsOf(modules))).Documents.Select(document => document.Key)];
-
     /// <param name="known">The running operator's cluster reports. Empty if the operator does not respond.</param>
     public static FolderDocuments Interpret(
         LocalFolder folder,
@@ -54,10 +51,10 @@ internal sealed record FolderDocuments(
         }
 
         var (followed, outside) = Divide(folder.Read(configuration, place), place, kinds);
-        var state = followed.Interpret(kinds, configuration, place);
+        var state = followed.Validate(kinds, configuration, place).State;
         var source = new DocumentSource(folder.Path, "the working folder") { Approvals = state.Approvals, IsDraft = true };
         return new(
-            [.. state.Documents.Select(document => new SourcedDocument(document, source with { Mode = ModeOf(document) }))],
+            [.. state.Documents.Select(document => new SourcedDocument(document, SourceOf(document)))],
             [.. state.Findings, .. outside, .. DisabledDomains.Find(followed.Files, configuration.Modules)],
             place is null ? [] : [.. FindGone(place, state, known)]
         )
@@ -66,7 +63,14 @@ internal sealed record FolderDocuments(
             Files = followed.Files,
         };
 
-        DriftMode ModeOf(ClusterDocument document) => place?.FindRepository(document.Entry.Path)?.Mode ?? source.Mode;
+        DocumentSource SourceOf(ClusterDocument document) =>
+            place?.FindRepository(document.Entry.Path) is { } repository
+                ? source with
+                {
+                    Mode = repository.Mode,
+                    Note = new MaintenanceWindows(repository.Windows, TimeProvider.System).State(document.Key)?.Reason,
+                }
+                : source;
     }
 
     /// <summary>Filters out the files that the operator would not read, and returns a warning for each manifest in those files.</summary>

@@ -7,20 +7,10 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>The location of a local folder or file within its Git repository.</summary>
-internal sealed class FolderLocation
+/// <param name="Path">The path relative to the repository's root. Empty for the root itself.</param>
+/// <param name="Repositories">The entries under <c>repositories</c> in the configuration that refer to this Git repository.</param>
+internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<RepositoryConfiguration> Repositories)
 {
-    private readonly string _path;
-    private readonly bool _isFile;
-    private readonly ImmutableArray<RepositoryConfiguration> _repositories;
-
-    /// <param name="path">The path relative to the repository's root. Empty for the root itself.</param>
-    /// <param name="repositories">The configuration entries that track the repository.</param>
-    private FolderLocation(string path, bool isFile, ImmutableArray<RepositoryConfiguration> repositories) =>
-        (_path, _isFile, _repositories) = (path, isFile, repositories);
-
-    /// <summary>The entries under <c>repositories</c> in the operator's configuration that refer to this Git repository.</summary>
-    public ImmutableArray<RepositoryConfiguration> Repositories => _repositories;
-
     /// <summary>
     /// True if the repository was guessed because the checkout matches no configured URL. To guess, the command finds a running cluster
     /// whose manifest is in the folder and uses that cluster's repository.
@@ -28,7 +18,7 @@ internal sealed class FolderLocation
     public bool IsGuessed { get; private init; }
 
     /// <summary>The repository folders that the operator reads, formatted for messages.</summary>
-    public string Followed => string.Join(" and ", _repositories.Select(repository => $"{repository.Path}/").Distinct());
+    public string Followed => string.Join(" and ", Repositories.Select(repository => $"{repository.Path}/").Distinct());
 
     /// <summary>
     /// Finds the folder's location in its Git checkout. If the checkout matches no configured repository, uses the location of a running
@@ -76,16 +66,16 @@ internal sealed class FolderLocation
     /// Returns the configured repository whose <c>path</c> contains the given file, or null if the file is outside all configured paths.
     /// </summary>
     public RepositoryConfiguration? FindRepository(string file) =>
-        _repositories.FirstOrDefault(repository => repository.Scope.Contains(PathInRepository(file)));
+        Repositories.FirstOrDefault(repository => repository.Scope.Contains(PathInRepository(file)));
 
     /// <summary>Converts a path that is relative to the folder into a path from the repository's root.</summary>
-    public string PathInRepository(string file) => _isFile ? _path : TreePath.Join(_path, file) ?? file;
+    public string PathInRepository(string file) => IsFile ? Path : TreePath.Join(Path, file) ?? file;
 
     /// <summary>Returns whether a live cluster's manifest is expected to be in this folder.</summary>
     public bool Has(ClusterReportDto cluster) =>
         cluster.Path is { } file
-        && (_path.Length == 0 || file == _path || file.StartsWith($"{_path}/", StringComparison.Ordinal))
-        && _repositories.Any(repository =>
+        && (Path.Length == 0 || file == Path || file.StartsWith($"{Path}/", StringComparison.Ordinal))
+        && Repositories.Any(repository =>
             repository.Scope.Contains(file) && (cluster.Repository is null || cluster.Repository == repository.Name)
         );
 }

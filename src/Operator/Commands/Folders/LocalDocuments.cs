@@ -24,26 +24,38 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
     /// </summary>
     /// <param name="place">
     /// The folder's location in the repository. If the location is unknown (null), the method uses the configured repository whose
-    /// restrictions produce the fewest errors.
+    /// <c>allow</c> section produces the fewest errors. That guess may be wrong, so the repository's size limits do not apply, unless no
+    /// other repository is configured.
     /// </param>
-    public DesiredState Interpret(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration, FolderLocation? place)
+    public ValidatedFolder Validate(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration, FolderLocation? place)
     {
-        if (place is null)
+        if (place is null && configuration.Repositories.Count > 1)
         {
-            return InterpretAsBestFit(kinds, configuration, FindBestFit(kinds, configuration));
+            return configuration
+                .Repositories.Select(one => new ValidatedFolder(
+                    Interpret(new(kinds, policy: configuration.PolicyOf(one))),
+                    [one.Name],
+                    true
+                ))
+                .MinBy(guess => guess.State.Findings.Count(finding => finding.Severity == FindingSeverity.Error))!;
         }
 
-        var states = Files
-            .GroupBy(file => place.FindRepository(file.EntryPath))
-            .Select(group => new LocalDocuments([.. group], []).InterpretAs(kinds, configuration, group.Key))
-            .ToList();
-        return new(
+        if (place is null)
+        {
+            var only = configuration.Repositories.SingleOrDefault();
+            return new(InterpretAs(kinds, configuration, only), only is null ? [] : [only.Name], IsGuessed: false);
+        }
+
+        var groups = Files.GroupBy(file => place.FindRepository(file.EntryPath)).ToList();
+        var states = groups.ConvertAll(group => new LocalDocuments([.. group], []).InterpretAs(kinds, configuration, group.Key));
+        var all = new DesiredState(
             [.. states.SelectMany(state => state.Documents).OrderBy(document => document.Key)],
             [.. Findings, .. states.SelectMany(state => state.Findings)]
         )
         {
             Parts = [.. states.SelectMany(state => state.Parts)],
         };
+        return new(all, [.. groups.Select(group => group.Key?.Name).OfType<string>()], IsGuessed: false);
     }
 
     /// <summary>Parses all files and checks them against the <c>allow</c> section and the limits of one repository.</summary>
@@ -62,31 +74,6 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
         var limits = repository.Limits;
         var reading = new ReadingLimits { Files = limits.MaxFiles, TotalBytes = limits.MaxTotalBytes };
         return WithoutLargeFiles(limits).Interpret(new(kinds, reading, configuration.PolicyOf(repository)));
-    }
-
-    /// <summary>
-    /// Parses all files and checks them against the <c>allow</c> section of a guessed repository. The guess may be wrong, so the
-    /// repository's size limits apply only if no other repository is configured.
-    /// </summary>
-    public DesiredState InterpretAsBestFit(
-        ImmutableArray<DocumentKind> kinds,
-        OperatorConfiguration configuration,
-        RepositoryConfiguration? fitting
-    ) =>
-        fitting is not null && configuration.Repositories.Count > 1
-            ? Interpret(new(kinds, policy: configuration.PolicyOf(fitting)))
-            : InterpretAs(kinds, configuration, fitting);
-
-    /// <summary>
-    /// Returns the repository whose <c>allow</c> section produces the fewest errors, or null if no repository is configured.
-    /// </summary>
-    public RepositoryConfiguration? FindBestFit(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration)
-    {
-        return configuration.Repositories is [var only] ? only : configuration.Repositories.MinBy(CountErrors);
-
-        int CountErrors(RepositoryConfiguration repository) =>
-            Interpret(new(kinds, policy: configuration.PolicyOf(repository)))
-                .Findings.Count(finding => finding.Severity == FindingSeverity.Error);
     }
 
     private LocalDocuments WithoutLargeFiles(RepositoryLimits limits)

@@ -27,6 +27,10 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     /// <exception cref="IOException">The path does not exist or cannot be read.</exception>
     public LocalDocuments Read() => ReadOwn(RenderMode.Kustomize);
 
+    /// <summary>Returns the clusters that the path defines, regardless of which operator manages them.</summary>
+    public ImmutableArray<ClusterKey> ListClusters() =>
+        [.. Read().Interpret(new(Modules.KindsOf(modules))).Documents.Select(one => one.Key)];
+
     /// <summary>
     /// Reads the path with the settings from the operator's configuration. The path may be a Kustomize base for an overlay in the
     /// repository's configured folder. In that case, the result contains the final manifests that the operator builds from the base.

@@ -15,12 +15,12 @@ internal static class StaleCheckout
         "The plan may show steps that undo newer commits. Pull or rebase first, or use plan --revision to plan the merge.";
 
     /// <param name="place">The folder's location, or null if the folder is not in a configured repository.</param>
-    /// <param name="statuses">The status of each shard. Empty if the operator does not respond.</param>
+    /// <param name="status">The status of the running operator, or null if it does not respond.</param>
     public static IEnumerable<string> FindWarnings(
         string path,
         IEnumerable<SourceFile> files,
         FolderLocation? place,
-        IEnumerable<OperatorStatusDto> statuses
+        OperatorStatusDto? status
     )
     {
         if (place is null || WorkingCopy.Find(path) is not { } copy)
@@ -30,8 +30,7 @@ internal static class StaleCheckout
 
         // Check only the configured repositories that read these files. Other entries with the same URL may track other branches.
         var names = files.Select(file => place.FindRepository(file.EntryPath)?.Name).OfType<string>().ToHashSet();
-        return statuses
-            .SelectMany(status => status.Repositories ?? [])
+        return (status?.Repositories ?? [])
             .Where(repository => repository is { Name: { } name, Revision.Length: >= ShortCommit } && names.Contains(name))
             .DistinctBy(repository => repository.Revision)
             .Select(repository => Check(copy, repository.Name!, repository.Revision!))

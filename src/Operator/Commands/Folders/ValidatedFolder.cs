@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
@@ -12,25 +11,6 @@ namespace GitOpsOperator.Operator.Commands;
 /// </param>
 internal sealed record ValidatedFolder(DesiredState State, ImmutableArray<string> Repositories, bool IsGuessed)
 {
-    /// <param name="place">The folder's location, or null if the folder is not in a checkout of a configured repository.</param>
-    public static ValidatedFolder Create(
-        LocalDocuments read,
-        ImmutableArray<DocumentKind> kinds,
-        OperatorConfiguration configuration,
-        FolderLocation? place
-    )
-    {
-        if (place is not null)
-        {
-            var following = read.Files.Select(file => place.FindRepository(file.EntryPath)?.Name).OfType<string>().Distinct();
-            return new(read.Interpret(kinds, configuration, place), [.. following], IsGuessed: false);
-        }
-
-        var fitting = read.FindBestFit(kinds, configuration);
-        var state = read.InterpretAsBestFit(kinds, configuration, fitting);
-        return new(state, fitting is null ? [] : [fitting.Name], IsGuessed: configuration.Repositories.Count > 1);
-    }
-
     /// <summary>
     /// Returns an output line that names the repositories whose restrictions were applied. Returns null if <c>Repositories</c> is empty.
     /// </summary>

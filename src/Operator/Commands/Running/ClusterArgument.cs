@@ -1,7 +1,6 @@
 using System.CommandLine;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
@@ -90,7 +89,7 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
                 .Where(repository => repository.Error is not null || repository.Polled is null)
                 .Select(repository => $". Repository {repository.Name} {Unread(repository)}")
         );
-        throw new CommandException($"Unknown cluster {one}. {others}{MarkdownText.Printable(unread)}");
+        throw new CommandException($"Unknown cluster {one}. {others}{unread}");
 
         static string Unread(RepositoryStatusDto repository) =>
             repository.Error is { } error ? $"cannot be synced: {error}" : "has not been read yet";

@@ -15,10 +15,8 @@ internal static class EventsCommand
     {
         var options = new OperatorOptions();
         var cluster = new ClusterArgument("Defaults to all clusters");
-        var output = new Option<string>("--output", "-o") { Description = "Output format: text, json", DefaultValueFactory = _ => "text" };
-        output.AcceptOnlyFromAmong("text", "json");
+        var output = new OutputOption();
         var timeout = TimeoutOption.CreateForQuery();
-        var color = new ColorOption();
         var command = new OperatorCommand(
             "events",
             """
@@ -32,32 +30,33 @@ internal static class EventsCommand
         {
             output,
             timeout,
-            color,
         };
+        ColorOption.AddTo(command);
         cluster.AddTo(command);
         options.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
                 using var running = options.FindAll(parsed, parsed.GetValue(timeout));
-                var status = await running.ReadTogetherAsync(cancellationToken);
+                var status = await running.ReadAsync(cancellationToken);
                 var events = cluster
                     .Read(parsed)
                     .Select(status)
                     .SelectMany(one => (one.History ?? []).Select(entry => (Cluster: one.Cluster!, Entry: entry)))
                     .OrderBy(one => DriftTime.Read(one.Entry.Time))
                     .ToList();
-                Console.WriteLine(
-                    parsed.GetRequiredValue(output) switch
-                    {
-                        "json" => Json(events),
-                        _ when events.Count == 0 => "No events.",
-                        _ => Text(events, status.At, color.Read(parsed)).TrimEnd('\n'),
-                    }
-                );
+                if (output.IsJson(parsed))
+                {
+                    terminal.PrintJson(Json(events));
+                }
+                else
+                {
+                    terminal.PrintText(events.Count == 0 ? "No events." : Text(events, status.At, terminal.Colors));
+                }
+
                 if (DriftTime.Read(status.Operator?.Started) is { } started)
                 {
-                    await Console.Error.WriteLineAsync(
+                    terminal.Warn(
                         $"The operator started {AgeText.Format(status.At - started)} ago. Earlier events are shown only if they were "
                             + "written to the status branch in Git"
                     );

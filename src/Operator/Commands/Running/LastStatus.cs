@@ -2,8 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.Commands.Coloring;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using k8s;
@@ -21,7 +20,7 @@ internal static class LastStatus
     public static async Task PrintAsync(
         OperatorClient running,
         ClusterSelection selection,
-        TerminalColors colors,
+        Terminal terminal,
         CancellationToken cancellationToken
     )
     {
@@ -29,13 +28,9 @@ internal static class LastStatus
         using var limit = new CancellationTokenSource(running.AnswerTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         var rows = new List<TextCell[]>();
-        foreach (var kind in Modules.AllKinds.Select(kind => kind.Projected).OfType<ProjectedKind>())
+        var kinds = Modules.AllKinds.Select(kind => kind.Projected).OfType<ProjectedKind>();
+        foreach (var kind in kinds.Where(kind => selection.Cluster is not { } one || one.Domain == kind.Domain))
         {
-            if (selection.Cluster is { } one && one.Domain != kind.Domain)
-            {
-                continue;
-            }
-
             try
             {
                 rows.AddRange(
@@ -48,21 +43,19 @@ internal static class LastStatus
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested && DescribeFailure(e) is { } failure)
             {
-                await Console.Error.WriteLineAsync($"Cannot read the last known status from {kind.Plural}: {failure}");
+                terminal.Warn($"Cannot read the last known status from {kind.Plural}: {failure}");
             }
         }
 
-        if (rows.Count > 0)
+        if (rows.Count == 0)
         {
-            Print(rows, colors);
+            return;
         }
-    }
 
-    private static void Print(List<TextCell[]> rows, TerminalColors colors)
-    {
-        Console.WriteLine(
-            "The operator is not responding. Showing the last status that it wrote to Kubernetes. This status may be out of date.\n"
-                + "Clusters without a custom resource are not shown.\n"
+        terminal.Print(
+            "The operator is not responding. Showing the last status that it wrote to Kubernetes. This status may be out of date.",
+            "Clusters without a custom resource are not shown.",
+            ""
         );
 
         // Print the blockers in full, because the table may truncate them.
@@ -70,12 +63,12 @@ internal static class LastStatus
         {
             if (row is [var cluster, { Text: nameof(ClusterPhase.Blocked) or nameof(ClusterPhase.Refused) } phase, .., var activity])
             {
-                Console.WriteLine(MarkdownText.Printable($"{cluster.Text}: {phase.Text}: {activity.Text}") + "\n");
+                terminal.Print($"{cluster.Text}: {phase.Text}: {activity.Text}", "");
             }
         }
 
         TextCell[] header = ["CLUSTER", "PHASE", "UPDATED", "CURRENT", "ACTIVITY"];
-        Console.WriteLine(TextTable.Format([header, .. rows], colors, TextTable.TerminalWidth));
+        terminal.Print(TextTable.Format([header, .. rows], terminal.Colors, TextTable.TerminalWidth).Split('\n'));
     }
 
     /// <summary>Lists the operator's custom resources of one kind. Returns an empty list if the CRD is not installed.</summary>
@@ -89,30 +82,24 @@ internal static class LastStatus
     {
         var objects = running.Client.CustomObjects;
         var owned = $"{ObjectLabels.Owner}={new OwnerId(running.Id).Label}";
-        try
-        {
-            var list = @namespace is null
-                ? await objects.ListClusterCustomObjectAsync<CustomObjectList>(
-                    ProjectedKind.Group,
-                    ProjectedKind.Version,
-                    kind.Plural,
-                    labelSelector: owned,
-                    cancellationToken: cancellationToken
-                )
-                : await objects.ListNamespacedCustomObjectAsync<CustomObjectList>(
-                    ProjectedKind.Group,
-                    ProjectedKind.Version,
-                    @namespace,
-                    kind.Plural,
-                    labelSelector: owned,
-                    cancellationToken: cancellationToken
-                );
-            return list.Items;
-        }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
-        {
-            return [];
-        }
+        var (group, version) = (ProjectedKind.Group, ProjectedKind.Version);
+        var listing = @namespace is null
+            ? objects.ListClusterCustomObjectAsync<CustomObjectList>(
+                group,
+                version,
+                kind.Plural,
+                labelSelector: owned,
+                cancellationToken: cancellationToken
+            )
+            : objects.ListNamespacedCustomObjectAsync<CustomObjectList>(
+                group,
+                version,
+                @namespace,
+                kind.Plural,
+                labelSelector: owned,
+                cancellationToken: cancellationToken
+            );
+        return (await listing.NullIfAsync(HttpStatusCode.NotFound))?.Items ?? [];
     }
 
     /// <summary>Describes a failed request to the API server. Returns null for unrelated exceptions.</summary>

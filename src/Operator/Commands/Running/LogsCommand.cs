@@ -1,5 +1,6 @@
 using System.CommandLine;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Specs;
 using k8s;
@@ -52,19 +53,21 @@ internal static class LogsCommand
         };
         options.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
-                using var running = options.Find(parsed);
+                using var running = options.FindAll(parsed);
                 var pods = parsed.GetValue(cluster) is { } named
-                    ? await PodsOfAsync(running.Client, Readings(named, parsed.GetValue(@namespace)), cancellationToken)
-                    : await PodsOfOperatorAsync(options.FindAll(parsed), cancellationToken);
-                var logs = new PodLogs(running.Client, Console.Out)
-                {
-                    Follow = parsed.GetValue(follow),
-                    Previous = parsed.GetValue(previous),
-                    Tail = parsed.GetValue(tail),
-                    Container = parsed.GetValue(container),
-                };
+                    ? await PodsOfAsync(running.Named.Client, Readings(named, parsed.GetValue(@namespace)), cancellationToken)
+                    : await PodsOfOperatorAsync(running, cancellationToken);
+                var (follows, isPrevious) = (parsed.GetValue(follow), parsed.GetValue(previous));
+                var logs = new PodLogs(
+                    running.Named.Client,
+                    terminal,
+                    follows,
+                    isPrevious,
+                    parsed.GetValue(tail),
+                    parsed.GetValue(container)
+                );
                 await logs.WriteAsync(pods, cancellationToken);
                 return ExitCode.Success;
             }
@@ -72,14 +75,27 @@ internal static class LogsCommand
         return command;
     }
 
-    /// <summary>Returns the pods of all shards of an operator.</summary>
+    /// <summary>Returns the pods of all replicas of all shards of an operator.</summary>
+    /// <exception cref="CommandException">The operator does not run in a pod, or the user lacks permission to list pods.</exception>
     private static async Task<IReadOnlyList<V1Pod>> PodsOfOperatorAsync(OperatorShards running, CancellationToken cancellationToken)
     {
-        using var asked = running;
         var pods = new List<V1Pod>();
-        foreach (var one in await running.FindAllAsync(cancellationToken))
+        foreach (var shard in await running.FindAllAsync(cancellationToken))
         {
-            pods.AddRange(await one.PodsAsync(cancellationToken));
+            var (lease, holder) = await shard.Lease.ReadLeaseAndHolderAsync(cancellationToken);
+            var @namespace = LeaseCalls.GetPodNamespace(lease);
+            var all = await RequestErrors.ExplainAsync(
+                $"list the pods for operator {shard.Name}",
+                () => shard.Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken)
+            );
+            var active =
+                all.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.PodOf(holder))
+                ?? throw new CommandException(
+                    $"Cannot find a pod for operator {shard.Name} ({holder}) in namespace {@namespace}. "
+                        + "If the operator runs outside Kubernetes, check the logs on its host"
+                );
+            var controller = active.GetController()?.Uid;
+            pods.AddRange(all.Items.Where(pod => pod == active || (controller is not null && pod.GetController()?.Uid == controller)));
         }
 
         return pods;
@@ -133,7 +149,7 @@ internal static class LogsCommand
 
     private static async Task<IReadOnlyList<V1Pod>> PodsOfAsync(IKubernetes client, ClusterKey cluster, CancellationToken cancellationToken)
     {
-        var named = await KubernetesRequest.QueryAsync(
+        var named = await RequestErrors.ExplainAsync(
             $"list the pods for {cluster}",
             () =>
                 client.CoreV1.ListNamespacedPodAsync(

@@ -1,8 +1,8 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Specs;
 using k8s;
-using k8s.Autorest;
 using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Running;
@@ -27,44 +27,35 @@ internal static partial class ObjectOwners
         CancellationToken cancellationToken
     )
     {
+        // A forbidden list counts as empty. Missing permissions are reported later, when the clusters are observed.
         var found = new Dictionary<ClusterKey, string>();
         var ids = await FindIdsAsync(client, @namespace, cancellationToken);
-        if (ids.Count == 0)
+        foreach (var space in clusters.Where(_ => ids.Count > 0).GroupBy(cluster => cluster.Namespace))
         {
-            return found;
-        }
-
-        foreach (var space in clusters.GroupBy(cluster => cluster.Namespace))
-        {
-            var sets = await ListAsync(
-                () => client.AppsV1.ListNamespacedStatefulSetAsync(space.Key, labelSelector: Owned, cancellationToken: cancellationToken),
-                list => list.Items
-            );
-            Add(space, sets);
-            var others = space.Where(cluster => !found.ContainsKey(cluster)).ToList();
-            if (others.Count > 0)
+            var sets = client.AppsV1.ListNamespacedStatefulSetAsync(space.Key, labelSelector: Owned, cancellationToken: cancellationToken);
+            Add(space, (await sets.NullIfAsync(HttpStatusCode.Forbidden))?.Items);
+            if (!space.All(found.ContainsKey))
             {
                 // A PrometheusAgent that runs on every node has a DaemonSet instead of a StatefulSet.
-                sets = await ListAsync(
-                    () => client.AppsV1.ListNamespacedDaemonSetAsync(space.Key, labelSelector: Owned, cancellationToken: cancellationToken),
-                    list => list.Items
+                var agents = client.AppsV1.ListNamespacedDaemonSetAsync(
+                    space.Key,
+                    labelSelector: Owned,
+                    cancellationToken: cancellationToken
                 );
-                Add(others, sets);
+                Add(space, (await agents.NullIfAsync(HttpStatusCode.Forbidden))?.Items);
             }
         }
 
         return found;
 
-        void Add(IEnumerable<ClusterKey> wanted, IReadOnlyCollection<IMetadata<V1ObjectMeta>> sets)
+        void Add(IEnumerable<ClusterKey> wanted, IEnumerable<IMetadata<V1ObjectMeta>>? sets)
         {
             foreach (var cluster in wanted)
             {
-                if (
-                    sets.FirstOrDefault(set => set.GetLabel(ObjectLabels.Cluster) == cluster.Name && IsOf(set, cluster.Domain)) is { } own
-                    && ids.TryGetValue(own.GetLabel(ObjectLabels.Owner), out var id)
-                )
+                var own = sets?.FirstOrDefault(set => set.GetLabel(ObjectLabels.Cluster) == cluster.Name && IsOf(set, cluster.Domain));
+                if (own is not null && ids.TryGetValue(own.GetLabel(ObjectLabels.Owner), out var id))
                 {
-                    found[cluster] = id;
+                    found.TryAdd(cluster, id);
                 }
             }
         }
@@ -78,40 +69,19 @@ internal static partial class ObjectOwners
         item.GetLabel(ObjectLabels.Application)?.Replace("-", "", StringComparison.Ordinal) == domain;
 
     /// <returns>The operator IDs, keyed by the value of their owner label.</returns>
-    private static async Task<IReadOnlyDictionary<string, string>> FindIdsAsync(
+    private static async Task<Dictionary<string, string>> FindIdsAsync(
         IKubernetes client,
         string @namespace,
         CancellationToken cancellationToken
     )
     {
-        var maps = await ListAsync(
-            () => client.CoreV1.ListNamespacedConfigMapAsync(@namespace, cancellationToken: cancellationToken),
-            list => list.Items
-        );
-        return maps.Select(map => Revisions().Match(map.Metadata.Name))
+        var maps = client.CoreV1.ListNamespacedConfigMapAsync(@namespace, cancellationToken: cancellationToken);
+        return ((await maps.NullIfAsync(HttpStatusCode.Forbidden))?.Items ?? [])
+            .Select(map => Revisions().Match(map.Metadata.Name))
             .Where(match => match.Success)
             .Select(match => match.Groups["id"].Value)
             .Distinct()
             .ToDictionary(id => new OwnerId(id).Label);
-    }
-
-    /// <summary>
-    /// Lists objects, or returns an empty list if the API server rejects the request. Missing permissions are reported later, when the
-    /// clusters are observed.
-    /// </summary>
-    private static async Task<IReadOnlyCollection<IMetadata<V1ObjectMeta>>> ListAsync<T>(
-        Func<Task<T>> list,
-        Func<T, IEnumerable<IMetadata<V1ObjectMeta>>> items
-    )
-    {
-        try
-        {
-            return [.. items(await list())];
-        }
-        catch (HttpOperationException)
-        {
-            return [];
-        }
     }
 
     /// <summary>Matches the name of the ConfigMap in which an operator or shard records its accepted revisions.</summary>

@@ -4,7 +4,6 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.Outputs.Reports;
@@ -12,7 +11,6 @@ using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Specs;
 using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
@@ -20,6 +18,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// A client that queries the running operator for its observations and decisions. The client reads the leader election Lease to find the
 /// active replica. It then connects to that replica directly or through the API server.
 /// </summary>
+/// <remarks>If the operator does not respond, each query throws a <c>CommandException</c> with its last known state.</remarks>
 /// <param name="named">The operator's name, in the form <c>NAMESPACE/ID</c>.</param>
 /// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
 internal sealed partial class OperatorClient(string named, Uri? server, string kubeconfig, string? context, TimeProvider time) : IDisposable
@@ -27,14 +26,14 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// <summary>The polling interval while a command waits.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
+    private Kubernetes? _client;
+    private OperatorConnection? _connection;
+
     /// <summary>
     /// The namespace and name of the operator's Lease, or null if they must be derived from the operator's name. The value comes from a
     /// configuration file or is derived from the Lease that all shards share.
     /// </summary>
-    private (string Namespace, string Name)? _leaseAt;
-
-    private Kubernetes? _client;
-    private OperatorConnection? _connection;
+    public (string Namespace, string Name)? LeaseAt { get; init; }
 
     /// <summary>The operator's name as the user specified it, in the form <c>NAMESPACE/ID</c>.</summary>
     public string Name => named;
@@ -60,7 +59,7 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// ID.
     /// </summary>
     public OperatorLease Lease =>
-        field ??= _leaseAt is var (@namespace, name)
+        field ??= LeaseAt is var (@namespace, name)
             ? new(named, @namespace, [name], () => Client, time)
             : new(named, Parts.Namespace, [$"gitops-operator-{Parts.Id}", Parts.Id], () => Client, time);
 
@@ -70,25 +69,20 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
             : throw new CommandException($"--operator: invalid value '{named}'. Use NAMESPACE/ID, such as gitops-operator-system/default");
 
     /// <summary>Creates a client for the operator that runs with the given configuration.</summary>
-    public static OperatorClient FromConfiguration(OperatorConfiguration configuration) =>
-        new(
-            (configuration.LeaderElection.Namespace is { Length: > 0 } said ? said : OperatorOptions.Namespace)
-                + $"/{configuration.OperatorId}",
-            configuration.LeaderElection.Enabled != true
-            && !LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig)
-            && configuration.Http.Endpoint is { Port: > 0 } endpoint
-            && IPAddress.IsLoopback(endpoint.Address)
+    public static OperatorClient FromConfiguration(OperatorConfiguration configuration)
+    {
+        var election = configuration.LeaderElection;
+        var @namespace = election.Namespace.Length > 0 ? election.Namespace : OperatorOptions.Namespace;
+        var hasLease = election.Enabled == true || LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig);
+        var local =
+            !hasLease && configuration.Http.Endpoint is { Port: > 0 } endpoint && IPAddress.IsLoopback(endpoint.Address)
                 ? new UriBuilder(Uri.UriSchemeHttp, endpoint.Address.ToString(), endpoint.Port).Uri
-                : null,
-            configuration.Kubeconfig,
-            configuration.Context,
-            TimeProvider.System
-        )
+                : null;
+        return new($"{@namespace}/{configuration.OperatorId}", local, configuration.Kubeconfig, configuration.Context, TimeProvider.System)
         {
-            _leaseAt = configuration.LeaderElection is { Name.Length: > 0 } own
-                ? (own.Namespace.Length > 0 ? own.Namespace : OperatorOptions.Namespace, own.Name)
-                : null,
+            LeaseAt = election.Name.Length > 0 ? (@namespace, election.Name) : null,
         };
+    }
 
     /// <summary>The API client for the Kubernetes cluster in which the operator runs.</summary>
     public Kubernetes Client => _client ??= new(KubernetesAccess.Configuration(kubeconfig, context));
@@ -119,15 +113,21 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// An optional commit ID. If the ID is set, the status shows whether each repository has applied that commit or a descendant.
     /// </param>
     /// <param name="whenUnanswered">A callback that runs each time the operator does not respond.</param>
-    /// <returns>False if the condition was not met before the timeout.</returns>
+    /// <returns>Whether the condition was met before the timeout, and the last status.</returns>
     /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
-    public Task<bool> WaitAsync(
+    public async Task<(bool IsMet, OperatorStatusDto Status)> WaitAsync(
         Func<OperatorStatusDto, bool> condition,
         TimeSpan timeout,
         CancellationToken cancellationToken,
         string? revision = null,
         Action? whenUnanswered = null
-    ) => RepeatAsync(async () => condition(await ReadAsync(cancellationToken, revision)), timeout, whenUnanswered, cancellationToken);
+    )
+    {
+        OperatorStatusDto? last = null;
+        return (await RepeatAsync(IsMetAsync, timeout, whenUnanswered, cancellationToken), last!);
+
+        async Task<bool> IsMetAsync() => condition(last = await ReadAsync(cancellationToken, revision));
+    }
 
     /// <param name="ask">Sends one request and returns true if the wait is over.</param>
     private async Task<bool> RepeatAsync(
@@ -170,7 +170,6 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// <param name="revision">
     /// An optional commit ID. If the ID is set, the status shows whether each repository has applied that commit or a descendant.
     /// </param>
-    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
     public async Task<OperatorStatusDto> ReadAsync(CancellationToken cancellationToken, string? revision = null)
     {
         var path = revision is null
@@ -196,14 +195,12 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// <summary>
     /// Returns the operator's explanation of a cluster's state, or null if the operator has not observed the cluster successfully.
     /// </summary>
-    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
     public Task<string?> ExplainAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
         QueryAsync(CommandRoutes.PathOf(cluster, CommandRoutes.Explanation), cancellationToken);
 
     /// <summary>
     /// Returns the operator settings that affect plans, as YAML. Returns null if the operator's version does not support this query.
     /// </summary>
-    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
     public Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) => QueryAsync(CommandRoutes.Settings, cancellationToken);
 
     /// <summary>
@@ -211,9 +208,13 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     /// to support the query.
     /// </summary>
     /// <param name="question"><see cref="CommandRoutes.Plan"/> or <see cref="CommandRoutes.Drift"/>.</param>
-    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
-    public async Task<CommandResponse?> QueryAsync(ClusterKey cluster, string question, CancellationToken cancellationToken) =>
-        await QueryAsync(CommandRoutes.PathOf(cluster, question), cancellationToken) is { } answer
+    public async Task<CommandResponse?> QueryAsync(
+        ClusterKey cluster,
+        string question,
+        bool isVerbose,
+        CancellationToken cancellationToken
+    ) =>
+        await QueryAsync(CommandRoutes.PathOf(cluster, question) + (isVerbose ? "?verbose=true" : ""), cancellationToken) is { } answer
             ? JsonSerializer.Deserialize<CommandResponse>(answer, OperatorStatusDto.Json)
             : null;
 
@@ -238,12 +239,11 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
         new(shard.InstanceOf(named), null, kubeconfig, context, time)
         {
             AnswerTimeout = AnswerTimeout,
-            _leaseAt = (Lease.Namespace, shard.InstanceOf(Lease.Name)),
+            LeaseAt = (Lease.Namespace, shard.InstanceOf(Lease.Name)),
         };
 
     /// <summary>Requests an immediate poll of all repositories, so that the operator sees a commit that was just pushed.</summary>
     /// <returns>False if the poll did not finish within a few seconds, or if the operator is too old to support the request.</returns>
-    /// <exception cref="CommandException">The operator does not respond. The message includes the operator's last known state.</exception>
     public async Task<bool> PollAsync(CancellationToken cancellationToken) =>
         await RequestPollAsync(waited: TimeSpan.Zero, cancellationToken) == HttpStatusCode.OK;
 
@@ -296,28 +296,6 @@ internal sealed partial class OperatorClient(string named, Uri? server, string k
     {
         _connection?.Dispose();
         _client?.Dispose();
-    }
-
-    /// <summary>Returns the pods of all replicas of the operator.</summary>
-    /// <exception cref="CommandException">The operator does not run in a pod, or the user lacks permission to list pods.</exception>
-    public async Task<IReadOnlyList<V1Pod>> PodsAsync(CancellationToken cancellationToken)
-    {
-        var (lease, holder) = await Lease.ReadLeaseAndHolderAsync(cancellationToken);
-        var @namespace = LeaseCalls.GetPodNamespace(lease);
-        var pods = await KubernetesRequest.QueryAsync(
-            $"list the pods for operator {named}",
-            () => Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken)
-        );
-        if (pods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.PodOf(holder)) is not { } active)
-        {
-            throw new CommandException(
-                $"Cannot find a pod for operator {named} ({holder}) in namespace {@namespace}. "
-                    + "If the operator runs outside Kubernetes, check the logs on its host"
-            );
-        }
-
-        var controller = active.GetController()?.Uid;
-        return [.. pods.Items.Where(pod => pod == active || (controller is not null && pod.GetController()?.Uid == controller))];
     }
 
     [GeneratedRegex(@"-shard-\d+$")]

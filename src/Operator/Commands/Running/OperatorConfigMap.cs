@@ -1,6 +1,4 @@
 using System.Net;
-using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;
@@ -8,115 +6,66 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>
-/// Sends requests to an operator by annotating its ConfigMap. Write permission on the ConfigMap authorizes these requests.
+/// Sends requests to an operator by annotating its ConfigMap, which is created if necessary. Write permission on the ConfigMap authorizes
+/// these requests. If the API server rejects a request, the methods throw a <c>CommandException</c> with the API server's reason.
 /// </summary>
 internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, string name)
 {
     public override string ToString() => $"{@namespace}/{name}";
 
+    /// <summary>Sets an annotation. A null value removes the annotation. This method needs no permission to read the ConfigMap.</summary>
+    public Task AnnotateAsync(string annotation, string? value, CancellationToken cancellationToken) =>
+        WriteAsync(annotation, _ => value, readsFirst: false, cancellationToken);
+
     /// <summary>Updates an annotation with optimistic concurrency, so that concurrent updates by other commands are not lost.</summary>
     /// <param name="change">Computes the new value from the current value. The current value is null if the annotation is absent.</param>
-    /// <exception cref="CommandException">The API server rejected the request. The message includes the API server's reason.</exception>
-    public async Task ChangeAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken)
+    public Task ChangeAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken) =>
+        WriteAsync(annotation, change, readsFirst: true, cancellationToken);
+
+    private async Task WriteAsync(string annotation, Func<string?, string?> change, bool readsFirst, CancellationToken cancellationToken)
     {
-        try
+        var isWritten = false;
+        while (!isWritten)
         {
-            var isWritten = false;
-            while (!isWritten)
+            isWritten = await RequestErrors.ExplainAsync($"annotate the ConfigMap {this}", TryWriteAsync);
+        }
+
+        // Returns false if another client modified or created the ConfigMap in the meantime.
+        async Task<bool> TryWriteAsync()
+        {
+            try
             {
-                isWritten = await TryChangeAsync(annotation, change, cancellationToken);
+                await PatchOrCreateAsync();
+                return true;
+            }
+            catch (HttpOperationException conflict) when (conflict.Response.StatusCode == HttpStatusCode.Conflict)
+            {
+                return false;
             }
         }
-        catch (HttpOperationException refused)
-        {
-            throw new CommandException(new KubernetesCallException($"annotate the ConfigMap {this}", refused).Message);
-        }
-    }
 
-    /// <summary>Sets an annotation, creating the ConfigMap if necessary. A null value removes the annotation.</summary>
-    /// <exception cref="CommandException">The API server rejected the request. The message includes the API server's reason.</exception>
-    public async Task AnnotateAsync(string annotation, string? value, CancellationToken cancellationToken)
-    {
-        var annotations = new Dictionary<string, string?> { [annotation] = value };
-        try
+        async Task PatchOrCreateAsync()
         {
-            if (await PatchAsync(annotations, cancellationToken) || value is null || await CreateAsync(annotations!, cancellationToken))
+            var maps = client.CoreV1;
+            try
             {
-                return;
+                var map = readsFirst
+                    ? await maps.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
+                    : null;
+                var annotations = new Dictionary<string, string?> { [annotation] = change(map?.GetAnnotation(annotation)) };
+                object metadata = map is null ? new { annotations } : new { annotations, resourceVersion = map.ResourceVersion() };
+                var patch = new V1Patch(new { metadata }, V1Patch.PatchType.MergePatch);
+                await maps.PatchNamespacedConfigMapAsync(patch, name, @namespace, cancellationToken: cancellationToken);
             }
-
-            // Another client created the ConfigMap between the patch request and the create request.
-            await PatchAsync(annotations, cancellationToken);
-        }
-        catch (HttpOperationException refused)
-        {
-            throw new CommandException(new KubernetesCallException($"annotate the ConfigMap {this}", refused).Message);
-        }
-    }
-
-    /// <returns>False if another client modified the ConfigMap between the read and the write.</returns>
-    private async Task<bool> TryChangeAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var map = await client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken);
-            var annotations = new Dictionary<string, string> { [annotation] = change(map.GetAnnotation(annotation)) };
-            var patch = new { metadata = new { resourceVersion = map.Metadata.ResourceVersion, annotations } };
-            await client.CoreV1.PatchNamespacedConfigMapAsync(
-                new V1Patch(patch, V1Patch.PatchType.MergePatch),
-                name,
-                @namespace,
-                cancellationToken: cancellationToken
-            );
-            return true;
-        }
-        catch (HttpOperationException missing) when (missing.Response.StatusCode == HttpStatusCode.NotFound)
-        {
-            return await CreateAsync(new() { [annotation] = change(null) }, cancellationToken);
-        }
-        catch (HttpOperationException conflict) when (conflict.Response.StatusCode == HttpStatusCode.Conflict)
-        {
-            return false;
-        }
-    }
-
-    /// <returns>False if the ConfigMap does not exist.</returns>
-    private async Task<bool> PatchAsync(Dictionary<string, string?> annotations, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await client.CoreV1.PatchNamespacedConfigMapAsync(
-                new V1Patch(new { metadata = new { annotations } }, V1Patch.PatchType.MergePatch),
-                name,
-                @namespace,
-                cancellationToken: cancellationToken
-            );
-            return true;
-        }
-        catch (HttpOperationException missing) when (missing.Response.StatusCode == HttpStatusCode.NotFound)
-        {
-            return false;
-        }
-    }
-
-    /// <returns>False if the ConfigMap already exists.</returns>
-    private async Task<bool> CreateAsync(Dictionary<string, string> annotations, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await client.CoreV1.CreateNamespacedConfigMapAsync(
-                new()
+            catch (HttpOperationException missing) when (missing.Response.StatusCode == HttpStatusCode.NotFound)
+            {
+                if (change(null) is { } value)
                 {
-                    Metadata = new() { Name = name, Annotations = annotations },
-                },
-                @namespace,
-                cancellationToken: cancellationToken
-            );
-            return true;
-        }
-        catch (HttpOperationException taken) when (taken.Response.StatusCode == HttpStatusCode.Conflict)
-        {
-            return false;
+                    var map = new V1ConfigMap { Metadata = new() { Name = name } };
+                    map.SetAnnotation(annotation, value);
+                    await maps.CreateNamespacedConfigMapAsync(map, @namespace, cancellationToken: cancellationToken);
+                }
+            }
         }
     }
 }

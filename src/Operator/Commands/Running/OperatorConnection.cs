@@ -27,6 +27,9 @@ internal sealed class OperatorConnection(
     private PodConnections? _connections;
     private HttpClient? _http;
 
+    /// <summary>The viewer token, or null if the user has not set one.</summary>
+    public static string? Token => EnvironmentSetting.Read(TokenVariable);
+
     /// <summary>The URL of the active replica, or null if it has not been discovered yet.</summary>
     public Uri? Address { get; private set; }
 
@@ -48,7 +51,7 @@ internal sealed class OperatorConnection(
             Address ??= server ?? await FindAsync(either.Token);
             _http ??= CreateClient(new());
             using var request = new HttpRequestMessage(method, new Uri(Address, path));
-            request.Headers.Authorization = EnvironmentSetting.Read(TokenVariable) is { } token ? new("Bearer", token) : null;
+            request.Headers.Authorization = Token is { } token ? new("Bearer", token) : null;
             using var answer = await _http.SendAsync(request, either.Token);
             return answer.StatusCode == HttpStatusCode.Unauthorized
                 ? throw new CommandException($"The operator at {Address} requires a token. Set {TokenVariable} to an http.viewers token")

@@ -3,9 +3,7 @@ using System.Net;
 using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Writing;
 using k8s;
-using k8s.Autorest;
 using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Running;
@@ -41,17 +39,21 @@ internal sealed class OperatorLease(
     {
         foreach (var name in _found is { } known ? [known] : names)
         {
-            if (await FindAsync(name, cancellationToken) is not { } lease)
+            var reading = client().CoordinationV1.ReadNamespacedLeaseAsync(name, @namespace, cancellationToken: cancellationToken);
+            var what = $"read the operator's Lease {@namespace}/{name}";
+            if (await RequestErrors.ExplainAsync(what, () => reading.NullIfAsync(HttpStatusCode.NotFound)) is { } lease)
             {
-                continue;
+                (_found, LastRenewal) = (name, DescribeRenewal(lease.Spec));
+                return lease;
             }
-
-            _found = name;
-            LastRenewal = DescribeRenewal(lease.Spec);
-            return lease;
         }
 
-        var others = await ListOthersAsync(cancellationToken);
+        // The list of other operators is only a hint, so the message omits it if the user is not allowed to list Leases.
+        var listing = client().CoordinationV1.ListNamespacedLeaseAsync(@namespace, cancellationToken: cancellationToken);
+        var found = ((await listing.NullIfAsync(HttpStatusCode.Forbidden))?.Items ?? [])
+            .Where(lease => lease.GetAnnotation(LeaseCalls.PageAnnotation) is not null)
+            .Select(lease => $"{@namespace}/{lease.Metadata.Name}");
+        var others = string.Join(", ", found) is { Length: > 0 } list ? $". Other operators found: {list}" : "";
         throw new NoOperatorException(
             $"Cannot find operator {named} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{others}. "
                 + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes"
@@ -82,44 +84,5 @@ internal sealed class OperatorLease(
         return string.IsNullOrEmpty(lease.HolderIdentity)
             ? $" The Lease was released {age} ago"
             : $" The Lease was last renewed {age} ago by {lease.HolderIdentity}";
-    }
-
-    /// <returns>The Lease, or null if it does not exist.</returns>
-    private async Task<V1Lease?> FindAsync(string name, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await client().CoordinationV1.ReadNamespacedLeaseAsync(name, @namespace, cancellationToken: cancellationToken);
-        }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
-        {
-            return null;
-        }
-        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
-        {
-            throw new CommandException(new KubernetesCallException($"read the operator's Lease {@namespace}/{name}", e).Message);
-        }
-    }
-
-    /// <summary>
-    /// Returns a suffix for an error message. The suffix lists the other operators in the namespace. The suffix is empty if no operators
-    /// are found or the API server rejects the request.
-    /// </summary>
-    private async Task<string> ListOthersAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            var leases = await client().CoordinationV1.ListNamespacedLeaseAsync(@namespace, cancellationToken: cancellationToken);
-            var others = leases
-                .Items.Where(lease => lease.GetAnnotation(LeaseCalls.PageAnnotation) is not null)
-                .Select(lease => $"{@namespace}/{lease.Metadata.Name}")
-                .ToList();
-            return others.Count == 0 ? "" : $". Other operators found: {string.Join(", ", others)}";
-        }
-        catch (HttpOperationException)
-        {
-            // Ignore the error. The list of other operators is only a hint in the message about the missing Lease.
-            return "";
-        }
     }
 }

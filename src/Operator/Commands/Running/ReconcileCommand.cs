@@ -3,7 +3,6 @@ using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
@@ -47,118 +46,93 @@ internal static class ReconcileCommand
         };
         options.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
                 using var running = options.FindAll(parsed);
-                return await RunAsync(running, parsed.GetValue(target), cancellationToken);
+                var named = parsed.GetValue(target);
+                var shards = ClusterKey.TryParse(named, out var cluster)
+                    ? [await running.FindAsync(cluster, cancellationToken)]
+                    : await running.FindAllAsync(cancellationToken);
+                var verdicts = new List<Verdict>();
+                foreach (var shard in shards)
+                {
+                    verdicts.Add(await RunAsync(shard, named, terminal, cancellationToken));
+                }
+
+                return Verdicts.ToExitCode(verdicts);
             }
         );
         return command;
     }
 
-    private static async Task<ExitCode> RunAsync(OperatorShards running, string? target, CancellationToken cancellationToken)
-    {
-        var operators = ClusterKey.TryParse(target, out var cluster)
-            ? [await running.FindAsync(cluster, cancellationToken)]
-            : await running.FindAllAsync(cancellationToken);
-        var codes = new List<ExitCode>();
-        foreach (var one in operators)
-        {
-            codes.Add(await RunAsync(one, target, cancellationToken));
-        }
-
-        return ExitRule.Worst(codes);
-    }
-
     /// <param name="target">The name of a repository or cluster, or null for all repositories.</param>
-    public static async Task<ExitCode> RunAsync(OperatorClient running, string? target, CancellationToken cancellationToken)
+    public static async Task<Verdict> RunAsync(
+        OperatorClient running,
+        string? target,
+        Terminal terminal,
+        CancellationToken cancellationToken
+    )
     {
-        var status = await running.ReadAsync(cancellationToken);
-        var map = running.ConfigMapOf(status);
-        await ApiServerProbe.PrintApiAddressAsync(running.Client);
-        var request = ReconcileRequest.At(TimeProvider.System.GetUtcNow(), target);
-        await map.AnnotateAsync(ReconcileRequest.Annotation, request.Value, cancellationToken);
-        if (!await running.WaitAsync(now => (status = now).Operator?.Request?.Value == request.Value, ResponseTimeout, cancellationToken))
+        var map = running.ConfigMapOf(await running.ReadAsync(cancellationToken));
+        ApiServerProbe.PrintAddress(running.Client, terminal);
+        var request = ReconcileRequest.At(TimeProvider.System.GetUtcNow(), target).Value;
+        await map.AnnotateAsync(ReconcileRequest.Annotation, request, cancellationToken);
+        var (isHandled, status) = await running.WaitAsync(
+            now => now.Operator?.Request?.Value == request,
+            ResponseTimeout,
+            cancellationToken
+        );
+        if (!isHandled)
         {
-            await Console.Error.WriteLineAsync(
-                $"The request was saved in ConfigMap {map}, but the operator did not complete it within "
-                    + $"{ResponseTimeout.TotalSeconds:0} s. "
+            terminal.Warn(
+                $"The request was saved in ConfigMap {map}, but the operator did not complete it in {ResponseTimeout.TotalSeconds:0} s. "
                     + "The operator may be busy with an earlier request, or a newer request may have replaced yours"
             );
-            return ExitCode.Progressing;
+            return Verdict.Waiting;
         }
 
         var outcome = status.Operator!.Request!;
         if (outcome.Error is { } error && outcome.GoesOn != true)
         {
-            throw new CommandException($"Cannot reconcile: {MarkdownText.Printable(error)}");
+            throw new CommandException($"Cannot reconcile: {error}");
         }
 
-        var names = outcome.Repositories ?? [];
-        await running.WaitAsync(
-            now => !ClustersOf(status = now, names).Exists(one => one.Pending == true),
+        (_, status) = await running.WaitAsync(
+            now => ClustersOf(now, outcome).TrueForAll(one => one.Pending != true),
             ObservationTimeout,
             cancellationToken
         );
-        return await PrintAsync(status, names, target, outcome);
+        return Print(status, outcome, ClusterKey.TryParse(target, out var key) ? $"{key}" : null, terminal);
     }
 
     /// <summary>
     /// Prints the result of the request, including the revisions that were read and any errors that prevent manifests from being applied.
     /// </summary>
-    private static async Task<ExitCode> PrintAsync(
-        OperatorStatusDto status,
-        List<string> names,
-        string? target,
-        ReconcileRequestDto outcome
-    )
+    /// <param name="cluster">The requested cluster, or null if the request is for whole repositories.</param>
+    private static Verdict Print(OperatorStatusDto status, ReconcileRequestDto outcome, string? cluster, Terminal terminal)
     {
-        var asked = (status.Repositories ?? []).FindAll(one => names.Contains(one.Name!));
-        var clusters = ClustersOf(status, names).FindAll(one => !ClusterKey.TryParse(target, out var key) || one.Cluster == $"{key}");
-        var faults = new List<string>();
+        var asked = (status.Repositories ?? []).FindAll(one => outcome.Repositories?.Contains(one.Name!) == true);
+        var clusters = ClustersOf(status, outcome).FindAll(one => cluster is null || one.Cluster == cluster);
+        var problems = new List<Problem>();
         foreach (var repository in asked)
         {
             var leftOut = StatusFindings.ListLeftOut(status, repository, clusters);
-            Console.WriteLine(Line(repository, leftOut.Count));
-            faults.AddRange(StatusFindings.ListFindings(status, repository).Where(StatusFindings.IsError));
-            faults.AddRange(leftOut);
+            var findings = ReviewMessages.Count((repository.Findings ?? []).Count, "validation issue");
+            var skipped = leftOut.Count == 0 ? "" : $", {ClusterReport.DescribeLeftOut(leftOut.Count)}";
+            terminal.Print($"repository {repository.Name}: {repository.Error ?? $"at {repository.Revision}, {findings}{skipped}"}");
+            var errors = StatusFindings.List(status, repository, FindingSeverity.Error).Concat(leftOut);
+            problems.AddRange(errors.Select(error => new Problem(Verdict.Blocked, error)));
         }
 
-        if (ClusterKey.TryParse(target, out _) && clusters is [var written] && written.Read() is { Doing: var doing } report)
-        {
-            Console.WriteLine(
-                MarkdownText.Printable($"{report.Cluster}: {report.Phase}: {report.Summary}{(doing.Length > 0 ? $", {doing}" : "")}")
-            );
-        }
-
-        var pending = clusters.FindAll(one => one.Pending == true);
-        string[] notes =
-        [
-            .. faults,
-            .. pending.Select(one => $"{one.Cluster}: not reconciled yet"),
-            .. outcome.GoesOn == true ? [$"{outcome.Error}"] : Array.Empty<string>(),
-        ];
-        foreach (var note in notes)
-        {
-            await Console.Error.WriteLineAsync(MarkdownText.Printable(note));
-        }
-
-        return ExitRule.Worst([
-            asked.Exists(repository => repository.Error is not null) ? ExitCode.Error : ExitCode.Success,
-            faults.Count > 0 ? ExitCode.Blocked : ExitCode.Success,
-            pending.Count > 0 || outcome.GoesOn == true ? ExitCode.Progressing : ExitCode.Success,
-        ]);
-    }
-
-    private static List<ClusterReportDto> ClustersOf(OperatorStatusDto status, List<string> repositories) =>
-        (status.Clusters ?? []).FindAll(cluster => cluster.Repository is not { } name || repositories.Contains(name));
-
-    private static string Line(RepositoryStatusDto repository, int leftOut)
-    {
-        var findings = ReviewMessages.Count((repository.Findings ?? []).Count, "validation issue");
-        var parts = leftOut == 0 ? "" : $", {ClusterReport.DescribeLeftOut(leftOut)}";
-        return MarkdownText.Printable(
-            $"repository {repository.Name}: {repository.Error ?? $"at {repository.Revision}, {findings}{parts}"}"
+        terminal.Print(cluster is not null && clusters is [var only] && only.Read() is { } report ? StatusText.Summarize(report) : null);
+        problems.AddRange(
+            clusters.Where(one => one.Pending == true).Select(one => new Problem(Verdict.Waiting, $"{one.Cluster}: not reconciled yet"))
         );
+        problems.AddRange(outcome.GoesOn == true ? [new(Verdict.Waiting, $"{outcome.Error}")] : []);
+        var verdict = Problem.Report(terminal, problems);
+        return asked.Exists(repository => repository.Error is not null) ? Verdict.Unknown : verdict;
     }
+
+    private static List<ClusterReportDto> ClustersOf(OperatorStatusDto status, ReconcileRequestDto request) =>
+        (status.Clusters ?? []).FindAll(cluster => cluster.Repository is not { } name || request.Repositories?.Contains(name) == true);
 }

@@ -29,17 +29,24 @@ internal static class RestartCommand
         cluster.AddTo(command);
         options.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
                 var key = cluster.Read(parsed).Cluster!.Value;
                 using var running = options.FindAll(parsed);
-                return await RunAsync(await running.FindAsync(key, cancellationToken), key, cancellationToken);
+                return Verdicts.ToExitCode(
+                    await RunAsync(await running.FindAsync(key, cancellationToken), key, terminal, cancellationToken)
+                );
             }
         );
         return command;
     }
 
-    private static async Task<ExitCode> RunAsync(OperatorClient running, ClusterKey cluster, CancellationToken cancellationToken)
+    private static async Task<Verdict> RunAsync(
+        OperatorClient running,
+        ClusterKey cluster,
+        Terminal terminal,
+        CancellationToken cancellationToken
+    )
     {
         var status = await running.ReadAsync(cancellationToken);
         var known =
@@ -47,11 +54,11 @@ internal static class RestartCommand
             ?? throw new CommandException($"Operator {running.Name} does not manage {cluster}. Check the name with gitops-operator status");
         if (known.Read()?.Phase is ClusterPhase.Suspended or ClusterPhase.Orphaned)
         {
-            await Console.Error.WriteLineAsync(
+            terminal.Warn(
                 $"Cannot restart {cluster}, because the operator does not change clusters in the {known.Phase} phase. "
                     + "Resume the cluster or restore its manifest in Git first"
             );
-            return ExitCode.Blocked;
+            return Verdict.Blocked;
         }
 
         // Use the operator's time, because the local clock may be ahead or behind.
@@ -59,11 +66,11 @@ internal static class RestartCommand
         await running
             .ConfigMapOf(status)
             .ChangeAsync(ClusterDocument.RestartAnnotation, requests => RestartRequests.Add(requests, cluster, now), cancellationToken);
-        Console.WriteLine($"{cluster}: pods created before {RestartTime.Write(now)} will be restarted one at a time");
-        var code = await ReconcileCommand.RunAsync(running, $"{cluster}", cancellationToken);
+        terminal.Print($"{cluster}: pods created before {RestartTime.Write(now)} will be restarted one at a time");
+        var verdict = await ReconcileCommand.RunAsync(running, $"{cluster}", terminal, cancellationToken);
 
         // Manifest errors are printed but do not prevent the restart, so report success. After a failure, a CI job might retry the command
         // and restart the pods twice.
-        return code == ExitCode.Blocked ? ExitCode.Success : code;
+        return verdict == Verdict.Blocked ? Verdict.Done : verdict;
     }
 }

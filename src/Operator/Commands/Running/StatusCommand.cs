@@ -5,7 +5,6 @@ using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
@@ -20,16 +19,10 @@ internal static class StatusCommand
     {
         var options = new OperatorOptions();
         var cluster = new ClusterArgument("If omitted, all clusters are listed in a table");
-        var output = new Option<string>("--output", "-o")
-        {
-            Description = "Output format: text, json, yaml",
-            DefaultValueFactory = _ => "text",
-        };
-        output.AcceptOnlyFromAmong("text", "json", "yaml");
+        var output = new OutputOption("yaml");
         var watch = new Option<bool>("--watch", "-w") { Description = "Keep watching and print a line for each change" };
         var warnings = new Option<bool>("--warnings") { Description = "Print each warning in full instead of a count" };
         var timeout = TimeoutOption.CreateForQuery();
-        var color = new ColorOption();
         var command = new OperatorCommand(
             "status",
             """
@@ -51,103 +44,90 @@ internal static class StatusCommand
             watch,
             warnings,
             timeout,
-            color,
         };
+        ColorOption.AddTo(command);
         cluster.AddTo(command);
         options.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
-                var found = options.Find(parsed, timeout: parsed.GetValue(timeout));
-                using var running = new OperatorShards(found);
+                using var running = options.FindAll(parsed, parsed.GetValue(timeout));
                 var named = cluster.Read(parsed);
-                var colors = color.Read(parsed);
                 OperatorStatusDto status;
                 try
                 {
-                    status = await running.ReadTogetherAsync(cancellationToken);
+                    status = await running.ReadAsync(cancellationToken);
                 }
                 catch (OperatorUnresponsiveException e)
-                    when (e is not NoOperatorException && found.IsFoundByLease && parsed.GetValue(output) == "text")
+                    when (e is not NoOperatorException && running.Named.IsFoundByLease && parsed.GetValue(output) == "text")
                 {
-                    await LastStatus.PrintAsync(found, named, colors, cancellationToken);
+                    await LastStatus.PrintAsync(running.Named, named, terminal, cancellationToken);
                     throw;
                 }
 
-                var known = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
-                var text = Written(status, named, parsed.GetRequiredValue(output), colors, parsed.GetValue(warnings));
-                Console.WriteLine(text.TrimEnd('\n'));
+                Print(status, named, parsed.GetRequiredValue(output), parsed.GetValue(warnings), terminal);
                 if (parsed.GetValue(watch))
                 {
-                    await WatchAsync(running, known, named, colors, cancellationToken);
+                    await WatchAsync(running, status, named, terminal, cancellationToken);
                 }
 
-                return named.Cluster is null ? await CheckReadAsync(status) : ExitCode.Success;
+                return Verdicts.ToExitCode(Problem.Report(terminal, named.Cluster is null ? FindUnread(status) : []));
             }
         );
         return command;
     }
 
-    private static string Written(OperatorStatusDto status, ClusterSelection named, string output, TerminalColors colors, bool showWarnings)
+    /// <summary>Returns a problem for each repository that the operator has not read yet.</summary>
+    internal static List<Problem> FindUnread(OperatorStatusDto status) =>
+        [
+            .. from repository in status.Repositories ?? []
+            where repository.Polled is null
+            let why = repository.Error is null ? "has not been read yet" : "cannot be synced"
+            select new Problem(Verdict.Waiting, $"repository {repository.Name} {why}, so its clusters may be missing from the output"),
+        ];
+
+    private static void Print(OperatorStatusDto status, ClusterSelection named, string output, bool showWarnings, Terminal terminal)
     {
-        if (named.Cluster is null)
+        status.Clusters = [.. named.Select(status)];
+        var one = named.Cluster is null ? null : status.Clusters.Single();
+        if (output == "json")
         {
-            status.Clusters = [.. named.Select(status)];
-            return output switch
+            terminal.PrintJson(JsonSerializer.Serialize((object?)one ?? status, Indented));
+            return;
+        }
+
+        terminal.PrintText(
+            (output, one) switch
             {
-                "json" => JsonSerializer.Serialize(status, Indented),
-                "yaml" => StatusFiles.Yaml.Serialize(status),
-                _ => StatusText.Format(status, colors, TextTable.TerminalWidth, showWarnings),
-            };
-        }
-
-        var found = named.Select(status).Single();
-        return output switch
-        {
-            "json" => JsonSerializer.Serialize(found, Indented),
-            "yaml" => StatusFiles.Yaml.Serialize(found),
-            _ => StatusText.Format(status, found, colors, TextTable.TerminalWidth, showWarnings),
-        };
-    }
-
-    /// <summary>
-    /// Prints a warning for each repository that the operator has not read yet. The clusters of such a repository may be missing from the
-    /// output.
-    /// </summary>
-    internal static async Task<ExitCode> CheckReadAsync(OperatorStatusDto status)
-    {
-        var unread = (status.Repositories ?? []).FindAll(repository => repository.Polled is null);
-        foreach (var repository in unread)
-        {
-            var why = repository.Error is null ? "has not been read yet" : "cannot be synced";
-            await Console.Error.WriteLineAsync($"repository {repository.Name} {why}, so its clusters may be missing from the output");
-        }
-
-        return unread.Count == 0 ? ExitCode.Success : ExitCode.Progressing;
+                ("yaml", _) => StatusFiles.Yaml.Serialize((object?)one ?? status),
+                (_, null) => StatusText.Format(status, terminal.Colors, TextTable.TerminalWidth, showWarnings),
+                _ => StatusText.Format(status, one, terminal.Colors, TextTable.TerminalWidth, showWarnings),
+            }
+        );
     }
 
     private static async Task WatchAsync(
         OperatorShards running,
-        Dictionary<ClusterKey, ClusterReport> known,
+        OperatorStatusDto status,
         ClusterSelection named,
-        TerminalColors colors,
+        Terminal terminal,
         CancellationToken cancellationToken
     )
     {
+        var known = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
         var isAnswered = true;
         using var timer = new PeriodicTimer(WatchInterval);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            OperatorStatusDto status;
             try
             {
-                status = await running.ReadTogetherAsync(cancellationToken);
+                status = await running.ReadAsync(cancellationToken);
                 isAnswered = true;
             }
             catch (OperatorUnresponsiveException silent)
             {
                 // The operator does not respond while another replica takes over, so keep watching.
-                await Console.Error.WriteAsync(isAnswered ? $"{silent.Message}\n" : "");
+                terminal.Warn(isAnswered ? silent.Message : null);
                 isAnswered = false;
                 continue;
             }
@@ -155,12 +135,11 @@ internal static class StatusCommand
             foreach (var report in status.Reports.Where(report => named.Has(report.Cluster)))
             {
                 var last = known.GetValueOrDefault(report.Cluster);
-                if (last is null || last.Phase != report.Phase || ReportChange.Describe(last, report) is not null)
+                var news = ReportChange.Describe(last, report);
+                if (last?.Phase != report.Phase || news is not null)
                 {
-                    Console.WriteLine(
-                        $"{status.Time}  {report.Cluster}  {ColoredText.Format(report.Phase, colors)}  {report.Summary}"
-                            + (ReportChange.Describe(last, report) is { } news ? $"  {news}" : "")
-                    );
+                    var phase = ColoredText.Format(report.Phase, terminal.Colors);
+                    terminal.Print($"{status.Time}  {report.Cluster}  {phase}  {report.Summary}  {news}".TrimEnd());
                 }
 
                 known[report.Cluster] = report;

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
@@ -10,15 +12,15 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// Formats manifest errors and warnings for command output. Each line starts with the repository's name if the operator has several
 /// repositories.
 /// </summary>
-internal static class StatusFindings
+internal static partial class StatusFindings
 {
     private const int MaxNotes = 5;
 
     public static bool HasSeveralRepositories(OperatorStatusDto status) => status.Repositories is { Count: > 1 };
 
-    /// <summary>Returns the validation errors and warnings for a repository's manifests.</summary>
-    public static IEnumerable<string> ListFindings(OperatorStatusDto status, RepositoryStatusDto repository) =>
-        (repository.Findings ?? []).Select(finding => Prefix(status, repository) + finding);
+    /// <summary>Returns the validation errors or the validation warnings for a repository's manifests.</summary>
+    public static IEnumerable<string> List(OperatorStatusDto status, RepositoryStatusDto repository, FindingSeverity severity) =>
+        (repository.Findings ?? []).Where(line => Parse(line).Severity == severity).Select(line => Prefix(status, repository) + line);
 
     /// <summary>
     /// Returns an error for each monitor, rule or other selected resource that the repository's clusters skipped. Duplicates are removed.
@@ -39,12 +41,22 @@ internal static class StatusFindings
                 .Select(fault => Prefix(status, repository) + fault),
         ];
 
-    /// <summary>Returns whether a finding is an error. The operator reports findings as lines that include the severity.</summary>
-    public static bool IsError(string finding) => finding.Contains(": error: ", StringComparison.Ordinal);
+    /// <summary>
+    /// Reads a finding from the status, which uses the documented line format of <c>validate</c>. Only the fields around the message are
+    /// interpreted. A line in any other format is a note, which becomes a warning without a location.
+    /// </summary>
+    public static Finding Parse(string line)
+    {
+        if (FindingLine().Match(line) is not { Success: true, Groups: var parts })
+        {
+            return new(FindingSeverity.Warning, default, "", line, "");
+        }
 
-    /// <summary>Returns the validation warnings of all repositories.</summary>
-    public static List<string> ListWarnings(OperatorStatusDto status) =>
-        [.. (status.Repositories ?? []).SelectMany(repository => ListFindings(status, repository)).Where(finding => !IsError(finding))];
+        var severity = Enum.Parse<FindingSeverity>(parts["severity"].Value, ignoreCase: true);
+        return new(severity, new(parts["path"].Value, Number("line"), Number("column")), "", parts["message"].Value, parts["rule"].Value);
+
+        int Number(string part) => int.Parse(parts[part].ValueSpan, CultureInfo.InvariantCulture);
+    }
 
     /// <summary>Divides a cluster's findings by severity. A skipped resource counts as an error.</summary>
     /// <returns>
@@ -53,9 +65,10 @@ internal static class StatusFindings
     /// </returns>
     public static (List<string> Errors, List<string> Notes, List<string> Warnings) SplitBySeverity(ClusterReport report)
     {
-        var errors = report.Findings.Where(IsError).Concat(report.LeftOut.Select(resource => resource.Message)).Distinct().ToList();
+        var invalid = report.Findings.Where(finding => Parse(finding).Severity == FindingSeverity.Error);
+        var errors = invalid.Concat(report.LeftOut.Select(resource => resource.Message)).Distinct().ToList();
         var others = report.Findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
-        var notes = others.Where(finding => !finding.Contains(": warning: ", StringComparison.Ordinal)).Take(MaxNotes).ToList();
+        var notes = others.Where(finding => !FindingLine().IsMatch(finding)).Take(MaxNotes).ToList();
         return (errors, notes, [.. others.Except(notes)]);
     }
 
@@ -69,4 +82,11 @@ internal static class StatusFindings
 
     private static string Prefix(OperatorStatusDto status, RepositoryStatusDto repository) =>
         HasSeveralRepositories(status) ? $"{repository.Name}: " : "";
+
+    [GeneratedRegex(
+        @"^(?<path>.*?):(?<line>[0-9]{1,9}):(?<column>[0-9]{1,9}): (?<severity>error|warning): "
+            + @"(?<message>.*?)( \[(?<rule>[^\] ]*)\])?$",
+        RegexOptions.Singleline
+    )]
+    private static partial Regex FindingLine();
 }

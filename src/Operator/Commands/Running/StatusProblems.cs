@@ -1,8 +1,9 @@
-using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
@@ -40,7 +41,7 @@ internal static class StatusProblems
 
         foreach (var repository in repositories)
         {
-            var errors = StatusFindings.ListFindings(status, repository).Where(StatusFindings.IsError);
+            var errors = StatusFindings.List(status, repository, FindingSeverity.Error);
             var skipped = StatusFindings.ListLeftOut(status, repository, status.Clusters ?? []);
             lines.AddRange(errors.Concat(skipped).Select(MarkdownText.Printable));
         }

@@ -1,17 +1,17 @@
 using System.Text;
 using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Formats the operator's status for a terminal.</summary>
 internal static class StatusText
 {
-    private const int ShortCommit = 8;
-
     private static readonly TextCell Warning = new("Warning", TextColor.Yellow);
 
     /// <summary>Maps status conditions to row labels. These conditions describe the data that a cluster retains.</summary>
@@ -30,7 +30,7 @@ internal static class StatusText
     /// <param name="showWarnings">True to print each warning. False to print only their number.</param>
     public static string Format(OperatorStatusDto status, TerminalColors colors, int? width = null, bool showWarnings = false)
     {
-        var warnings = StatusFindings.ListWarnings(status);
+        var warnings = (status.Repositories ?? []).SelectMany(one => StatusFindings.List(status, one, FindingSeverity.Warning)).ToList();
         if (warnings.Count > 0 && !showWarnings)
         {
             warnings = [StatusFindings.SummarizeWarnings(warnings.Count, cluster: null)];
@@ -92,10 +92,9 @@ internal static class StatusText
             Row(KeptData[condition.Type], condition.Message);
         }
 
-        foreach (var drift in report.Drifts.Where(drift => drift.IsOpen))
+        foreach (var drift in ListDrift(cluster))
         {
-            var fact = drift.Fact;
-            Row("drift", $"{fact.Target} {fact.Path}: {fact.Live ?? "absent"} in the live object, {fact.Git ?? "absent"} in Git");
+            Row("drift", $"{drift.Object} {drift.Path}: {drift.Live ?? "absent"} in the live object, {drift.Git ?? "absent"} in Git");
         }
 
         notes.ForEach(note => Row("warning", note));
@@ -108,55 +107,9 @@ internal static class StatusText
             Row("warnings", StatusFindings.SummarizeWarnings(warnings.Count, report.Cluster));
         }
 
-        if (!report.Members.IsEmpty)
-        {
-            var figures = report.Members.SelectMany(member => member.Figures).Select(figure => figure.Name).Distinct().ToList();
-            text.Append('\n')
-                .Append(
-                    TextTable.Format(
-                        [
-                            ["MEMBER", "ROLE", "VERSION", "SINCE", .. figures.Select(figure => figure.ToUpperInvariant()), "HEALTH"],
-                            .. report.Members.Select(member =>
-                                (TextCell[])
-                                    [
-                                        member.Name,
-                                        member.Role,
-                                        member.Version,
-                                        AgeText.Since(member.Since, now),
-                                        .. figures.Select(name =>
-                                            member.Figures.FirstOrDefault(figure => figure.Name == name)?.Text ?? "-"
-                                        ),
-                                        new(member.Detail, StateColor.FromHealth(member.Healthy)),
-                                    ]
-                            ),
-                        ],
-                        colors,
-                        // Never truncate the reason why a member is unhealthy.
-                        width: null
-                    )
-                );
-        }
-
-        if (!report.History.IsEmpty)
-        {
-            text.Append('\n')
-                .Append(
-                    TextTable.Format(
-                        [
-                            ["LAST SEEN", "TYPE", "REASON", "MESSAGE"],
-                            .. report
-                                .History.Reverse()
-                                .Select(entry =>
-                                    (TextCell[])
-                                        [AgeText.Format(now - entry.Time), entry.IsWarning ? Warning : "Normal", entry.Reason, entry.Text]
-                                ),
-                        ],
-                        colors,
-                        width
-                    )
-                );
-        }
-
+        // Never truncate the reason why a member is unhealthy.
+        text.Append(report.Members.IsEmpty ? "" : $"\n{TextTable.Format([.. ListMembers(report, now)], colors, width: null)}");
+        text.Append(report.History.IsEmpty ? "" : $"\n{TextTable.Format([.. ListHistory(report, now)], colors, width)}");
         return text.ToString();
 
         string For(DateTimeOffset? from) => from is { } begun ? $" for {AgeText.Format(now - begun)}" : "";
@@ -170,14 +123,42 @@ internal static class StatusText
         }
     }
 
+    /// <summary>Formats a cluster's phase, summary and activity as one line.</summary>
+    public static string Summarize(ClusterReport report) =>
+        $"{report.Cluster}: {report.Phase}: {report.Summary}{(report.Doing.Length > 0 ? $", {report.Doing}" : "")}";
+
+    /// <summary>Reads the drift from the serialized report, because <see cref="ClusterReportDto.Read"/> does not restore it.</summary>
+    private static List<DriftEntryDto> ListDrift(ClusterReportDto cluster) => (cluster.Drifts ?? []).FindAll(drift => drift.IsOpen);
+
+    private static IEnumerable<TextCell[]> ListMembers(ClusterReport report, DateTimeOffset now)
+    {
+        var names = report.Members.SelectMany(member => member.Figures).Select(figure => figure.Name).Distinct().ToList();
+        yield return ["MEMBER", "ROLE", "VERSION", "SINCE", .. names.Select(name => name.ToUpperInvariant()), "HEALTH"];
+        foreach (var member in report.Members)
+        {
+            var figures = names.Select(name => member.Figures.FirstOrDefault(figure => figure.Name == name)?.Text ?? "-");
+            var health = new TextCell(member.Detail, member.Healthy ? TextColor.Green : TextColor.Red);
+            yield return [member.Name, member.Role, member.Version, AgeText.Since(member.Since, now), .. figures, health];
+        }
+    }
+
+    private static IEnumerable<TextCell[]> ListHistory(ClusterReport report, DateTimeOffset now)
+    {
+        yield return ["LAST SEEN", "TYPE", "REASON", "MESSAGE"];
+        foreach (var entry in report.History.Reverse())
+        {
+            yield return [AgeText.Format(now - entry.Time), entry.IsWarning ? Warning : "Normal", entry.Reason, entry.Text];
+        }
+    }
+
     private static string FormatTable(OperatorStatusDto status, TerminalColors colors, int? width)
     {
         var hasSeveral = StatusFindings.HasSeveralRepositories(status);
         var rows = status
-            .Clusters!.Select(cluster => (Report: cluster.Read()!, cluster.Repository))
+            .Clusters!.Select(cluster => (Report: cluster.Read()!, Written: cluster))
             .Where(cluster => cluster.Report is not null)
             .OrderBy(cluster => cluster.Report, ReportOrder.ByTrouble)
-            .Select(cluster => Cells(cluster.Report, cluster.Repository ?? ""));
+            .Select(cluster => Cells(cluster.Report, cluster.Written));
         return TextTable.Format(
             [
                 ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", .. IfSeveral("REPOSITORY"), "ACTIVITY"],
@@ -190,15 +171,15 @@ internal static class StatusText
 
         TextCell[] IfSeveral(string repository) => hasSeveral ? [repository] : [];
 
-        TextCell[] Cells(ClusterReport report, string repository) =>
+        TextCell[] Cells(ClusterReport report, ClusterReportDto written) =>
             [
                 report.Cluster.ToString(),
-                new(report.Phase.ToString(), StateColor.ForPhase(report.Phase)),
+                new(report.Phase.ToString(), ColoredText.ColorOf(report.Phase)),
                 AgeText.Since(report.Since, status.At),
                 report.Summary,
                 report.Desired,
-                $"{report.Drifts.Count(drift => drift.IsOpen)}",
-                .. IfSeveral(repository),
+                $"{ListDrift(written).Count}",
+                .. IfSeveral(written.Repository ?? ""),
                 DescribeDoing(report),
             ];
     }
@@ -229,7 +210,8 @@ internal static class StatusText
     private static string? DescribeRollout(RepositoryStatusDto repository) =>
         repository.Rollout is { } rollout ? $"rollout of {repository.Name} at {Short(rollout.Revision)}, {rollout.Summary}" : null;
 
-    private static string Short(string? revision) => revision is { Length: > ShortCommit } ? revision[..ShortCommit] : revision ?? "";
+    private static string Short(string? revision) => PlanText.ShortCommit(revision ?? "");
 
+    /// <summary>Keeps a value on one line, so that it cannot break the layout.</summary>
     private static string Shown(string text) => MarkdownText.Printable(text);
 }

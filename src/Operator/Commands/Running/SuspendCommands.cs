@@ -3,7 +3,6 @@ using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
@@ -34,16 +33,15 @@ internal static class SuspendCommands
 
             To suspend a single cluster, edit its manifest instead. See docs/git/drift.md#suspend-one-cluster.
             """,
-            reason,
-            parsed => parsed.GetRequiredValue(reason)
+            reason
         );
     }
 
     public static Command Resume() =>
-        Create("resume", "Let the operator make changes again after it was suspended or stopped manually.", null, _ => null);
+        Create("resume", "Let the operator make changes again after it was suspended or stopped manually.", reason: null);
 
-    /// <param name="value">Returns the value of the annotation, or null to remove the annotation.</param>
-    private static OperatorCommand Create(string name, string description, Option? option, Func<ParseResult, string?> value)
+    /// <param name="reason">The option with the value of the annotation, or null to remove the annotation.</param>
+    private static OperatorCommand Create(string name, string description, Option<string>? reason)
     {
         var options = new OperatorOptions();
         var command = new OperatorCommand(
@@ -52,17 +50,17 @@ internal static class SuspendCommands
             OperatorCommand.Exit(ExitCode.Success, "the operator acknowledged the request"),
             OperatorCommand.Exit(ExitCode.Progressing, "the operator has not acknowledged the request yet")
         );
-        if (option is not null)
+        if (reason is not null)
         {
-            command.Options.Add(option);
+            command.Options.Add(reason);
         }
 
         options.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
                 using var running = options.FindAll(parsed);
-                return await SetAsync(running, value(parsed), cancellationToken);
+                return await SetAsync(running, reason is null ? null : parsed.GetRequiredValue(reason), terminal, cancellationToken);
             }
         );
         return command;
@@ -71,124 +69,82 @@ internal static class SuspendCommands
     /// <summary>
     /// Sets or removes the stop annotation for every shard. A failure for one shard does not affect the remaining shards.
     /// </summary>
-    private static async Task<ExitCode> SetAsync(OperatorShards running, string? reason, CancellationToken cancellationToken)
-    {
-        var all = await running.FindAllAsync(cancellationToken);
-        await ApiServerProbe.PrintApiAddressAsync(all[0].Client);
-        var asking = all.Select(one => QueryAsync(one, cancellationToken)).ToList();
-
-        // The resume command reports whether the operator was suspended, so it must read the status first. The suspend command must not
-        // wait for an unresponsive shard.
-        if (reason is null)
-        {
-            await Task.WhenAll(asking);
-        }
-
-        var refusals = await SetCommonAsync(running, reason, cancellationToken);
-        (ExitCode Code, string Text)[] answers =
-        [
-            .. refusals,
-            .. await Task.WhenAll(all.Zip(asking, (one, asked) => SetAsync(one, asked, reason, cancellationToken))),
-        ];
-        foreach (var (code, text) in answers.Distinct())
-        {
-            await (code == ExitCode.Success ? Console.Out : Console.Error).WriteLineAsync(text);
-        }
-
-        return ExitRule.Worst(answers.Select(answer => answer.Code));
-    }
-
-    /// <summary>
-    /// Updates the stop annotation on the ConfigMap that all shards watch. The annotation also applies to shards that are added later.
-    /// Returns an empty array on success, or the error on failure.
-    /// </summary>
-    private static async Task<(ExitCode Code, string Text)[]> SetCommonAsync(
+    private static async Task<ExitCode> SetAsync(
         OperatorShards running,
         string? reason,
+        Terminal terminal,
         CancellationToken cancellationToken
     )
     {
-        try
+        var shards = await running.FindAllAsync(cancellationToken);
+        ApiServerProbe.PrintAddress(running.Named.Client, terminal);
+
+        // The suspend command must not wait for an unresponsive operator. It queries the operator first only if the user specified a URL,
+        // because the ConfigMap's name is then unknown. The resume command reports whether the operator was suspended.
+        var asksFirst = reason is null || !running.Named.IsFoundByLease;
+        var before = asksFirst
+            ? await Task.WhenAll(shards.Select(shard => shard.ReadAsync(cancellationToken).NullIfUnansweredAsync()))
+            : new OperatorStatusDto?[shards.Count];
+        var results = new List<Problem>();
+        if (shards.Count > 1)
         {
-            if (await running.FindCommonConfigMapAsync(cancellationToken) is { } common)
+            // All shards watch this ConfigMap, so the stop also applies to shards that are added later.
+            results.AddRange(await TryAnnotateAsync(running.Named.ConfigMapOf(status: null)) is { } refusal ? [refusal] : []);
+        }
+
+        results.AddRange(await Task.WhenAll(shards.Zip(before, SetOneAsync)));
+        terminal.Print(results.Where(result => result.Verdict == Verdict.Done).Select(result => result.Text).Distinct());
+        return Verdicts.ToExitCode(Problem.Report(terminal, results.FindAll(result => result.Verdict != Verdict.Done)));
+
+        async Task<Problem> SetOneAsync(OperatorClient shard, OperatorStatusDto? status)
+        {
+            var map = shard.ConfigMapOf(status);
+            if (await TryAnnotateAsync(map) is { } refusal)
             {
-                await common.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
+                return refusal;
             }
 
-            return [];
-        }
-        catch (CommandException refused)
-        {
-            return [(ExitCode.Error, refused.Message)];
-        }
-    }
-
-    private static async Task<(ExitCode Code, string Text)> SetAsync(
-        OperatorClient running,
-        Task<(OperatorStatusDto? Status, string? Unanswered)> asking,
-        string? reason,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            var (before, unanswered) = await asking;
-            var map = running.ConfigMapOf(before);
-            await map.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
-            var expected = reason is null ? null : StopSwitch.Shown(reason);
-            unanswered ??= await WaitAsync(running, expected, cancellationToken);
-            if (unanswered is not null)
+            if (await WaitAsync(shard, isStopped: reason is not null, cancellationToken) is { } unanswered)
             {
-                var said = reason is null ? "resume" : "suspend";
-                return (ExitCode.Progressing, $"The {said} request was saved in ConfigMap {map}. {unanswered}");
+                var request = reason is null ? "resume" : "suspend";
+                return new(Verdict.Waiting, $"The {request} request was saved in ConfigMap {map}. {unanswered}");
             }
 
-            if (expected is not null)
-            {
-                return (ExitCode.Success, $"All changes are suspended: {MarkdownText.Printable(expected)}");
-            }
-
-            return (ExitCode.Success, before?.Operator?.Stopped is null ? "The operator was not suspended" : "The operator has resumed");
+            var resumed = status is { Operator.Stopped: null } ? "The operator was not suspended" : "The operator has resumed";
+            return new(Verdict.Done, reason is null ? resumed : $"All changes are suspended: {StopSwitch.Shown(reason)}");
         }
-        catch (CommandException refused)
+
+        async Task<Problem?> TryAnnotateAsync(OperatorConfigMap map)
         {
-            return (ExitCode.Error, refused.Message);
+            try
+            {
+                await map.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
+                return null;
+            }
+            catch (CommandException refused)
+            {
+                return new(Verdict.Unknown, refused.Message);
+            }
         }
     }
 
     /// <summary>
     /// Waits for the operator to acknowledge the request. Returns null on success, and otherwise the reason for the failure.
     /// </summary>
-    private static async Task<string?> WaitAsync(OperatorClient running, string? expected, CancellationToken cancellationToken)
+    private static async Task<string?> WaitAsync(OperatorClient shard, bool isStopped, CancellationToken cancellationToken)
     {
         try
         {
-            return await running.WaitAsync(status => status.Operator?.Stopped == expected, ResponseTimeout, cancellationToken)
-                ? null
-                : $"The operator did not acknowledge the request within {ResponseTimeout.TotalSeconds:0} s";
+            var (isMet, _) = await shard.WaitAsync(
+                status => (status.Operator?.Stopped is not null) == isStopped,
+                ResponseTimeout,
+                cancellationToken
+            );
+            return isMet ? null : $"The operator did not acknowledge the request within {ResponseTimeout.TotalSeconds:0} s";
         }
         catch (CommandException silent)
         {
             return silent.Message;
-        }
-    }
-
-    /// <summary>
-    /// Returns the operator's status or an error message. The error is not thrown, because users must be able to suspend an unresponsive
-    /// operator.
-    /// </summary>
-    private static async Task<(OperatorStatusDto? Status, string? Unanswered)> QueryAsync(
-        OperatorClient running,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            return (await running.ReadAsync(cancellationToken), null);
-        }
-        catch (CommandException e)
-        {
-            return (null, e.Message);
         }
     }
 }

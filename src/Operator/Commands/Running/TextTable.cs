@@ -1,5 +1,5 @@
 using System.Text;
-using GitOpsOperator.Operator.Commands.Coloring;
+using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands.Running;

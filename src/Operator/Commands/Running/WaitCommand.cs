@@ -2,7 +2,6 @@ using System.CommandLine;
 using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
@@ -29,7 +28,6 @@ internal static class WaitCommand
             }
         });
         var timeout = TimeoutOption.Create(TimeSpan.FromMinutes(10));
-        var color = new ColorOption();
         var command = new OperatorCommand(
             "wait",
             """
@@ -46,23 +44,17 @@ internal static class WaitCommand
         {
             revision,
             timeout,
-            color,
         };
+        ColorOption.AddTo(command);
         cluster.AddTo(command);
         options.AddTo(command);
         command.SetAction(
-            async (parsed, cancellationToken) =>
+            async (parsed, terminal, cancellationToken) =>
             {
                 using var running = options.FindAll(parsed);
                 var named = cluster.Read(parsed);
-                return await RunAsync(
-                    await running.FindAsync(named.Cluster!.Value, cancellationToken),
-                    named,
-                    parsed.GetValue(revision),
-                    parsed.GetValue(timeout),
-                    color.Read(parsed),
-                    cancellationToken
-                );
+                var shard = await running.FindAsync(named.Cluster!.Value, cancellationToken);
+                return await RunAsync(shard, named, parsed.GetValue(revision), parsed.GetValue(timeout), terminal, cancellationToken);
             }
         );
         return command;
@@ -73,7 +65,7 @@ internal static class WaitCommand
         ClusterSelection cluster,
         string? revision,
         TimeSpan timeout,
-        TerminalColors colors,
+        Terminal terminal,
         CancellationToken cancellationToken
     )
     {
@@ -96,35 +88,16 @@ internal static class WaitCommand
         catch (OperatorUnresponsiveException silent) when (lastAnswer is { } last)
         {
             var age = AgeText.Format(TimeProvider.System.GetElapsedTime(last.At));
-            throw new OperatorUnresponsiveException(
-                $"{silent.Message.TrimEnd('.')}. Last reported status ({age} ago): {MarkdownText.Printable(last.Text)}"
-            );
+            throw new OperatorUnresponsiveException($"{silent.Message.TrimEnd('.')}. Last reported status ({age} ago): {last.Text}");
         }
         finally
         {
             line.End();
         }
 
-        var text = colors.Write(
-            MarkdownText.Printable(progress.Text),
-            progress.Code switch
-            {
-                ExitCode.Success => TextColor.Green,
-                ExitCode.Progressing => TextColor.Yellow,
-                _ => TextColor.Red,
-            }
-        );
-        Console.WriteLine($"{text} ({(progress.IsFinal ? "after" : "timed out after")} {line.Elapsed})");
-        foreach (var fault in progress.LeftOut)
-        {
-            Console.WriteLine($"  {MarkdownText.Printable(fault)}");
-        }
-
-        if (progress.Remediation is { } remediation)
-        {
-            Console.WriteLine(MarkdownText.Printable(remediation));
-        }
-
+        var text = terminal.Colors.Write(progress.Text, ColoredText.ColorOf(progress.Verdict));
+        terminal.Print($"{text} ({(progress.IsFinal ? "after" : "timed out after")} {line.Elapsed})");
+        terminal.Print([.. progress.LeftOut.Select(fault => $"  {fault}"), progress.Remediation]);
         return progress.Code;
 
         // Force a poll, because the user may have pushed just after the operator last read the repository.
@@ -164,20 +137,16 @@ internal static class WaitCommand
 
         async Task<OperatorStatusDto> ReadCertainAsync()
         {
-            OperatorStatusDto? read = null;
-            await running.WaitAsync(
-                status =>
-                {
-                    read = status;
-                    Note(status);
-                    return revision is not null || WaitProgress.IsCertain(status, cluster.Cluster!.Value);
-                },
-                timeout < ResponseTimeout ? timeout : ResponseTimeout,
-                cancellationToken,
-                revision,
-                () => line.Show(WaitProgress.Unanswered.Text)
-            );
-            return read!;
+            var limit = timeout < ResponseTimeout ? timeout : ResponseTimeout;
+            return (
+                await running.WaitAsync(IsCertain, limit, cancellationToken, revision, () => line.Show(WaitProgress.Unanswered.Text))
+            ).Status;
+        }
+
+        bool IsCertain(OperatorStatusDto status)
+        {
+            Note(status);
+            return revision is not null || WaitProgress.IsCertain(status, cluster.Cluster!.Value);
         }
     }
 }

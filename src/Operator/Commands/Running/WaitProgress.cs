@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
@@ -11,34 +9,30 @@ namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Describes how far a cluster has progressed in applying a commit.</summary>
 /// <param name="IsFinal">True if waiting longer cannot change the result.</param>
-/// <param name="Code">The exit code if the command stops waiting now.</param>
+/// <param name="Verdict">The verdict if the command stops waiting now.</param>
 /// <param name="Remediation">The action that the user can take, or null if no action is needed.</param>
-internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, string? Remediation = null)
+internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, string? Remediation = null)
 {
-    /// <summary>Blockers that only a new commit can resolve. Blockers that need an approval are checked separately.</summary>
-    private static readonly BlockerRule[] EndedByCommit = [ReconcileBlockers.DocumentUnusable, AdmissionBlockers.TooManyChanged];
+    public ExitCode Code => Verdicts.ToExitCode(Verdict);
 
     /// <summary>The error of each monitor, rule or other selected resource that the cluster skipped.</summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
     /// <summary>The progress to show until the operator responds for the first time.</summary>
-    public static WaitProgress Unanswered { get; } = new(false, ExitCode.Progressing, "waiting for the operator to respond");
+    public static WaitProgress Unanswered { get; } = new(false, Verdict.Waiting, "waiting for the operator to respond");
 
     /// <summary>Returns the progress to show while the operator is polling its repositories.</summary>
     public static WaitProgress Polling(ClusterKey cluster) =>
-        new(false, ExitCode.Progressing, $"{cluster}: the operator is still polling its repositories");
+        new(false, Verdict.Waiting, $"{cluster}: the operator is still polling its repositories");
 
     /// <summary>
     /// Returns true if the status proves that the cluster exists or does not exist. The cluster exists if the status lists it. An unlisted
     /// cluster is known not to exist only after the operator has read every repository successfully.
     /// </summary>
     public static bool IsCertain(OperatorStatusDto status, ClusterKey cluster) =>
-        IsKnown(status, cluster)
+        (status.Clusters ?? []).Exists(one => one.Cluster == cluster.ToString())
         || (status.Repositories ?? []) is { Count: > 0 } repositories
             && repositories.TrueForAll(repository => repository is { Polled: not null, Error: null });
-
-    public static bool IsKnown(OperatorStatusDto status, ClusterKey cluster) =>
-        (status.Clusters ?? []).Exists(one => one.Cluster == cluster.ToString());
 
     /// <summary>
     /// Returns true if the operator has already applied a descendant of the given commit. If the result is true, the caller should request
@@ -58,7 +52,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
             var error = behind.Select(repository => repository.Error).FirstOrDefault(error => error is not null);
             return new(
                 false,
-                ExitCode.Progressing,
+                Verdict.Waiting,
                 $"{cluster}: the operator has not read commit {revision} yet{(error is null ? "" : $": {error}")}"
             );
         }
@@ -67,17 +61,17 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         // still an ancestor of the applied commit, so the check above misses this case.
         if (FindUnread(status.Repositories ?? [], written) is { } unread && (revision is null || IsRewritten(unread)))
         {
-            return new(false, ExitCode.Progressing, $"{cluster}: cannot read repository {unread.Name}: {unread.Error}");
+            return new(false, Verdict.Waiting, $"{cluster}: cannot read repository {unread.Name}: {unread.Error}");
         }
 
         if (written is null && revision is not null && IsCertain(status, cluster))
         {
-            return new(true, ExitCode.Error, $"{cluster}: no manifest in commit {revision} defines this cluster");
+            return new(true, Verdict.Unknown, $"{cluster}: no manifest in commit {revision} defines this cluster");
         }
 
         if (written?.Read() is not { } report || written.Pending == true)
         {
-            return new(false, ExitCode.Progressing, $"{cluster}: not reconciled yet");
+            return new(false, Verdict.Waiting, $"{cluster}: not reconciled yet");
         }
 
         return FromReport(report);
@@ -119,7 +113,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         if (report is { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: false })
         {
             var without = $"{report.Cluster}: {ClusterReport.DescribeLeftOut(report.LeftOut.Length)}, {report.Summary}";
-            return new(true, ExitCode.Blocked, without, "Correct the manifests in Git")
+            return new(true, Verdict.Blocked, without, "Correct the manifests in Git")
             {
                 LeftOut = [.. report.LeftOut.Select(resource => resource.Message)],
             };
@@ -127,18 +121,17 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
 
         if (report.Phase == ClusterPhase.Converged)
         {
-            return new(true, ExitCode.Success, text + DescribeDegradation(report));
+            return new(true, Verdict.Done, text + DescribeDegradation(report));
         }
 
-        var needsCommit = report.Blocker is { } blocker && (blocker.NeedsApproval() || EndedByCommit.Contains(blocker.Kind));
-        var isPassing = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked && !needsCommit;
+        var isPassing = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked && !Verdicts.NeedsCommit(report.Blocker);
         if (isPassing && report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false }) is { } refusal)
         {
             // The cluster is still applying an older manifest. The newest manifest was rejected, so waiting cannot help.
-            return new(true, ExitCode.Blocked, text, refusal.Message);
+            return new(true, Verdict.Blocked, text, refusal.Message);
         }
 
-        return new(!isPassing, ExitRule.CodeFor(report), text, report.Blocker?.Remediation);
+        return new(!isPassing, Verdicts.AfterWaiting(report), text, report.Blocker?.Remediation);
     }
 
     /// <summary>Returns a message suffix if a converged cluster is degraded, for example because a replica is unavailable.</summary>

@@ -1,0 +1,153 @@
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Operator.Outputs.StatusBranch;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary>Computes plans and drift by observing the live clusters directly, instead of using the operator's results.</summary>
+/// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
+internal sealed class LiveResults(LiveClusterSession session, CommandResult result, Loss? loss)
+{
+    /// <summary>Adds the results for the current manifests of the configured repositories.</summary>
+    public async Task AddRepositoriesAsync(OperatorShards running, CancellationToken cancellationToken)
+    {
+        var (documents, findings) = await session.ReadRepositoriesAsync(cancellationToken);
+        result.Commits.AddRange(session.Commits);
+        result.Findings.AddRange(findings);
+        if (documents.IsEmpty && findings.IsEmpty)
+        {
+            result.Problems.Add(Problem.NothingDefined);
+        }
+
+        var status = result.IsDiff ? null : await running.ReadAsync(cancellationToken).NullIfUnansweredAsync();
+        await AddAsync(documents, status?.Reports ?? [], cancellationToken);
+    }
+
+    /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
+    public async Task AddAsync(
+        IEnumerable<SourcedDocument> documents,
+        IEnumerable<ClusterReport> reports,
+        CancellationToken cancellationToken
+    )
+    {
+        var known = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
+        var ordered = documents.OrderBy(entry => entry.Cluster).ToList();
+        var defined = ordered.Select(entry => entry.Cluster).ToHashSet();
+        foreach (var (document, source) in ordered)
+        {
+            try
+            {
+                await (result.IsDiff ? AddDriftAsync(document, source, cancellationToken) : AddPlanAsync(document, source));
+            }
+            catch (SecretsDeniedException denied)
+            {
+                result.Problems.Add(new(Verdict.Unknown, denied.Message));
+            }
+        }
+
+        async Task AddPlanAsync(ClusterDocument document, DocumentSource source)
+        {
+            var domain = session.Domains[document.Key.Domain];
+            if (RenamedClusters.FormerOf(document, defined, domain.KnownOrigins) is { } former)
+            {
+                source = source with { Note = RenamedClusters.Explain(document.Key, former) };
+                if (source.IsDraft && known.GetValueOrDefault(former)?.Phase != ClusterPhase.Orphaned)
+                {
+                    result.AddUnmanaged(former);
+                }
+            }
+
+            IEnumerable<PlanView> plans = loss is { } lost
+                ? await domain.PlanAfterAsync(lost, document, source, cancellationToken)
+                : [WithBlocker(await domain.PlanAsync(document, source, cancellationToken), source, known.GetValueOrDefault(document.Key))];
+            foreach (var plan in plans)
+            {
+                result.Add(source.IsDraft ? WithLocalPath(plan, document, source) : plan);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns true if the manifest in Git has been fully applied. The result can be true even if the plan has steps, because steps also
+    /// correct drift and repair failed members.
+    /// </summary>
+    internal static bool IsApplied(PlanForecast plan, bool isSpecChanged, bool hasDrift)
+    {
+        if (plan.Verdict == PlanVerdict.NothingToDo)
+        {
+            return true;
+        }
+
+        if (isSpecChanged || !plan.Change.IsEmpty || plan.NeedsCommit)
+        {
+            return false;
+        }
+
+        // The operator accepts a manifest before it restarts the pods. The restarts may still be stuck or waiting for a maintenance window.
+        return hasDrift || (plan.Summary.Restart == 0 && plan.Stop is null);
+    }
+
+    private async Task AddDriftAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
+    {
+        // Drift is measured against the last manifest that the operator accepted. Only the plan shows whether that manifest is the newest
+        // one in Git.
+        var domain = session.Domains[document.Key.Domain];
+        var plan = (await domain.PlanAsync(document, source, cancellationToken)).Forecast;
+        var drifts = await domain.DriftsAsync(document, source, cancellationToken);
+        var isApplied = IsApplied(plan, domain.IsChange(document), hasDrift: drifts.Any(DriftFiles.IsOpen));
+        result.Add(CommandRoutes.DriftOf(document.Key, drifts, isApplied));
+        result.Problems.AddRange(plan.LeftOut.Select(Problem.Skipped));
+        if (!isApplied && !document.IsSwitchedOff)
+        {
+            const string Activity = "run gitops-operator plan to see the remaining steps";
+            result.Problems.Add(Problem.Unapplied(document.Key, plan.Stop, plan.Verdict == PlanVerdict.Refused, Activity));
+        }
+    }
+
+    /// <summary>
+    /// Labels the plan with the path of the local manifest file. The local path is used even if an identical manifest is already committed
+    /// and applied. The plan already contains the source's note.
+    /// </summary>
+    private static PlanView WithLocalPath(PlanView plan, ClusterDocument document, DocumentSource source) =>
+        PlanView.Create(
+            plan.Forecast with
+            {
+                Source = $"{document.Entry.Path}:{document.Entry.Line}",
+                Commit = source.Commit,
+            },
+            source with
+            {
+                Note = null,
+            }
+        );
+
+    /// <summary>
+    /// Stops the plan if the running operator reports the same commit as blocked or refused. The operator observes clusters continuously,
+    /// so it detects blockers that this command would miss. Temporary blockers, such as a maintenance window, do not change the plan.
+    /// </summary>
+    private static PlanView WithBlocker(PlanView plan, DocumentSource source, ClusterReport? report)
+    {
+        if (
+            report is not { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker }
+            || report.Revision != source.Commit
+            || AdmissionBlockers.IsOne(blocker.Rule)
+        )
+        {
+            return plan;
+        }
+
+        return plan.StoppedBy(
+            report.BlockedSince is { } since ? blocker with { Reason = $"{blocker.Reason} (since {DriftTime.Shown(since)})" } : blocker,
+            report.Phase == ClusterPhase.Refused ? PlanVerdict.Refused : PlanVerdict.Waits
+        );
+    }
+}

@@ -1,0 +1,147 @@
+using System.Text.Json;
+using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary>The verdict on one cluster, with its plan or drift in each output format.</summary>
+/// <param name="HasNoSteps">True if the text reports that no changes are needed. The cluster may still skip a selected resource.</param>
+internal sealed record ClusterResult(Verdict Verdict, string Text, string Markdown, string Json, bool HasNoSteps = false);
+
+/// <summary>Collects the result of <c>plan</c> or <c>diff</c>, whether it comes from the operator, a folder or a Git revision.</summary>
+internal sealed class CommandResult
+{
+    /// <summary>True for <c>diff</c>, and false for <c>plan</c>.</summary>
+    public bool IsDiff { get; init; }
+
+    /// <summary>True if the text of a plan includes the details of the fault analysis.</summary>
+    public bool IsVerbose { get; init; }
+
+    public List<ClusterResult> Clusters { get; } = [];
+
+    public List<Finding> Findings { get; } = [];
+
+    /// <summary>The problems that are missing from the plans or drift reports in <see cref="Clusters"/>.</summary>
+    public List<Problem> Problems { get; } = [];
+
+    /// <summary>The commits that the results are based on, with one line for each repository.</summary>
+    public List<string> Commits { get; } = [];
+
+    /// <summary>Warnings that affect all results, such as an outdated checkout. They do not change the exit code.</summary>
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>The checks that only the operator can perform, each with the reason. They do not change the exit code.</summary>
+    public List<string> NotChecked { get; } = [];
+
+    /// <summary>The review of the merge for <c>plan --revision</c>. Null for all other results.</summary>
+    public Review? Review { get; private set; }
+
+    public ExitCode Code =>
+        Verdicts.ToExitCode([
+            .. Clusters.Select(cluster => cluster.Verdict),
+            .. Findings.Select(Verdicts.Of),
+            .. Problems.Select(problem => problem.Verdict),
+            Review is null ? Verdict.Done : Verdicts.Of(Review),
+        ]);
+
+    public IEnumerable<string> ListProblems(Verdict verdict) =>
+        Problems.Where(problem => problem.Verdict == verdict).Select(problem => problem.Text).Distinct();
+
+    public void Add(CommandResponse answer)
+    {
+        var text = IsVerbose ? answer.VerboseText ?? answer.Text : answer.Text;
+        var verdict = Verdicts.Of(answer.Verdict, answer.NeedsCommit);
+        Clusters.Add(new(verdict, text, answer.Markdown, answer.Json, HasNoSteps: answer.Verdict == PlanVerdict.NothingToDo));
+    }
+
+    /// <param name="needsCommit">Overrides the plan's own value, which also counts errors that the proposed change did not cause.</param>
+    public void Add(PlanView plan, bool? needsCommit = null) =>
+        Add(
+            new CommandResponse(plan.Verdict, plan.Text, plan.Markdown, plan.Json)
+            {
+                NeedsCommit = needsCommit ?? plan.Forecast.NeedsCommit,
+                VerboseText = IsVerbose ? PlanText.Write(plan.Forecast, verbose: true) : null,
+            }
+        );
+
+    /// <summary>Adds a cluster whose manifest was removed, unless the result already lists that cluster.</summary>
+    public void AddUnmanaged(ClusterKey cluster)
+    {
+        const string Outcome = "removed from Git: the cluster keeps running but is no longer managed";
+        var markdown = $"### {MarkdownText.Escape(cluster.ToString())}\n\n{Outcome}";
+        var unmanaged = new ClusterResult(Verdict.Unmanaged, $"{cluster}\n  {Outcome}", markdown, PlanJson.WriteUnmanaged(cluster));
+        if (!Clusters.Contains(unmanaged))
+        {
+            Clusters.Add(unmanaged);
+        }
+    }
+
+    public void Add(Review review)
+    {
+        Review = review;
+        Findings.AddRange(review.Findings);
+        NotChecked.AddRange(review.NotChecked.Select(check => $"Not checked: {check}."));
+        Problems.AddRange(review.LeftOut.Select(Problem.Skipped));
+        if (review.Blocker is { By: var blocker })
+        {
+            Problems.Add(new(Verdict.Blocked, $"{blocker.Reason}. {blocker.Remediation}"));
+        }
+
+        foreach (var cluster in review.Clusters)
+        {
+            switch (cluster)
+            {
+                case { Error: { } error }:
+                    Problems.Add(new(Verdict.Unknown, $"cannot plan {cluster.Cluster}: {error}"));
+                    break;
+                case { Change: DocumentChange.Removed }:
+                    AddUnmanaged(cluster.Cluster);
+                    break;
+                case { Plan: { } plan }:
+                    Add(PlanView.Create(plan, new("", plan.Commit)), cluster.NeedsApproval);
+                    break;
+                default:
+                    AddFields(cluster);
+                    break;
+            }
+        }
+    }
+
+    /// <summary>Adds a cluster's changed manifest fields. This output is used if the user did not request a plan.</summary>
+    private void AddFields(ClusterReview cluster)
+    {
+        var json = new
+        {
+            Cluster = new
+            {
+                cluster.Cluster.Domain,
+                cluster.Cluster.Namespace,
+                cluster.Cluster.Name,
+            },
+            Verdict = "not-planned",
+            Fields = cluster.Fields.Select(change => new
+            {
+                change.Path,
+                change.Was,
+                change.Becomes,
+            }),
+        };
+        var text = string.Join(
+            "\n  ",
+            cluster.Fields.Select(change => Describe(change).ReplaceLineEndings(" ")).Prepend($"{cluster.Cluster}")
+        );
+        Clusters.Add(new(Verdict.Changes, text, Markdown: "", JsonSerializer.Serialize(json, JsonSerializerOptions.Web)));
+    }
+
+    private static string Describe(FieldChange change) =>
+        change switch
+        {
+            { Was: null } => $"{change.Path}: {change.Becomes}",
+            { Becomes: null } => $"{change.Path} removed (was {change.Was})",
+            _ => $"{change.Path} {change.Was} -> {change.Becomes}",
+        };
+}

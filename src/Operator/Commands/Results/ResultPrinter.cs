@@ -1,0 +1,98 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Operator.Commands.Coloring;
+using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Reviews;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary>Prints the result of <c>plan</c> or <c>diff</c> to standard output, and each problem to standard error.</summary>
+internal static class ResultPrinter
+{
+    /// <summary>The maximum length of a review in Markdown. Text of this length fits in a comment on every major Git provider.</summary>
+    private const int MaxReviewLength = 65_536 - PlanComment.MaxMarkerLength;
+
+    public static ExitCode Print(CommandResult result, string format, Terminal terminal)
+    {
+        if (format == "markdown" && result.Review is { } review)
+        {
+            // The review already lists its own problems.
+            var asOf = review.WithoutLiveState is null ? TimeProvider.System.GetUtcNow() : (DateTimeOffset?)null;
+            terminal.PrintText(ReviewMarkdown.Write(review with { AsOf = asOf }, MaxReviewLength));
+            terminal.Warn(result.Findings.Except(review.Findings).Select(finding => finding.ToString()));
+            return result.Code;
+        }
+
+        terminal.Warn(result.Commits.Distinct());
+        Problem.Report(terminal, result.Problems);
+        terminal.Warn(result.Findings.Distinct().Select(finding => finding.ToString()));
+        if (format is "json" or "json-list")
+        {
+            terminal.Warn(result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.NotChecked).Distinct());
+            terminal.PrintJson(format == "json" ? WriteJson(result) : $"[{string.Join(",\n", result.Clusters.Select(one => one.Json))}]");
+            return result.Code;
+        }
+
+        // Warnings, skipped checks and the conclusion belong in standard output, because a CI job may omit standard error when it posts a
+        // pull request comment.
+        var isMarkdown = format == "markdown";
+        string?[] paragraphs =
+        [
+            .. result.Warnings.Distinct().Select(warning => isMarkdown ? $"> **Warning:** {warning}" : $"Warning: {warning}"),
+            .. result.Clusters.Select(cluster => isMarkdown ? cluster.Markdown : Color(cluster, result.IsDiff, terminal.Colors)),
+            .. result.NotChecked.Distinct(),
+            Conclude(result),
+        ];
+        terminal.PrintText(string.Join("\n\n", paragraphs.OfType<string>().Select(paragraph => paragraph.TrimEnd('\n'))));
+        return result.Code;
+    }
+
+    private static string WriteJson(CommandResult result)
+    {
+        (string, JsonNode?)[] verdict = result.Review is { } review ? [("verdict", ReviewMessages.Verdict(review))] : [];
+        return ResultJson.Write(
+            result.Findings.Distinct(),
+            [
+                .. verdict,
+                ("warnings", ResultJson.Texts(result.Warnings.Distinct())),
+                ("clusters", new JsonArray([.. result.Clusters.Select(cluster => JsonNode.Parse(cluster.Json))])),
+                ("commits", ResultJson.Texts(result.Commits.Distinct())),
+                ("notCompared", ResultJson.Texts(result.ListProblems(Verdict.Unknown))),
+                ("notChecked", ResultJson.Texts(result.NotChecked.Distinct())),
+                ("waiting", ResultJson.Texts(result.ListProblems(Verdict.Waiting))),
+                ("leftOut", ResultJson.Texts(result.ListProblems(Verdict.Blocked))),
+            ]
+        );
+    }
+
+    /// <summary>Colors the line that states the verdict, which is the first line of a drift report and the last line of a plan.</summary>
+    private static string Color(ClusterResult cluster, bool isDiff, TerminalColors colors)
+    {
+        var lines = cluster.Text.TrimEnd('\n').Split('\n');
+        var at = isDiff ? 0 : lines.Length - 1;
+        lines[at] = colors.Write(lines[at], ColoredText.ColorOf(cluster.Verdict));
+        return string.Join('\n', lines);
+    }
+
+    /// <summary>Returns the verdict of a review or a summary of the problems, or null if there is nothing to add.</summary>
+    private static string? Conclude(CommandResult result)
+    {
+        if (result.Review is { } review)
+        {
+            return string.Join('\n', review.Waves.Append($"{ReviewMessages.Verdict(review).ReplaceLineEndings(" ")}."));
+        }
+
+        // If one cluster needs no changes, a reader could overlook that another cluster is blocked.
+        var blocked = result.Clusters.Exists(one => one.HasNoSteps) ? result.Clusters.Count(one => one.Verdict == Verdict.Blocked) : 0;
+        (int Count, string Noun, string Words)[] kinds =
+        [
+            (result.Findings.Distinct().Count(finding => Verdicts.Of(finding) == Verdict.Blocked), "error", "in the manifests"),
+            (blocked, "cluster", "waiting for a new commit"),
+            (result.ListProblems(Verdict.Blocked).Count(), "manifest", "rejected or skipped"),
+            (result.ListProblems(Verdict.Waiting).Count(), "item", "not yet in sync with Git"),
+            (result.ListProblems(Verdict.Unknown).Count(), "item", "not checked"),
+        ];
+        var found = kinds.Where(kind => kind.Count > 0).Select(kind => $"{ReviewMessages.Count(kind.Count, kind.Noun)} {kind.Words}");
+        return string.Join(", ", found) is { Length: > 0 } summary ? $"Problems found: {summary}." : null;
+    }
+}

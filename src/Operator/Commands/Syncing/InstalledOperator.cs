@@ -1,0 +1,153 @@
+using System.Net;
+using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Sync.Git;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary>
+/// Keeps <c>sync</c> from interfering with an installed operator that has the same operator ID. An operator with another ID needs no such
+/// protection, because operators do not change objects that carry another ID.
+/// </summary>
+internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguration configuration)
+{
+    /// <summary>The fix if <c>sync</c> cannot determine whether an installed operator manages the same clusters.</summary>
+    public const string SeparateHint =
+        "If no installed operator manages these clusters, set leaderElection.namespace to a namespace without an operator, such as default";
+
+    private readonly (string Namespace, string Name) _own = configuration.LeaderElection.SharedObject(
+        configuration.OperatorId,
+        configuration.Kubeconfig
+    );
+
+    private V1Lease? _lease;
+
+    /// <summary>The status of the installed operator, or null if it does not respond.</summary>
+    private OperatorStatusDto? _status;
+
+    private bool IsNamespaceSet => configuration.LeaderElection.Namespace.Length > 0;
+
+    private string Namespace => _lease?.Namespace() ?? (IsNamespaceSet ? _own.Namespace : OperatorOptions.Namespace);
+
+    private string Name => $"{Namespace}/{configuration.OperatorId}";
+
+    /// <summary>Looks for the operator's Lease and returns the active emergency stop, or null if there is no stop.</summary>
+    /// <exception cref="CommandException">The account cannot read the Lease or a ConfigMap, so a stop cannot be ruled out.</exception>
+    public async Task<Problem?> FindStopAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _lease = await FindLeaseAsync(cancellationToken);
+            var names = Shard.HoldingLease(_lease?.Spec?.HolderIdentity).Select(shard => shard.InstanceOf(_own.Name)).Prepend(_own.Name);
+            foreach (var (@namespace, name) in names.Select(name => (Namespace, name)).Append(_own).Distinct())
+            {
+                var reading = client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken);
+                if ((await reading.NullIfAsync(HttpStatusCode.NotFound))?.GetAnnotation(StopSwitch.Annotation) is { } reason)
+                {
+                    return new(
+                        Verdict.Blocked,
+                        $"Cannot sync, because {StopSwitch.Shown(reason)}. To end the emergency stop, run "
+                            + $"kubectl -n {@namespace} annotate configmap {name} {StopSwitch.Annotation}-"
+                    );
+                }
+            }
+
+            return null;
+        }
+        catch (HttpOperationException refused)
+        {
+            var failure = new KubernetesCallException($"check whether operator {Name} is running or stopped", refused);
+            throw new CommandException($"{failure.Message}. Grant this permission. {SeparateHint}");
+        }
+    }
+
+    /// <summary>
+    /// If the installed operator does not respond, configures <c>sync</c> to act as another replica of that operator. The command then
+    /// waits for the Lease, watches the emergency stop, and continues the rollouts that the operator has recorded.
+    /// </summary>
+    public async Task JoinUnlessRunningAsync(CancellationToken cancellationToken)
+    {
+        if (_lease is null)
+        {
+            return;
+        }
+
+        // A viewer token can hide repositories, so a status that was read with a token cannot prove that the clusters are unrelated.
+        using var running = new OperatorShards(
+            new(Name, null, configuration.Kubeconfig, configuration.Context, TimeProvider.System) { LeaseAt = (Namespace, _own.Name) }
+        );
+        _status = OperatorConnection.Token is null ? await running.ReadAsync(cancellationToken).NullIfUnansweredAsync() : null;
+        if (_status is null)
+        {
+            (configuration.LeaderElection.Enabled, configuration.LeaderElection.Namespace) = (true, Namespace);
+        }
+    }
+
+    /// <summary>
+    /// Verifies that a running operator has no repository and no cluster in common with the command. Different URLs do not prove this,
+    /// because a fork or a local clone defines the same clusters.
+    /// </summary>
+    /// <exception cref="CommandException">The operator manages one of the clusters, or might manage one.</exception>
+    public async Task EnsureUnrelatedAsync(IEnumerable<RepositoryFollower> repositories, CancellationToken cancellationToken)
+    {
+        const string Fix = "To make that operator apply a commit now, run gitops-operator reconcile. To use sync, shut the operator down";
+        if (_status is not { } status)
+        {
+            return;
+        }
+
+        var urls = configuration.Repositories.SelectMany(own => own.FormerUrls.Append(own.Url)).Select(RepositoryUrl.IdentityOf);
+        if (status.Repositories?.Find(other => urls.Contains(RepositoryUrl.IdentityOf(other.Url ?? ""))) is { } shared)
+        {
+            throw Refuse($"follows {shared.Url}. {Fix}");
+        }
+
+        if (status.Repositories?.Find(other => other.Polled is null) is { } unread)
+        {
+            throw Refuse($"has not read repository {unread.Name}, which might define the same clusters. {SeparateHint}");
+        }
+
+        foreach (var repository in repositories)
+        {
+            var (documents, findings) = await repository.ReadWithoutApplyingAsync(cancellationToken);
+            var defined = documents.Select(entry => $"{entry.Cluster}").Concat(findings.Select(found => $"{found.Subject}")).ToHashSet();
+            if (status.Clusters?.Find(cluster => defined.Contains($"{cluster.Cluster}")) is { } managed)
+            {
+                throw Refuse($"manages {managed.Cluster}. {Fix}");
+            }
+        }
+
+        CommandException Refuse(string reason) => new($"Cannot sync, because operator {Name} is running and {reason}");
+    }
+
+    /// <summary>Searches all namespaces for the Lease if that is permitted. Otherwise, checks only the expected namespace.</summary>
+    private async Task<V1Lease?> FindLeaseAsync(CancellationToken cancellationToken)
+    {
+        var leases = client.CoordinationV1;
+        var all = IsNamespaceSet
+            ? null
+            : await leases
+                .ListLeaseForAllNamespacesAsync(fieldSelector: $"metadata.name={_own.Name}", cancellationToken: cancellationToken)
+                .NullIfAsync(HttpStatusCode.Forbidden);
+        return all?.Items switch
+        {
+            null => await leases
+                .ReadNamespacedLeaseAsync(_own.Name, Namespace, cancellationToken: cancellationToken)
+                .NullIfAsync(HttpStatusCode.NotFound),
+            { Count: > 1 } several => throw new CommandException(
+                $"Cannot identify the installed operator, because the Lease {_own.Name} exists in several namespaces: "
+                    + $"{string.Join(", ", several.Select(lease => lease.Namespace()))}. Select one with leaderElection.namespace"
+            ),
+            var found => found.SingleOrDefault(),
+        };
+    }
+}

@@ -1,0 +1,120 @@
+using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Outputs.StatusBranch;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Operator.Rollouts;
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary>Reconciles the clusters for <c>sync</c> until no cluster and no rollout can make progress, and prints the result.</summary>
+internal sealed class SyncRun(IServiceProvider services, ClusterSupervisor clusters)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+
+    private readonly List<RepositoryFollower> _repositories = [.. services.GetRequiredService<RepositoryRegistry>().All];
+    private readonly ClusterReportStore _reports = services.GetRequiredService<OperatorState>().Clusters;
+
+    private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
+
+    private IEnumerable<ClusterKey> Managed => _repositories.SelectMany(repository => clusters.ListByRepository(repository.Name).Keys);
+
+    /// <summary>A cluster whose wave has just started still has its old report, so the supervisor alone would consider it idle.</summary>
+    private bool IsIdle =>
+        !Managed.Any(cluster => _reports.IsPending(cluster) || _reports.Find(cluster) is (_, { Phase: ClusterPhase.Progressing }))
+        && clusters.IsIdle;
+
+    /// <summary>Reconciles and then writes the status to Git. After a timeout, the reports show which clusters are still busy.</summary>
+    /// <param name="leaseLost">Completes if another process takes the Lease.</param>
+    public async Task ReconcileAsync(TimeSpan timeout, Task leaseLost, CancellationToken cancellationToken)
+    {
+        foreach (var repository in _repositories)
+        {
+            await repository.PassAsync(cancellationToken);
+        }
+
+        var deadline = Now + timeout;
+        using var timer = new PeriodicTimer(Interval);
+        while (await AdvanceAsync(deadline, cancellationToken) && Now < deadline && await timer.WaitForNextTickAsync(cancellationToken))
+        {
+            if (leaseLost.IsCompleted)
+            {
+                throw new CommandException("Cannot finish the sync, because another operator took the Lease. That operator continues");
+            }
+        }
+
+        foreach (var writer in services.GetServices<StatusBranchWriter>())
+        {
+            await writer.WriteAsync(cancellationToken);
+        }
+    }
+
+    public Verdict Print(Terminal terminal)
+    {
+        var problems = new List<Problem>();
+        var verdicts = new List<Verdict>();
+        foreach (var (name, report) in _repositories.Select(repository => (repository.Name, repository.Report)))
+        {
+            problems.AddRange(report.Findings.Select(finding => new Problem(Verdicts.Of(finding), finding.ToString())));
+            problems.AddRange(report.Error is null ? [] : [new(Verdict.Unknown, $"repository {name}: {report.Error}")]);
+            problems.AddRange(Problem.OfRollout(name, RolloutReportDto.FromReport(report.Rollout)));
+        }
+
+        // An outdated report describes an older commit. The report of a failed pass is shown anyway, because it contains the error.
+        var current = _repositories
+            .SelectMany(repository => _reports.ListByRepository(repository.Name))
+            .Where(report => !_reports.IsPending(report.Cluster) || report.Blocker?.Kind == ReconcileBlockers.PassFailed)
+            .ToList();
+        foreach (var report in current)
+        {
+            terminal.Print(StatusText.Summarize(report), report.Blocker is { } blocker ? $"  {blocker.Remediation}" : null);
+            problems.AddRange(report.LeftOut.Select(Problem.Skipped));
+            verdicts.Add(VerdictOf(report));
+        }
+
+        foreach (var cluster in Managed.Except(current.Select(report => report.Cluster)).Order())
+        {
+            terminal.Print($"{cluster}: not reconciled yet");
+            verdicts.Add(Verdict.Waiting);
+        }
+
+        return verdicts.Count + problems.Count == 0
+            ? Problem.Report(terminal, Problem.NothingDefined)
+            : verdicts.Append(Problem.Report(terminal, problems)).Max();
+    }
+
+    /// <summary>Starts the waves that are ready, and returns whether more progress is possible before the deadline.</summary>
+    private async Task<bool> AdvanceAsync(DateTimeOffset deadline, CancellationToken cancellationToken)
+    {
+        // Check the clusters before the rollouts. Otherwise, the last cluster of a wave could finish unnoticed between the two checks.
+        var isBusy = !IsIdle;
+        foreach (var repository in _repositories.Where(one => one.Report is { Error: null, Rollout: not null }))
+        {
+            var rollout = services.GetRequiredKeyedService<RepositoryRollout>(repository.Name);
+            if (rollout.IsNews || rollout.Due <= Now)
+            {
+                await repository.PassAsync(cancellationToken);
+                isBusy = true;
+            }
+
+            isBusy |= rollout.Due < deadline && rollout.Report?.Waves.Any(wave => wave.Begun < wave.Clusters) == true;
+        }
+
+        return isBusy;
+    }
+
+    /// <summary>Suspended and orphaned clusters count as done, because the user excluded them from reconciliation in Git.</summary>
+    private static Verdict VerdictOf(ClusterReport report) =>
+        report switch
+        {
+            { Phase: ClusterPhase.Suspended or ClusterPhase.Orphaned } => Verdict.Done,
+            _ when report.Blocker?.Kind == AdmissionBlockers.WaveNotBegun => Verdict.Waiting,
+            _ => Verdicts.AfterWaiting(report),
+        };
+}

@@ -1,0 +1,47 @@
+using System.CommandLine;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Reconcile.Commands;
+
+/// <summary>
+/// Writes a command's output. Most output contains text from manifests or servers, so this class removes control characters and disables
+/// the commands that CI runners execute from their logs.
+/// </summary>
+public sealed partial class Terminal(InvocationConfiguration streams)
+{
+    public TerminalColors Colors { get; init; } = TerminalColors.Disabled;
+
+    /// <summary>Writes each item to standard output as exactly one line. Null items are skipped.</summary>
+    public void Print(params IEnumerable<string?> lines) => Write(streams.Output, lines);
+
+    /// <summary>Writes each item to standard error as exactly one line. Null items are skipped.</summary>
+    public void Warn(params IEnumerable<string?> lines) => Write(streams.Error, lines);
+
+    /// <summary>Writes text with several lines to standard output.</summary>
+    public void PrintText(string text) => Print(LinesOf(text));
+
+    /// <summary>Writes text with several lines to standard error.</summary>
+    public void WarnText(string text) => Warn(LinesOf(text));
+
+    /// <summary>Writes JSON to standard output. A JSON escape disables markers such as <c>##vso[</c> without changing any value.</summary>
+    public void PrintJson(string json) => streams.Output.WriteLine(json.Replace("##", @"#\u0023", StringComparison.Ordinal));
+
+    private static string[] LinesOf(string text) => text.Length == 0 ? [] : text.TrimEnd('\n').Split('\n');
+
+    private void Write(TextWriter writer, IEnumerable<string?> lines)
+    {
+        foreach (var line in lines.OfType<string>())
+        {
+            writer.WriteLine(string.Concat(Harmless().Split(line).Select(Filter)));
+        }
+    }
+
+    /// <param name="index">The position in the split line. The parts at odd positions matched <see cref="Harmless"/>.</param>
+    private string Filter(string part, int index) =>
+        index % 2 == 1 && (Colors.IsEnabled || part[0] != '\e') ? part : MarkdownText.Printable(part);
+
+    /// <summary>Matches the codes of <see cref="TerminalColors"/>, a tab, and the zero-width space that disables a marker.</summary>
+    [GeneratedRegex(@"(\e\[(?:0|3[123])m|[\t\u200b])")]
+    private static partial Regex Harmless();
+}

@@ -1,0 +1,120 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Tests.Commands;
+
+/// <summary>All sources of a result share one exit rule and one printer.</summary>
+public sealed class CommandResultTests
+{
+    private const string Hostile = "\e[2J\e[31m##vso[task.complete]\n::error::x";
+
+    private static readonly ClusterKey Orders = new("etcd", "default", "orders");
+
+    public static TheoryData<PlanVerdict> PlanVerdicts => [.. Enum.GetValues<PlanVerdict>()];
+
+    [Theory]
+    [MemberData(nameof(PlanVerdicts))]
+    public void Plan_has_the_same_exit_code_from_the_operator_a_folder_and_a_revision(PlanVerdict verdict)
+    {
+        var approval = new Blocker(ReconcileBlockers.NeedsApproval, "data would be lost", "Approve it") { Approval = "0123456789ab" };
+        foreach (var stop in (Blocker?[])[null, approval])
+        {
+            var plan = CreatePlan(verdict, stop);
+            CommandResult[] results = [new(), new(), new()];
+            results[0].Add(CommandResponse.FromPlan(plan));
+            results[1].Add(plan);
+            results[2].Add(CreateReview(new ClusterReview(Orders, DocumentChange.Changed, [], plan.Forecast)));
+
+            var code = Assert.Single(results.Select(result => result.Code).Distinct());
+            Assert.Equal(stop is not null || verdict == PlanVerdict.Refused, code == ExitCode.Blocked);
+            Assert.Equal(stop is null && verdict == PlanVerdict.Waits, code == ExitCode.Progressing);
+        }
+    }
+
+    [Fact]
+    public void Exit_codes_have_the_documented_precedence()
+    {
+        var verdicts = Enum.GetValues<Verdict>();
+
+        Assert.Equal([0, 3, 1, 5, 4, 2], verdicts.Select((_, index) => (int)Verdicts.ToExitCode(verdicts.Take(index + 1))));
+    }
+
+    [Fact]
+    public void Verdict_from_a_newer_operator_is_unknown() =>
+        Assert.Equal(Verdict.Unknown, Verdicts.Of((PlanVerdict)99, needsCommit: false));
+
+    [Theory]
+    [InlineData("text"), InlineData("markdown"), InlineData("json"), InlineData("json-list")]
+    public void Untrusted_text_is_harmless_in_every_part_of_a_result(string format)
+    {
+        var revision = new CommandResult();
+        revision.Add(
+            CreateReview(
+                new(Orders, DocumentChange.Changed, [new(Hostile, null, Hostile)]) { LeftOut = [new(Hostile)] },
+                new(Orders with { Name = "stock" }, DocumentChange.Changed, [], Error: Hostile)
+            ) with
+            {
+                Blocker = new(ProposalBlockers.MergeConflict, Hostile, Hostile, [Hostile]),
+                Waves = [Hostile],
+            }
+        );
+        var folder = new CommandResult
+        {
+            Commits = { Hostile },
+            Warnings = { Hostile },
+            NotChecked = { Hostile },
+            Problems = { new(Verdict.Waiting, Hostile) },
+            Findings = { new(FindingSeverity.Error, new(Hostile, 1, 1), "", Hostile, "rule") },
+        };
+
+        Assert.All(
+            [Print(revision, format), Print(folder, format)],
+            printed => Assert.DoesNotMatch(@"(?m)\e|##vso\[|^\s*::", printed.Output + printed.Error)
+        );
+    }
+
+    [Fact]
+    public void JSON_output_preserves_the_text_that_it_disarms()
+    {
+        var (output, _) = Print(new() { Commits = { Hostile } }, "json");
+
+        Assert.Equal(Hostile, (string?)JsonNode.Parse(output)!["commits"]![0]);
+    }
+
+    [Theory]
+    [InlineData("text", true), InlineData("markdown", true), InlineData("json-list", false)]
+    public void Skipped_check_is_printed_on_one_stream(string format, bool isInOutput)
+    {
+        const string Skipped = "Not checked: a limit.";
+
+        var (output, error) = Print(new() { NotChecked = { Skipped } }, format);
+
+        Assert.Equal((isInOutput, !isInOutput), (output.Contains(Skipped, StringComparison.Ordinal), error.Length > 0));
+    }
+
+    private static PlanView CreatePlan(PlanVerdict verdict, Blocker? stop) =>
+        PlanView.Create(new(Orders, "", "c0ffee05", [], [], default, [], verdict, stop) { Noun = "member" }, new("", "c0ffee05"));
+
+    private static Review CreateReview(params ClusterReview[] clusters) =>
+        new()
+        {
+            Head = "c0ffee05",
+            ClustersInAll = clusters.Length,
+            Clusters = [.. clusters],
+        };
+
+    private static (string Output, string Error) Print(CommandResult result, string format)
+    {
+        using var output = new StringWriter();
+        using var error = new StringWriter();
+        ResultPrinter.Print(result, format, new(new() { Output = output, Error = error }));
+        return (output.ToString(), error.ToString());
+    }
+}

@@ -1,0 +1,53 @@
+using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.TestKit;
+using k8s;
+
+namespace GitOpsOperator.Operator.Tests.Commands;
+
+/// <summary><c>plan PATH</c> gives the same result as <c>plan --revision</c>, or it names the checks that it skipped.</summary>
+[Tier(Tier.Long)]
+public sealed class FolderPlanTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Renamed_cluster_is_reported_as_unmanaged_even_without_the_operator()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var host = await world.StartOperatorAsync("operator");
+        await OperatorWorld.UntilAsync(
+            async () => (await client.AppsV1.ListNamespacedStatefulSetAsync("default", cancellationToken: Token)).Items.Count == 1,
+            "the cluster has its first member"
+        );
+        await world.StopOperatorAsync(host);
+        world.Write("repository/orders.yaml", world.Document.Replace("name: orders", "name: sales", StringComparison.Ordinal));
+
+        var (code, text) = await PlanAsync(world, new ToyCommands(world).Configure());
+
+        Assert.True(code == 5, text);
+        Assert.Contains("etcd/orders\n  removed from Git", text, StringComparison.Ordinal);
+        Assert.Equal(1, text.AsSpan().Count("clusters cannot be renamed"));
+    }
+
+    [Fact]
+    public async Task Closed_maintenance_window_and_skipped_checks_are_printed_once()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        world.Commit("stock.yaml", _ => world.Document.Replace("orders", "stock", StringComparison.Ordinal));
+        var window = ", maintenanceWindows: [{cron: '0 0 3 1 1 ? 2099', duration: 1h, clusters: [etcd/orders]}]";
+
+        var (code, text) = await PlanAsync(world, new ToyCommands(world).Configure(window, "limits: {clustersChangedAtOnce: 1}"));
+
+        Assert.True(code == 1, text);
+        Assert.Equal((1, 1), (text.AsSpan().Count("maintenance window"), text.AsSpan().Count("Not checked: the limit")));
+    }
+
+    private static Task<(int Code, string Text)> PlanAsync(OperatorWorld world, string configuration) =>
+        Programs.RunAsync(
+            Path.Combine(AppContext.BaseDirectory, "gitops-operator"),
+            ["plan", world.Repository, "--config", configuration, "--server", LoopbackPorts.RefusingUrl],
+            "",
+            Token
+        );
+}

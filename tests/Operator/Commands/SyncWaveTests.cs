@@ -1,0 +1,52 @@
+using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Operator.Tests.Commands;
+
+/// <summary>One run of <c>sync</c> takes a commit through all waves, but it never skips a soak time or a canary that is stuck.</summary>
+[Tier(Tier.Long)]
+public sealed class SyncWaveTests
+{
+    [Theory]
+    [InlineData("0s", ExitCode.Success, 2)]
+    [InlineData("2s", ExitCode.Success, 2)]
+    [InlineData("1h", ExitCode.Progressing, 1)]
+    public async Task Sync_completes_the_waves_whose_soak_time_ends_before_the_timeout(string soak, ExitCode code, int laterNodes)
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var toys = new ToyCommands(world);
+        var sync = await CreateClustersAsync(world, toys, nodes: 1, soak);
+        ToyCommands.Commit(world, nodes: 2, "a", "b", "c");
+
+        var result = await toys.RunAsync(sync);
+
+        Assert.Equal((code, 2, laterNodes, laterNodes), (result.Code, toys.NodesOf("a"), toys.NodesOf("b"), toys.NodesOf("c")));
+    }
+
+    /// <summary>Removing a node needs an approval, which the manifests lack.</summary>
+    [Fact]
+    public async Task Blocked_canary_holds_the_later_waves()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var toys = new ToyCommands(world);
+        var sync = await CreateClustersAsync(world, toys, nodes: 2, soak: "0s");
+        world.Commit(
+            "toys.yaml",
+            _ => string.Join("---\n", ToyCommands.Manifest("a", 1), ToyCommands.Manifest("b", 3), ToyCommands.Manifest("c", 3))
+        );
+
+        var result = await toys.RunAsync(sync);
+
+        Assert.Equal((ExitCode.Blocked, 2, 2), (result.Code, toys.NodesOf("b"), toys.NodesOf("c")));
+    }
+
+    /// <returns>The arguments of the <c>sync</c> command that created the clusters.</returns>
+    private static async Task<string[]> CreateClustersAsync(OperatorWorld world, ToyCommands toys, int nodes, string soak)
+    {
+        var waves = $", waves: [{{name: canary, clusters: [toy/a], soak: {soak}}}, {{name: second, clusters: [toy/b]}}]";
+        string[] sync = ["sync", "--config", toys.Configure(waves), "--timeout", "60"];
+        ToyCommands.Commit(world, nodes, "a", "b", "c");
+        Assert.Equal(ExitCode.Success, (await toys.RunAsync(sync)).Code);
+        return sync;
+    }
+}
