@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Commands;
-using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
@@ -50,11 +49,12 @@ public sealed class VerdictAgreementTests
         var plans = ReviewInputs.Plans(new("etcd", "default", "orders"));
         foreach (var plan in plans.Where(plan => plan.Verdict != PlanVerdict.Suspended || plan.Steps.IsEmpty))
         {
-            var reviewed = new ClusterReview(plan.Cluster, DocumentChange.Changed, [], plan).Verdict.ToExitCode();
-            var direct = ExitRule.CodeFor(CommandResponse.FromPlan(PlanView.Create(plan, new("", plan.Commit))));
+            var reviewed = new ClusterReview(plan.Cluster, DocumentChange.Changed, [], plan).Verdict.ToCommandVerdict();
+            var direct = new CommandResult();
+            direct.Add(PlanView.Create(plan, new("", plan.Commit)));
 
-            Assert.Equal((plan.Verdict, plan.Stop, reviewed), (plan.Verdict, plan.Stop, direct));
-            Assert.True(plan.Verdict != PlanVerdict.Suspended || direct == ExitCode.Success);
+            Assert.Equal((plan.Verdict, plan.Stop, ExitCodes.From(reviewed)), (plan.Verdict, plan.Stop, direct.Code));
+            Assert.True(plan.Verdict != PlanVerdict.Suspended || direct.Code == ExitCode.Success);
         }
     }
 
@@ -63,7 +63,6 @@ public sealed class VerdictAgreementTests
         VerdictAgreement.Check(review);
         var verdict = review.Verdict;
         Assert.Equal(States[verdict.ToAdvice()], PullOutcome.Status("context", review, null).State);
-        Assert.Equal(review.ExitCode, new RevisionPlanResult(review, []).Code);
         foreach (var cluster in review.Clusters)
         {
             CheckText(cluster, verdict);

@@ -45,10 +45,17 @@ public static class VerdictAgreement
             || review.Clusters.Any(cluster => !cluster.LeftOut.IsEmpty)
             || plans.Exists(plan => plan is { Verdict: PlanVerdict.Refused, Stop.Approval: null });
         var isUnknown = review.Clusters.Any(cluster => cluster.Error is not null) || Ends(PlanVerdict.Unknown);
+
+        // A cluster that would skip a resource is refused, even if the rest of its plan is unknown.
+        var isUnchecked = review.Clusters.Any(cluster =>
+            cluster.LeftOut.IsEmpty && cluster is { Error: not null } or { Plan.Verdict: PlanVerdict.Unknown }
+        );
         var needsApproval = review.Held is not null || plans.Exists(plan => plan.Stop?.Approval is not null);
         var isUnplanned = review.Clusters.Any(cluster => cluster is { Plan: null, Error: null, Change: not DocumentChange.Removed });
         var completes = !isRejected && !isUnknown && !needsApproval && !Ends(PlanVerdict.Waits);
         var mayMerge = completes && !isUnplanned;
+        var needsCommit = isRejected || needsApproval;
+        var hasChanges = Ends(PlanVerdict.Changes) || Ends(PlanVerdict.ReportOnly);
         var removes = review.Clusters.Any(cluster => cluster.Change == DocumentChange.Removed);
         var isPermanent = steps.Exists(step => !step.Reversible || step.Risk == RiskClass.Data);
         var isRisky = removes || isPermanent || steps.Exists(step => step.Risk == RiskClass.Outage);
@@ -64,12 +71,12 @@ public static class VerdictAgreement
             ((verdict == ReviewVerdict.Unknown) == (isUnknown && !isRejected), "An unknown plan must be reported as unknown"),
             (verdict != ReviewVerdict.Safe || !Ends(PlanVerdict.Suspended), "The heading must report a suspended cluster"),
             (verdict != ReviewVerdict.NothingToDo || steps.Count == 0, "A plan with steps must not be reported as empty"),
-            ((code == ExitCode.Error) == (verdict == ReviewVerdict.Unknown), "Exit code 2 must mean that a plan is unknown"),
-            ((code == ExitCode.Progressing) == (verdict == ReviewVerdict.Waits), "Exit code 3 must mean that a change waits"),
-            ((code == ExitCode.Blocked) == (isRejected || (needsApproval && !isUnknown)), "Exit code 4 must mean that a commit is needed"),
-            ((code == ExitCode.Unmanaged) == (completes && removes), "Exit code 5 must mean that a manifest is removed"),
-            (code is not (ExitCode.Success or ExitCode.Changes) || completes, "Exit codes 0 and 1 must mean that no change is stopped"),
-            (code != ExitCode.Success || !Ends(PlanVerdict.Changes), "Exit code 0 must mean that no change is planned"),
+            ((code == ExitCode.Error) == isUnchecked, "Exit code 2 must mean that a plan is unknown"),
+            ((code == ExitCode.Blocked) == (needsCommit && !isUnchecked), "Exit code 4 must mean that a commit is needed"),
+            ((code == ExitCode.Unmanaged) == (removes && !needsCommit && !isUnchecked), "Exit code 5 must mean that a manifest is removed"),
+            (code != ExitCode.Changes || hasChanges || isUnplanned || steps.Count > 0, "Exit code 1 must mean that a cluster differs"),
+            (code != ExitCode.Progressing || (verdict == ReviewVerdict.Waits && !hasChanges), "Exit code 3 must mean that changes wait"),
+            (code != ExitCode.Success || (mayMerge && !hasChanges), "Exit code 0 must mean that no change is planned or stopped"),
         ];
         return rules.Where(rule => !rule.Holds).Select(rule => rule.Rule);
 

@@ -72,13 +72,10 @@ public sealed record Review
     }
 
     /// <summary>
-    /// The exit code of <c>plan --revision</c>. If nothing prevents the merge, the code also covers the less severe verdicts, so that it
-    /// reports any planned change or removed manifest.
+    /// The exit code of <c>plan --revision</c>. The code covers the verdict of every cluster, with the precedence that all commands share.
     /// </summary>
     public ExitCode ExitCode =>
-        Verdict.ToExitCode() is var code && code is ExitCode.Success or ExitCode.Changes
-            ? Clusters.Select(cluster => cluster.Verdict.ToExitCode()).Append(code).Max()
-            : code;
+        ExitCodes.From(Clusters.Select(cluster => cluster.Verdict).Append(Verdict).Select(ReviewVerdicts.ToCommandVerdict));
 }
 
 /// <param name="Places">The affected paths, if any.</param>

@@ -3,8 +3,8 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>
-/// The verdict on a pull request or on one of its clusters. The heading, risk, advice, commit status and exit code all derive from this
-/// value. The values are ordered by severity, and a pull request gets the most severe verdict that applies.
+/// The verdict on a pull request or on one of its clusters. The heading, risk, advice, commit status and exit code all derive from these
+/// verdicts. The values are ordered by severity, and a pull request gets the most severe verdict that applies.
 /// </summary>
 public enum ReviewVerdict
 {
@@ -73,24 +73,24 @@ public static class ReviewVerdicts
 {
     public static MergeAdvice ToAdvice(this ReviewVerdict verdict) => Consequences(verdict).Advice;
 
-    public static ExitCode ToExitCode(this ReviewVerdict verdict) => Consequences(verdict).Code;
+    public static Verdict ToCommandVerdict(this ReviewVerdict verdict) => Consequences(verdict).ForCommand;
 
     public static bool AllowsMerge(this ReviewVerdict verdict) => verdict.ToAdvice() is MergeAdvice.Merge or MergeAdvice.MergeWithCare;
 
-    private static (MergeAdvice Advice, ExitCode Code) Consequences(ReviewVerdict verdict) =>
+    private static (MergeAdvice Advice, Verdict ForCommand) Consequences(ReviewVerdict verdict) =>
         verdict switch
         {
-            ReviewVerdict.NothingToDo or ReviewVerdict.Suspended => (MergeAdvice.Merge, ExitCode.Success),
-            ReviewVerdict.ReportOnly or ReviewVerdict.Safe => (MergeAdvice.Merge, ExitCode.Changes),
-            ReviewVerdict.LetsGo => (MergeAdvice.MergeWithCare, ExitCode.Unmanaged),
-            ReviewVerdict.Outage or ReviewVerdict.Irreversible => (MergeAdvice.MergeWithCare, ExitCode.Changes),
+            ReviewVerdict.NothingToDo or ReviewVerdict.Suspended => (MergeAdvice.Merge, Verdict.Done),
+            ReviewVerdict.ReportOnly or ReviewVerdict.Safe => (MergeAdvice.Merge, Verdict.Changes),
+            ReviewVerdict.LetsGo => (MergeAdvice.MergeWithCare, Verdict.Unmanaged),
+            ReviewVerdict.Outage or ReviewVerdict.Irreversible => (MergeAdvice.MergeWithCare, Verdict.Changes),
 
             // A command has this verdict only if the user asked it to skip the plan, so the command does not fail.
-            ReviewVerdict.Unplanned => (MergeAdvice.ActFirst, ExitCode.Changes),
-            ReviewVerdict.Waits => (MergeAdvice.Wait, ExitCode.Progressing),
-            ReviewVerdict.NeedsApproval => (MergeAdvice.ActFirst, ExitCode.Blocked),
-            ReviewVerdict.Unknown => (MergeAdvice.Wait, ExitCode.Error),
-            ReviewVerdict.Refused or ReviewVerdict.Invalid => (MergeAdvice.DoNotMerge, ExitCode.Blocked),
+            ReviewVerdict.Unplanned => (MergeAdvice.ActFirst, Verdict.Changes),
+            ReviewVerdict.Waits => (MergeAdvice.Wait, Verdict.Waiting),
+            ReviewVerdict.NeedsApproval => (MergeAdvice.ActFirst, Verdict.Blocked),
+            ReviewVerdict.Unknown => (MergeAdvice.Wait, Verdict.Unknown),
+            ReviewVerdict.Refused or ReviewVerdict.Invalid => (MergeAdvice.DoNotMerge, Verdict.Blocked),
             _ => throw new ArgumentOutOfRangeException(nameof(verdict), verdict, "Unknown review verdict"),
         };
 }
