@@ -60,13 +60,7 @@ internal sealed class CommandResult
 
     /// <param name="needsCommit">Overrides the plan's own value, which also counts errors that the proposed change did not cause.</param>
     public void Add(PlanView plan, bool? needsCommit = null) =>
-        Add(
-            new CommandResponse(plan.Verdict, plan.Text, plan.Markdown, plan.Json)
-            {
-                NeedsCommit = needsCommit ?? plan.Forecast.NeedsCommit,
-                VerboseText = IsVerbose ? PlanText.Write(plan.Forecast, verbose: true) : null,
-            }
-        );
+        Add(CommandResponse.FromPlan(plan, IsVerbose) with { NeedsCommit = needsCommit ?? plan.Forecast.NeedsCommit });
 
     /// <summary>Adds a cluster whose manifest was removed, unless the result already lists that cluster.</summary>
     public void AddUnmanaged(ClusterKey cluster)

@@ -11,16 +11,16 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
     /// <inheritdoc cref="PlanForecast.NeedsCommit"/>
     public bool NeedsCommit { get; init; }
 
-    /// <summary>True if the operator no longer manages the cluster because the cluster's manifest was removed.</summary>
+    /// <summary>Always false. The field is part of the response because released CLIs read it.</summary>
     public bool IsUnmanaged { get; init; }
 
-    /// <summary>The text with the details of the fault analysis. Null if the plan has no fault analysis.</summary>
+    /// <summary>The text with the details of the fault analysis. Null unless the caller requested the details.</summary>
     public string? VerboseText { get; init; }
 
-    public static CommandResponse FromPlan(PlanView plan) =>
+    public static CommandResponse FromPlan(PlanView plan, bool isVerbose = false) =>
         new(plan.Verdict, plan.Text, plan.Markdown, plan.Json)
         {
             NeedsCommit = plan.Forecast.NeedsCommit,
-            VerboseText = plan.Forecast.Faults is null ? null : PlanText.Write(plan.Forecast, verbose: true),
+            VerboseText = isVerbose && plan.Forecast.Faults is not null ? PlanText.Write(plan.Forecast, verbose: true) : null,
         };
 }

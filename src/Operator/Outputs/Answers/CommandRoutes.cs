@@ -61,9 +61,9 @@ internal sealed class CommandRoutes(
         );
         routes.MapGet(
             $"{Cluster}/{Plan}",
-            (HttpContext context, string domain, string @namespace, string name) =>
+            (HttpContext context, string domain, string @namespace, string name, bool? verbose) =>
                 Find(context, new(domain, @namespace, name))?.Plan(new(domain, @namespace, name)) is { } plan
-                    ? Json(CommandResponse.FromPlan(plan))
+                    ? Json(CommandResponse.FromPlan(plan, isVerbose: verbose == true))
                     : NotFound
         );
         routes.MapGet(
