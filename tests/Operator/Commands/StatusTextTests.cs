@@ -99,6 +99,8 @@ public sealed class StatusTextTests
             new() { Object = "Service/corrected" },
         ];
 
+        Assert.True(Assert.Single(_main.Read()!.Drifts) is { IsOpen: true, Fact.Target: "Service/main" });
+
         Assert.EndsWith("1       1 selected resource rejected or skipped\n", Table, StringComparison.Ordinal);
         Assert.Contains("Service/main spec.type: NodePort in the live object, ClusterIP in Git\n", Page, StringComparison.Ordinal);
         Assert.DoesNotContain("Service/corrected", Page, StringComparison.Ordinal);

@@ -92,9 +92,9 @@ internal static class StatusText
             Row(KeptData[condition.Type], condition.Message);
         }
 
-        foreach (var drift in ListDrift(cluster))
+        foreach (var drift in report.Drifts.Select(entry => entry.Fact))
         {
-            Row("drift", $"{drift.Object} {drift.Path}: {drift.Live ?? "absent"} in the live object, {drift.Git ?? "absent"} in Git");
+            Row("drift", $"{drift.Target} {drift.Path}: {drift.Live ?? "absent"} in the live object, {drift.Git ?? "absent"} in Git");
         }
 
         notes.ForEach(note => Row("warning", note));
@@ -126,9 +126,6 @@ internal static class StatusText
     /// <summary>Formats a cluster's phase, summary and activity as one line.</summary>
     public static string Summarize(ClusterReport report) =>
         $"{report.Cluster}: {report.Phase}: {report.Summary}{(report.Doing.Length > 0 ? $", {report.Doing}" : "")}";
-
-    /// <summary>Reads the drift from the serialized report, because <see cref="ClusterReportDto.Read"/> does not restore it.</summary>
-    private static List<DriftEntryDto> ListDrift(ClusterReportDto cluster) => (cluster.Drifts ?? []).FindAll(drift => drift.IsOpen);
 
     private static IEnumerable<TextCell[]> ListMembers(ClusterReport report, DateTimeOffset now)
     {
@@ -178,7 +175,7 @@ internal static class StatusText
                 AgeText.Since(report.Since, status.At),
                 report.Summary,
                 report.Desired,
-                $"{ListDrift(written).Count}",
+                $"{report.Drifts.Length}",
                 .. IfSeveral(written.Repository ?? ""),
                 DescribeDoing(report),
             ];

@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -259,6 +260,7 @@ internal sealed class ClusterReportDto
                     }),
                 ],
                 Backup = Backup is { } backup ? new(DriftTime.Read(backup.Kept), DriftTime.Read(backup.Due)) : null,
+                Drifts = [.. (Drifts ?? []).Where(drift => drift.IsOpen).Select(ReadOpenDrift)],
                 CurrentStep = CurrentStep,
                 StepSince = DriftTime.Read(CurrentStepSince),
                 Remaining = [.. Remaining ?? []],
@@ -289,4 +291,12 @@ internal sealed class ClusterReportDto
                 ],
             }
             : null;
+
+    /// <summary>Restores the values of an open drift. The serialized form omits the drift's class and has its actor only as text.</summary>
+    private static DriftEntry ReadOpenDrift(DriftEntryDto drift)
+    {
+        var action = drift.Action ?? "";
+        var fact = new DriftFact(drift.Object ?? "", drift.Path ?? "", DriftClass.Drift, drift.Git, drift.Live, null, false, action);
+        return new(fact, DriftTime.Read(drift.FirstSeen).GetValueOrDefault(), CuredAt: null, action, When: null);
+    }
 }
