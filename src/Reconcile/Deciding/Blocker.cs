@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Deciding;
 
@@ -34,12 +33,6 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     /// as the approval digest, because reports from older operator releases contain no digest.
     /// </summary>
     public bool NeedsApproval() => Approval is not null || Kind == ReconcileBlockers.NeedsApproval;
-
-    /// <summary>
-    /// Returns true if approving the change is one way to clear this blocker. The method searches the remediation text, because
-    /// <c>Cures</c> is empty in a deserialized report.
-    /// </summary>
-    public bool OffersApproval() => NeedsApproval() || Remediation.Contains(ClusterDocument.ApprovalAnnotation, StringComparison.Ordinal);
 
     /// <summary>True if the operator rejected the newest manifest in Git. In that case, only a new commit can clear this blocker.</summary>
     public bool RefusesDocument { get; init; }
