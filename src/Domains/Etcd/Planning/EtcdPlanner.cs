@@ -96,6 +96,6 @@ public static class EtcdPlanner
         }
 
         var unheld = context.Live with { Record = context.Record with { Held = null } };
-        return PlanReview.WorseThan(reviewed, EtcdForecast.Unfold(context.Desired with { Reviewed = null }, unheld, context.Hashes));
+        return PlanReview.WorseThan(reviewed, () => EtcdForecast.Unfold(context.Desired with { Reviewed = null }, unheld, context.Hashes));
     }
 }
