@@ -11,11 +11,17 @@ namespace GitOpsOperator.Domains.Etcd;
 
 public sealed partial class EtcdDomain
 {
+    /// <summary>
+    /// A function that computes plans instead of the default, which includes fault checks. Simulations set this property, because they
+    /// compute too many plans to check each plan for faults.
+    /// </summary>
+    internal Func<EtcdDesired, EtcdLive, PlanForecast>? PlanOverride { get; set; }
+
     /// <inheritdoc/>
     protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live)
     {
         var hashes = EtcdHashes.Rendered.Remembering();
-        return _faults.Check(desired, live, EtcdForecast.Unfold(desired, live, hashes), hashes);
+        return PlanOverride?.Invoke(desired, live) ?? _faults.Check(desired, live, EtcdForecast.Unfold(desired, live, hashes), hashes);
     }
 
     /// <inheritdoc/>

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Net;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Cache;
@@ -101,7 +100,7 @@ internal static class SnapshotCommand
             ?? throw new CommandException(
                 $"Cluster {cluster} not found: ConfigMap {names.Record} does not exist in namespace {cluster.Namespace}"
             );
-        var file = string.Create(CultureInfo.InvariantCulture, $"by-hand-{time.GetUtcNow():yyyyMMdd-HHmmss}.db");
+        var file = SnapshotRequest.CreateFileName(time.GetUtcNow());
         var answer =
             await RequestAndWaitAsync(connection, cluster, record, file, timeout, time, loggers, cancellationToken)
             ?? throw new CommandException(

@@ -39,7 +39,8 @@ internal sealed class FaultWalk(
 
     public FaultFindings Walk(EtcdLive start)
     {
-        var (moments, steps) = Plan(start);
+        // The result must not depend on the moment at which each member was queried.
+        var (moments, steps) = Plan(EtcdModel.Replicate(start));
         var faults = moments.SelectMany(moment => Faults(moment).Select(fault => (moment.Number, Live: fault))).ToArray();
         var ends = new SortedDictionary<string, int>(StringComparer.Ordinal);
         var stoppedByRepair = 0;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Specs;
@@ -13,6 +14,14 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 public static partial class SnapshotRequest
 {
     private const string FileKey = "file";
+    private const string ManualPrefix = "by-hand-";
+
+    /// <summary>Returns the name of a snapshot that a user requests at the given time.</summary>
+    internal static string CreateFileName(DateTimeOffset now) =>
+        string.Create(CultureInfo.InvariantCulture, $"{ManualPrefix}{now:yyyyMMdd-HHmmss}.db");
+
+    /// <summary>Returns whether the name of a snapshot shows that a user requested it.</summary>
+    internal static bool IsManual(string? name) => name?.StartsWith(ManualPrefix, StringComparison.Ordinal) == true;
 
     /// <param name="ownerLabel">
     /// The owner label of the cluster's record ConfigMap. The operator accepts only requests that have this label.

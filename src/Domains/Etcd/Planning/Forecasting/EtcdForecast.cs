@@ -11,8 +11,8 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Computes a plan by applying the planner's decisions to a simulated cluster until no step remains. Planning and reconciliation use the
-/// same planner, so they cannot disagree.
+/// Computes a plan by applying the planner's decisions to a simulated cluster until no step remains. The reconcile loop uses the same
+/// planner, so a plan is accurate as long as <see cref="EtcdModel"/> predicts the cluster's behavior.
 /// </summary>
 public static class EtcdForecast
 {
@@ -37,7 +37,7 @@ public static class EtcdForecast
             start,
             live => EtcdPlanner.Decide(desired, live, hashes).Decision,
             (live, step) => After(desired, model, live, step),
-            live => Later(desired, model, live) is var later && !ReferenceEquals(later, live) ? later : PastGrace(desired, hashes, live),
+            live => Wait(desired, model, live, start.Record?.Accepted?.Spec.Auth),
             QuorumFigures.Compare
         );
         if (start.Import is { IsAskedAfterMerge: true } && forecast.Actions.IsEmpty && forecast.Stop?.Kind == ReconcileBlockers.Waiting)
@@ -50,11 +50,9 @@ public static class EtcdForecast
             start.Cluster,
             $"{desired.Source.Path}:{desired.Source.Line}",
             desired.Source.Commit,
-            desired.Tombstone is not null && start.Record is { Deleted: null }
-                ? ["the cluster will be deleted (tombstone annotation)"]
-                : Changes(start.Record?.Accepted?.Spec, desired.Spec),
+            EtcdPlanSummary.DescribeChanges(desired, start, forecast.Actions),
             steps,
-            Summary(forecast.Actions),
+            EtcdPlanSummary.Count(start, forecast.Actions),
             Assumptions(desired, start, forecast.Actions),
             forecast.Verdict,
             forecast.Stop
@@ -63,7 +61,11 @@ public static class EtcdForecast
             Noun = "member",
 
             // The plan counts minor steps, such as a certificate replacement, but does not list them. Warn if one causes an outage.
-            Warnings = [.. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact)],
+            Warnings =
+            [
+                .. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact),
+                .. ListOverwrittenSnapshots(start, forecast.Actions),
+            ],
             Outline = EtcdOutline.Summarize(steps, forecast.Actions),
         };
     }
@@ -80,6 +82,27 @@ public static class EtcdForecast
         model.Advance(live) is var later && ReferenceEquals(later, live) ? live : HistoryChoice.Apply(desired, later);
 
     /// <summary>
+    /// Returns the next state while the operator waits. Returns the input instance if waiting would not change the state.
+    /// </summary>
+    /// <param name="granted">The users and roles of the manifest that the operator had accepted when the plan began.</param>
+    private static EtcdLive Wait(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdAuth? granted)
+    {
+        var stuck = EtcdModel.MarkStuckPods(live);
+        if (!ReferenceEquals(stuck, live) && EtcdPlanner.Decide(desired, stuck, model.Hashes).Decision is Decision<EtcdStep>.Blocked)
+        {
+            return stuck;
+        }
+
+        var later = Later(desired, model, live);
+        if (ReferenceEquals(later, live) && live.Record?.Discarded is null)
+        {
+            later = model.RegainQuorum(live, granted);
+        }
+
+        return ReferenceEquals(later, live) ? PastGrace(desired, model.Hashes, live) : later;
+    }
+
+    /// <summary>
     /// Simulates the expiry of the grace period for unresponsive members, so that the plan includes the repair of a member that cannot
     /// recover. This is needed because a single observation does not show how long a member has been unresponsive. Returns the given state
     /// unchanged if the expiry would not trigger a step.
@@ -90,68 +113,16 @@ public static class EtcdForecast
         return EtcdPlanner.Decide(desired, later, hashes).Decision is Decision<EtcdStep>.Act ? later : live;
     }
 
-    private static ImmutableArray<string> Changes(EtcdSpec? was, EtcdSpec desired) =>
-        was is null
-            ?
-            [
-                desired.ImportFrom is { } import
-                    ? $"new cluster of size {desired.Size}, etcd {desired.Version}, imported from the etcd cluster at {import.Endpoint}"
-                    : $"new cluster of size {desired.Size}, etcd {desired.Version}",
-            ]
-            :
-            [
-                .. Change("size", was.Size, desired.Size),
-                .. Change("version", was.Version, desired.Version),
-                .. was.ImageRepository == desired.ImageRepository && was.ImageDetails != desired.ImageDetails
-                    ? Change("image", was.Image, desired.Image)
-                    : Change("image.repository", was.ImageRepository, desired.ImageRepository),
-                .. was.Storage.Equals(desired.Storage) ? Array.Empty<string>() : ["storage changes"],
-                .. was.Resources.Equals(desired.Resources) ? Array.Empty<string>() : ["resources change"],
-                .. was.Options.Equals(desired.Options) ? Array.Empty<string>() : ["options change"],
-                .. PodChanges.Describe(was.Pods, desired.Pods),
-                .. was.Tls == desired.Tls ? Array.Empty<string>() : ["TLS settings change"],
-                .. was.Clients == desired.Clients ? Array.Empty<string>() : ["network policy changes"],
-                .. was.ClientService == desired.ClientService ? Array.Empty<string>() : ["client Service changes"],
-                .. was.Auth == desired.Auth ? Array.Empty<string>() : ["users and roles change"],
-                .. was.Size == desired.Size || !Restarts(was, desired)
-                    ? Array.Empty<string>()
-                    : ["the operator repairs any failed members and performs the rolling restart before resizing the cluster"],
-            ];
-
-    private static bool Restarts(EtcdSpec was, EtcdSpec desired) =>
-        was.Version != desired.Version
-        || was.ImageRepository != desired.ImageRepository
-        || was.ImageDetails != desired.ImageDetails
-        || !was.Resources.Equals(desired.Resources)
-        || !was.Options.Equals(desired.Options)
-        || !was.Pods.Equals(desired.Pods)
-        || was.Tls != desired.Tls;
-
-    private static string[] Change<T>(string field, T was, T desired) =>
-        EqualityComparer<T>.Default.Equals(was, desired) ? [] : [$"{field} {was} -> {desired}"];
-
-    private static PlanSummary Summary(ImmutableArray<EtcdStep> actions)
-    {
-        var removals = actions
-            .OfType<EtcdStep.WriteRecord>()
-            .Select(w => w.Record.Intent)
-            .OfType<EtcdIntent.Remove>()
-            .DistinctBy(r => r.Index)
-            .ToArray();
-        var deleting = actions.Any(a => a is EtcdStep.DeleteShared);
-        var removed = actions.Count(a =>
-            a is EtcdStep.RemoveMember or EtcdStep.RemoveForeignMember || (deleting && a is EtcdStep.DeleteMember)
-        );
-        var broken = Math.Min(removals.Count(r => r.Reason is RemovalReason.Wiped or RemovalReason.Lost or RemovalReason.Corrupt), removed);
-        var added = actions.Count(a => a is EtcdStep.AddLearner or EtcdStep.StartSeed);
-        var replaced = Math.Min(broken, added);
-        return new(
-            added - replaced,
-            removed - replaced,
-            replaced,
-            actions.OfType<EtcdStep.UpdateMember>().DistinctBy(u => u.Index).Count()
-        );
-    }
+    /// <summary>
+    /// Returns a warning for each manual snapshot that the change would overwrite. All snapshots share a few files that are reused in
+    /// rotation.
+    /// </summary>
+    private static IEnumerable<string> ListOverwrittenSnapshots(EtcdLive start, ImmutableArray<EtcdStep> actions) =>
+        from kept in start.Record is { } record ? KeptSnapshot.AllOf(record) : []
+        where SnapshotRequest.IsManual(kept.For) && kept.IsOn(start.SnapshotClaim)
+        where actions.OfType<EtcdStep.TakeSnapshot>().Any(take => take.Place == kept.File && take.File != start.AskedSnapshot)
+        select $"this change takes a snapshot that overwrites the manual snapshot {kept.File} ({kept.For}) on PVC "
+            + $"{new EtcdNames(start.Cluster).SnapshotClaim}. If you still need the manual snapshot, copy it before you merge";
 
     private static ImmutableArray<string> Assumptions(EtcdDesired desired, EtcdLive start, ImmutableArray<EtcdStep> actions)
     {

@@ -8,11 +8,6 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public sealed partial record EtcdModel
 {
     /// <summary>
-    /// The Raft log length of a newly created cluster in the model. The log is long enough that a new member needs time to catch up.
-    /// </summary>
-    internal const ulong FirstLog = 1000;
-
-    /// <summary>
     /// Advances every ongoing process by one step, assuming no failures. Pods start, briefly unresponsive members reconnect, learners catch
     /// up, and a leader is elected. Returns the input state if the cluster is idle.
     /// </summary>
@@ -99,11 +94,7 @@ public sealed partial record EtcdModel
             { StatefulSet.Terminating: true } => Change(live, index, m => m with { StatefulSet = null }),
             { Claim.Terminating: true, Pod: null } => Change(live, index, m => m with { Claim = null }),
             { StatefulSet: not null, Pod: null } => Change(live, index, m => CreatePod(live, m)),
-            { Boot: not null, Pod: { DataLost: false, NodeNotReadyReason: null } } member
-                when MemberHealth.IsUnresponsive(member)
-                    && !MemberHealth.IsUnresponsiveForLong(member)
-                    && MayRun(live, member)
-                    && MayStart(live, member) => Run(live, member),
+            var member when IsStarting(live, member) && MayRun(live, member) => Run(live, member),
             // A new member responds shortly before its name appears in the etcd member list.
             { Entry: { Started: false } nameless, Endpoint: EndpointLive.Reachable } => List(
                 live,
@@ -119,7 +110,7 @@ public sealed partial record EtcdModel
                 m => m with { Endpoint = new EndpointLive.Reachable(behind with { IsLearner = false }) }
             ),
             { Entry.IsLearner: true, Endpoint: EndpointLive.Reachable { Status: var status } }
-                when status.LeaderId != 0 && status.RaftIndex < LongestLog(live) => Change(
+                when status.LeaderId != 0 && status.RaftIndex < CommittedLog(live) => Change(
                 live,
                 index,
                 m =>
@@ -128,8 +119,8 @@ public sealed partial record EtcdModel
                         Endpoint = new EndpointLive.Reachable(
                             status with
                             {
-                                RaftIndex = HalfWay(status.RaftIndex, LongestLog(live)),
-                                AppliedIndex = HalfWay(status.RaftIndex, LongestLog(live)),
+                                RaftIndex = HalfWay(status.RaftIndex, CommittedLog(live)),
+                                AppliedIndex = HalfWay(status.RaftIndex, CommittedLog(live)),
                             }
                         ),
                     }
@@ -140,90 +131,13 @@ public sealed partial record EtcdModel
                 index,
                 m => m with { Endpoint = new EndpointLive.Reachable(status with { StorageVersion = release }) }
             ),
+            { Claim: { GrowthFault: null } claim } when claim.Capacity < claim.Size => Change(
+                live,
+                index,
+                m => m with { Claim = claim with { Capacity = claim.Size } }
+            ),
             _ => live,
         };
-
-    /// <summary>
-    /// Elects a leader and enables linearizable reads if a majority of the voters is up. Otherwise, clears the leader and disables those
-    /// reads.
-    /// </summary>
-    internal static EtcdLive Elect(EtcdLive live)
-    {
-        (ulong Id, EndpointStatus? Status)[] voters =
-        [
-            .. live.Voters.Select(m => (m.Entry!.Id, MemberHealth.Status(m))),
-            .. live.ForeignVoters.Select(m => (m.Id, m.Status)),
-        ];
-        var up = voters.Where(m => m.Status is not null).ToArray();
-        var quorum = voters.Length > 0 && up.Length >= Quorum.Majority(voters.Length);
-        var leader = quorum ? ChooseLeader(up) : 0;
-        return live with
-        {
-            Import = Lead(live, leader).Import is { } import
-                ? import with
-                {
-                    Members =
-                    [
-                        .. import.Members.Select(m =>
-                            m.Status is { } status && status.LinearizableRead != quorum
-                                ? m with
-                                {
-                                    Endpoint = new EndpointLive.Reachable(status with { LinearizableRead = quorum }),
-                                }
-                                : m
-                        ),
-                    ],
-                }
-                : null,
-            Members =
-            [
-                .. Lead(live, leader)
-                    .Members.Select(m =>
-                        m is { Entry.IsLearner: false, Endpoint: EndpointLive.Reachable { Status: var status } }
-                        && status.LinearizableRead != quorum
-                            ? m with
-                            {
-                                Endpoint = new EndpointLive.Reachable(status with { LinearizableRead = quorum }),
-                            }
-                            : m
-                    ),
-            ],
-        };
-    }
-
-    /// <summary>Returns the current leader if it is up, or else the first voter that is up.</summary>
-    private static ulong ChooseLeader((ulong Id, EndpointStatus? Status)[] up)
-    {
-        var sitting = up.Select(m => m.Id).FirstOrDefault(id => up.Any(other => other.Status!.LeaderId == id));
-        return sitting == 0 ? up[0].Id : sitting;
-    }
-
-    /// <summary>
-    /// Replicates the Raft log in two halves, so that the simulation includes a state in which a learner has only partly caught up.
-    /// </summary>
-    private static ulong HalfWay(ulong has, ulong longest) => has < longest / 2 ? longest / 2 : longest;
-
-    private static ulong LongestLog(EtcdLive live) =>
-        live
-            .Members.Select(MemberHealth.Status)
-            .Concat(live.ForeignVoters.Select(member => member.Status))
-            .OfType<EndpointStatus>()
-            .Select(s => s.RaftIndex)
-            .Append(FirstLog)
-            .Max();
-
-    /// <summary>
-    /// Returns the Raft term for a member that is starting. The result is the highest term that any member reports or that the cluster
-    /// record stores.
-    /// </summary>
-    private static ulong TermOf(EtcdLive live) =>
-        live
-            .Members.Select(MemberHealth.Status)
-            .Concat(live.ForeignVoters.Select(member => member.Status))
-            .OfType<EndpointStatus>()
-            .Select(status => status.RaftTerm)
-            .Append(live.Record?.Reached?.Term ?? 1)
-            .Max();
 
     private MemberLive CreatePod(EtcdLive live, MemberLive member)
     {
@@ -272,13 +186,20 @@ public sealed partial record EtcdModel
         return image is not null && image != spec.Image && EtcdImage.VersionOf(image) is { } other ? other : spec.Version;
     }
 
+    /// <summary>Returns whether an unresponsive member is expected to respond soon.</summary>
+    private bool IsStarting(EtcdLive live, MemberLive member) =>
+        member is { Boot: not null, Pod: { DataLost: false, NodeNotReadyReason: null } }
+        && MemberHealth.IsUnresponsive(member)
+        && !MemberHealth.IsUnresponsiveForLong(member)
+        && MayStart(live, member);
+
     private static bool MayRun(EtcdLive live, MemberLive member) => member.Entry is not null || live.Record is { ClusterId: null };
 
     private EtcdLive Run(EtcdLive live, MemberLive member)
     {
         var name = Names(live).Member(member.Index);
         var entry = member.Entry ?? new MemberEntry(NewMemberId(member.Index), name, PeerUrl(live, member.Index), IsLearner: false);
-        var log = entry.Started || !entry.IsLearner ? LongestLog(live) : 0;
+        var log = entry.Started || !entry.IsLearner ? CommittedLog(live) : 0;
         var listed = entry.Started && member.Entry is not null ? live : List(live, entry with { Name = name });
         return Change(
             listed,

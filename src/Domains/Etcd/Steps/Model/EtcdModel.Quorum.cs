@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
@@ -58,6 +59,49 @@ public sealed partial record EtcdModel
                     .Where(m => MemberHealth.HasObjects(m)),
             ],
         };
+
+    /// <summary>
+    /// Returns the state after the members have started and regained quorum, for example after hibernation. An observation without quorum
+    /// has no etcd member list, so this method infers the list from the members that have data. Returns the input instance if too few
+    /// members are starting, or if a membership change makes the list uncertain.
+    /// </summary>
+    /// <param name="granted">The users and roles that the operator had applied before the members stopped.</param>
+    internal EtcdLive RegainQuorum(EtcdLive live, EtcdAuth? granted)
+    {
+        if (live is not { Membership: null, Import: null, Record: { Intent: null or EtcdIntent.Update or EtcdIntent.Bootstrap } record })
+        {
+            return live;
+        }
+
+        // The first member of a new cluster is sealed only after it has served. Its cluster ID is not in the cluster record yet.
+        var voters = live.Members.Where(member => member.Boot is { } boot && (boot.Sealed || record.ClusterId is null)).ToArray();
+        var responding = voters.Select(MemberHealth.Status).OfType<EndpointStatus>().ToArray();
+        var starting = voters.Count(voter => IsStarting(live, voter));
+        var majority = Quorum.Majority(Math.Max(voters.Length, record.Voters));
+
+        // If a majority responds without quorum, the members may be partitioned. A single member always elects itself.
+        var mayBePartitioned = responding.Length >= majority && voters.Length > 1;
+        var clusterId = record.ClusterId ?? responding.FirstOrDefault()?.ClusterId;
+        if (mayBePartitioned || responding.Length + starting < majority || clusterId is not { } id)
+        {
+            return live;
+        }
+
+        var known = live with
+        {
+            Membership = new(id, []),
+            Auth = record.HasAuth && granted is not null ? AuthLive.Untouched with { IsOn = true, Granted = granted } : live.Auth,
+        };
+        return Advance(voters.Select(InferEntry).Aggregate(known, List));
+
+        MemberEntry InferEntry(MemberLive voter) =>
+            new(
+                MemberHealth.Status(voter)?.MemberId ?? NewMemberId(voter.Index),
+                Names(live).Member(voter.Index),
+                PeerUrl(live, voter.Index),
+                IsLearner: false
+            );
+    }
 
     /// <summary>
     /// Returns whether etcd would accept the step. Membership changes, leadership transfers and downgrade requests require quorum.

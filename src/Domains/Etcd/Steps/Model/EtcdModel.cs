@@ -81,64 +81,6 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
                 }
         );
 
-    /// <summary>
-    /// Transfers leadership. Afterward, the new leader has the complete Raft log, even if that member appeared to lag in the last
-    /// observation.
-    /// </summary>
-    internal static EtcdLive HandOver(EtcdLive live, ulong to)
-    {
-        var log = LongestLog(live);
-        var led = Lead(live, to);
-        return led with
-        {
-            Import = led.Import is { } import
-                ? import with
-                {
-                    Members = [.. import.Members.Select(m => m.Id == to ? m with { Endpoint = WithLog(m.Endpoint, log) } : m)],
-                }
-                : null,
-            Members = [.. led.Members.Select(m => m.Entry?.Id == to ? m with { Endpoint = WithLog(m.Endpoint, log) } : m)],
-            Settled = false,
-        };
-    }
-
-    private static EndpointLive WithLog(EndpointLive endpoint, ulong log) =>
-        endpoint is EndpointLive.Reachable { Status: var status }
-            ? new EndpointLive.Reachable(status with { RaftIndex = log, AppliedIndex = log })
-            : endpoint;
-
-    internal static EtcdLive Lead(EtcdLive live, ulong leaderId) =>
-        live with
-        {
-            Import = live.Import is { } import
-                ? import with
-                {
-                    Members =
-                    [
-                        .. import.Members.Select(m =>
-                            m.Status is { } status && status.LeaderId != leaderId
-                                ? m with
-                                {
-                                    Endpoint = new EndpointLive.Reachable(status with { LeaderId = leaderId }),
-                                }
-                                : m
-                        ),
-                    ],
-                }
-                : null,
-            Members =
-            [
-                .. live.Members.Select(m =>
-                    m.Endpoint is EndpointLive.Reachable { Status: var status } && status.LeaderId != leaderId
-                        ? m with
-                        {
-                            Endpoint = new EndpointLive.Reachable(status with { LeaderId = leaderId }),
-                        }
-                        : m
-                ),
-            ],
-        };
-
     internal static EtcdLive Grant(EtcdLive live, Func<EtcdAuth, EtcdAuth> change) =>
         live with
         {
@@ -153,6 +95,20 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         live
             .Members.Where(member => MemberHealth.IsUnresponsive(member) && !MemberHealth.IsUnresponsiveForLong(member))
             .Aggregate(live, (before, member) => Change(before, member.Index, UnresponsiveMember.ForLong));
+
+    /// <summary>
+    /// Marks the deleted pods on failed nodes as stuck, because only a running kubelet can confirm that a pod has stopped. Returns the
+    /// input instance if there is no such pod.
+    /// </summary>
+    internal static EtcdLive MarkStuckPods(EtcdLive live) =>
+        live
+            .Members.Where(member => member.Pod is { Outage: not null, Node: not null, StuckOn: null })
+            .Where(member => member is { Pod.Terminating: true } or { StatefulSet.Terminating: true })
+            .Aggregate(
+                live,
+                (before, member) =>
+                    Change(before, member.Index, m => m with { Pod = m.Pod! with { Terminating = true, StuckOn = m.Pod.Node } })
+            );
 
     internal static EtcdLive Change(EtcdLive live, int index, Func<MemberLive, MemberLive> change)
     {

@@ -51,10 +51,11 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live.RetainedVolumes.Any(kept => kept.Index == Index)
+            live.RetainedVolumes.Concat(live.FormerVolumes).Any(kept => kept.Index == Index)
                 ? live with
                 {
                     RetainedVolumes = live.RetainedVolumes.RemoveAll(kept => kept.Index == Index),
+                    FormerVolumes = live.FormerVolumes.RemoveAll(kept => kept.Index == Index),
                 }
                 : EtcdModel.Change(
                     live,

@@ -29,6 +29,10 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Change(live, Index, member => member with { Claim = member.Claim is { } claim ? claim with { Size = To } : null });
+            EtcdModel.Change(
+                live,
+                Index,
+                member => member with { Claim = member.Claim is { } claim ? claim with { Size = To, GrowthFault = null } : null }
+            );
     }
 }
