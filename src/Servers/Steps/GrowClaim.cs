@@ -41,12 +41,6 @@ public abstract partial record ServerStep
                 shard => shard with { Claims = [.. shard.Claims.Select(claim => claim.Uid == ClaimUid ? Grown(claim) : claim)] }
             );
 
-        private ReplicaClaimLive Grown(ReplicaClaimLive claim) =>
-            claim with
-            {
-                Size = To,
-                Capacity = claim.Capacity is null ? null : To,
-                GrowthFault = null,
-            };
+        private ReplicaClaimLive Grown(ReplicaClaimLive claim) => claim with { Size = To, GrowthFault = null };
     }
 }

@@ -26,23 +26,28 @@ public abstract class ServerModel
     /// <summary>Returns the simulated status of a server after a reload, which does not change the server's version.</summary>
     protected abstract ServerLive SimulateStatusAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica);
 
-    /// <summary>Simulates peer discovery among the replicas of a shard.</summary>
+    /// <summary>Simulates the progress that depends on the other replicas of a shard, such as peer discovery.</summary>
     protected virtual IEnumerable<ReplicaLive> Meet(ImmutableArray<ReplicaLive> replicas) => replicas;
 
     public ServersLive Apply(ServersLive live, ServerStep step) => step.ApplyTo(live, this);
 
     /// <summary>
-    /// Simulates the progress of one shard: missing pods are created, all pods start serving, and excess pods are removed. Returns the same
-    /// object if no shard would change.
+    /// Simulates the progress of one shard: missing pods are created, all pods start serving, excess pods are removed, volumes expand, and
+    /// a terminating StatefulSet disappears. Returns the same object if no shard would change.
     /// </summary>
     public ServersLive Advance(ServersLive live)
     {
         foreach (var shard in live.Shards.Where(shard => shard.Set is not null))
         {
+            if (shard.Set!.Terminating)
+            {
+                return With(live, shard.Index, before => before with { Set = null });
+            }
+
             var replicas = Meet([.. Staying(live, shard).Concat(Missing(live, shard)).OrderBy(replica => replica.Ordinal)])
                 .ToImmutableArray();
-            var claims = ClaimsOf(shard);
-            if (!replicas.SequenceEqual(shard.Replicas) || claims.Length != shard.Claims.Length)
+            var claims = ClaimsOf(shard).Select(Expand).ToImmutableArray();
+            if (!replicas.SequenceEqual(shard.Replicas) || !claims.SequenceEqual(shard.Claims))
             {
                 return With(live, shard.Index, before => before with { Replicas = replicas, Claims = claims });
             }
@@ -124,6 +129,9 @@ public abstract class ServerModel
                     .Where(ordinal => !shard.Claims.Any(claim => claim.Ordinal == ordinal))
                     .Select(ordinal => new ReplicaClaimLive(ordinal, $"claim-{shard.Index}-{ordinal}", template.Size))
             );
+
+    private static ReplicaClaimLive Expand(ReplicaClaimLive claim) =>
+        claim.GrowthFault is null && claim.Capacity < claim.Size ? claim with { Capacity = claim.Size } : claim;
 
     private bool LoadsByItself(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         replica.Server is { IsAssumed: true } && !Compare(live).RunsPublished(shard, replica);

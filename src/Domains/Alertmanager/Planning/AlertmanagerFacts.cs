@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Recording;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
@@ -21,10 +22,14 @@ public sealed record AlertmanagerFacts(
     RecordedPlan Plan
 )
 {
+    /// <summary>The reason why the plan does not reach the desired state, or null if it does.</summary>
+    public Blocker? PlanStop { get; init; }
+
     internal static AlertmanagerFacts Capture(AlertmanagerDesired desired, AlertmanagerLive live)
     {
         var hash = AlertmanagerRendering.DesiredHash(desired);
         var rendered = live.Rendered.Files?.Digest;
+        var plan = AlertmanagerForecast.Follow(desired, live);
         return new(
             hash,
             rendered,
@@ -34,8 +39,11 @@ public sealed record AlertmanagerFacts(
             live.Reached,
             live.Set is null ? null : live.Set with { Arguments = [] },
             [.. live.Replicas.Select(MemberFacts.Capture)],
-            new($"{desired.Commit} {hash} {rendered}", [.. AlertmanagerForecast.Follow(desired, live).Steps.Select(step => step.Sentence)])
-        );
+            new($"{desired.Commit} {hash} {rendered}", [.. plan.Steps.Select(step => step.Sentence)])
+        )
+        {
+            PlanStop = plan.Stop,
+        };
     }
 }
 

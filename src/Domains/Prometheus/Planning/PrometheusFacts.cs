@@ -29,6 +29,9 @@ public sealed record PrometheusFacts(
     // Without operator action, the simulated Prometheus reaches a stable state within this number of rounds.
     private const int Rounds = 100;
 
+    /// <summary>The reason why the plan does not reach the desired state, or null if it does.</summary>
+    public Blocker? PlanStop { get; init; }
+
     internal static PrometheusFacts Capture(
         PrometheusDesired desired,
         PrometheusLive live,
@@ -40,6 +43,7 @@ public sealed record PrometheusFacts(
         List<PrometheusLive> starts = decision is Decision<ServerStep>.Act { Step: var step } ? [live, model.Apply(live, step)] : [live];
         var possible = starts.SelectMany(start => PassParts.AndAfter(start, model.Advance, Rounds)).Select(Parts).ToList();
         var names = possible.SelectMany(parts => parts.Keys).Distinct();
+        var plan = PrometheusForecast.Follow(desired, live, hashes);
         return new(
             Parts(live),
             names.ToImmutableSortedDictionary(
@@ -48,11 +52,11 @@ public sealed record PrometheusFacts(
                     possible.Select(parts => parts.GetValueOrDefault(name, PassParts.Nothing)).ToImmutableSortedSet(StringComparer.Ordinal),
                 StringComparer.Ordinal
             ),
-            new(
-                $"{desired.Commit} {hashes.Desired(desired)} {live.Rendered.Files?.Digest}",
-                [.. PrometheusForecast.Follow(desired, live, hashes).Steps.Select(step => step.Sentence)]
-            )
-        );
+            new($"{desired.Commit} {hashes.Desired(desired)} {live.Rendered.Files?.Digest}", [.. plan.Steps.Select(step => step.Sentence)])
+        )
+        {
+            PlanStop = plan.Stop,
+        };
     }
 
     private static ImmutableSortedDictionary<string, string> Parts(PrometheusLive live)

@@ -40,7 +40,7 @@ internal static class CanaryComparison
 
         var name = $"{context.Replica(shard, first)} (version {young.Version})";
         var other = $"{context.Replica(shard, before)} (version {old.Version})";
-        if (has.Known < had.Known * LeastShare)
+        if (IsStillDiscovering(has, had))
         {
             return new Progress($"{name} to scrape as many targets as {other}: {has.Known} of {had.Known} so far");
         }
@@ -54,6 +54,9 @@ internal static class CanaryComparison
             ? Worse($"{name} has more failing rules than {other}: {young.FailingRules} compared with {old.FailingRules}")
             : null;
     }
+
+    /// <summary>Returns whether a replica has scraped too few targets to be compared with another replica.</summary>
+    public static bool IsStillDiscovering(ScrapedTargets targets, ScrapedTargets other) => targets.Known < other.Known * LeastShare;
 
     private static bool HasReportedTargets(ReplicaLive replica) => replica.Process() is { Targets: not null };
 

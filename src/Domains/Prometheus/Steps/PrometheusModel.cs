@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
@@ -80,6 +81,20 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
             Version = before.Version,
             Retention = readsRetention ? desired.Retention : before.Retention,
         };
+    }
+
+    /// <summary>Assumes that a replica that is still discovering its targets will scrape the same targets as the other replicas.</summary>
+    protected override IEnumerable<ReplicaLive> Meet(ImmutableArray<ReplicaLive> replicas)
+    {
+        var most = replicas.Select(replica => replica.Process()?.Targets).OfType<ScrapedTargets>().MaxBy(targets => targets.Known);
+        return replicas.Select(replica =>
+            replica.Process() is { Targets: { } targets } server && CanaryComparison.IsStillDiscovering(targets, most!)
+                ? replica with
+                {
+                    Server = server with { Targets = most },
+                }
+                : replica
+        );
     }
 
     private static PrometheusLive WithFilesOf(PrometheusLive live, int index, PrometheusFiles files, ServerStep.Publish step) =>
