@@ -2,7 +2,8 @@ namespace GitOpsOperator.Reconcile.Tests.Proofs;
 
 /// <summary>
 /// Checks that operators followed their plans. The operator must run the steps that were planned at the start of a change, in the planned
-/// order, until the cluster converges. Bookkeeping steps may run in any order. After convergence, the plan must be empty.
+/// order, until the cluster converges. Bookkeeping steps may run in any order. After convergence, the plan must be empty. The verdict
+/// of each plan must also match the outcome (see <see cref="RecordedVerdicts"/>).
 /// </summary>
 internal sealed class PlanKept
 {
@@ -11,9 +12,14 @@ internal sealed class PlanKept
     /// <param name="passes">The reconcile passes of any number of clusters, in chronological order.</param>
     public PlanKept(IEnumerable<PlannedPass> passes)
     {
-        foreach (var change in passes.GroupBy(pass => pass.Cluster).SelectMany(Changes))
+        foreach (var cluster in passes.GroupBy(pass => pass.Cluster))
         {
-            Compare(change);
+            foreach (var change in Changes(cluster))
+            {
+                Compare(change);
+            }
+
+            _broken.AddRange(RecordedVerdicts.FindContradictions(cluster));
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed record PlannedPass(DateTimeOffset At, string Cluster, string Cha
     /// <summary>The step that the planner chose, or null if it chose no step.</summary>
     public DecidedStep? Step { get; init; }
 
+    /// <summary>The data for checking the plan's verdict, or null if the verdict is not checked.</summary>
+    public RecordedVerdict? Verdict { get; init; }
+
     public bool HasConverged { get; init; }
 
     /// <summary>Whether an event occurred that plans do not account for. The rest of the change is then not compared.</summary>

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Tests.Proofs;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Recording;
 using GitOpsOperator.Reconcile.Tests.Proofs;
 
@@ -11,6 +12,11 @@ internal sealed class MonitoringRecordingAudit(string recording)
     private static readonly string[] Domains = ["prometheus", "prometheusagent", "alertmanager"];
 
     private static readonly string[] Refusals = ["roll-back", "refused-by-server", "start-again"];
+
+    /// <summary>
+    /// Prefixes of the decisions that follow from the manifest and the existing objects, so that a plan must predict them.
+    /// </summary>
+    private static readonly string[] PredictableStops = ["storage-change: refused ", "needs-approval: blocked "];
 
     /// <summary>Prefixes of the steps that only record an event. The audit does not compare these steps with the plan.</summary>
     private static readonly string[] IgnoredSteps = ["record that ", "record the start of ", "mark the approval as used"];
@@ -47,6 +53,10 @@ internal sealed class MonitoringRecordingAudit(string recording)
         return planned with
         {
             IsUnforeseen = IsRefusal(pass),
+            Verdict = new(pass.Facts.Plan.Change, pass.Decision, () => pass.Facts.PlanStop)
+            {
+                NeedsCommit = PredictableStops.Any(stop => pass.Decision.StartsWith(stop, StringComparison.Ordinal)),
+            },
             Plan = () => planned.Plan!().Select(MarkUnordered),
             Step = planned.Step is { } decided ? MarkUnordered(decided) : null,
         };
@@ -66,5 +76,5 @@ internal sealed class MonitoringRecordingAudit(string recording)
         Refusals.Any(rule => pass.Decision.StartsWith($"{rule}: ", StringComparison.Ordinal));
 
     /// <summary>The part of a recorded pass that all domains share.</summary>
-    private sealed record PlannedFacts(RecordedPlan Plan);
+    private sealed record PlannedFacts(RecordedPlan Plan, Blocker? PlanStop);
 }

@@ -44,6 +44,7 @@ internal static class EtcdPlans
             {
                 Plan = accepts || hasConverged ? () => PlanAt(pass.Facts) : null,
                 Step = step is null or EtcdStep.WriteRecord ? null : Said(step, pass.Facts),
+                Verdict = VerdictAt(pass.Facts, decision),
                 HasConverged = hasConverged,
                 IsUnforeseen = isUnforeseen && !accepts,
             };
@@ -59,6 +60,20 @@ internal static class EtcdPlans
             .Unfold(facts.Desired, facts.Live)
             .Steps.Where(step => step.Kind != nameof(EtcdStep.WriteRecord))
             .Select(step => new DecidedStep(step.Sentence, step.Minor));
+
+    private static RecordedVerdict VerdictAt(EtcdFacts facts, Decision<EtcdStep> decision)
+    {
+        var (desired, live) = facts;
+        var approvals = string.Join(' ', desired.Approvals);
+        return new(
+            $"{desired.Source.Commit} {desired.Source.BlobId} {desired.IsFromGit} {desired.Tombstone} {approvals}",
+            DecisionText.Format(decision, step => step.Describe(live).Sentence),
+            () => EtcdForecast.Unfold(desired, live).Stop
+        )
+        {
+            NeedsCommit = decision is Decision<EtcdStep>.Refused,
+        };
+    }
 
     private static DecidedStep Said(EtcdStep step, EtcdFacts facts)
     {

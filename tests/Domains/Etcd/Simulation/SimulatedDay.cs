@@ -16,7 +16,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// Simulates a cluster from the user's perspective. Scenarios commit valid or invalid manifests as text. The complete etcd domain runs with
 /// its real reconcile loop, and only persisted state survives an operator restart.
 /// </summary>
-internal sealed class SimulatedDay : SimulatedWorld
+internal sealed partial class SimulatedDay : SimulatedWorld
 {
     private const string Repository = "https://git.example/desired.git";
     private const string Path = "etcd/orders.yaml";
@@ -96,6 +96,7 @@ internal sealed class SimulatedDay : SimulatedWorld
             _noReasonToWrite = "a-document-that-cannot-be-read";
         }
 
+        PlanCommit();
         Follow();
     }
 
@@ -119,6 +120,7 @@ internal sealed class SimulatedDay : SimulatedWorld
     {
         _noReasonToWrite = null;
         _lastChange = Time.GetTimestamp();
+        DiscardPlans();
         Tell(what);
         happen();
     }
@@ -160,6 +162,7 @@ internal sealed class SimulatedDay : SimulatedWorld
         NoteSilence();
         Pump();
         Judge();
+        JudgeVerdicts();
         if (Report is { } report)
         {
             var news = $"  {report.Phase}: {(report.Doing.Length > 0 ? report.Doing : report.Summary)}";

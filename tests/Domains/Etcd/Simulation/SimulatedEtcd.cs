@@ -227,7 +227,7 @@ internal sealed partial class SimulatedEtcd(Random random)
     public MembershipLive OwnList(int index, bool reached) => ListOf(Answering(index, reached));
 
     private static MembershipLive ListOf(SimulatedMember member) =>
-        new(member.Data.ClusterId, [.. member.Data.Members.Select(one => new MemberEntry(one.Id, one.Name, one.PeerUrl, one.IsLearner))]);
+        new(member.Data.ClusterId, [.. member.Data.Members.Select(ImportSource.ToEntry)]);
 
     public MemberEntry AddLearner(int index, string url, bool reached)
     {

@@ -84,7 +84,8 @@ internal abstract partial class SimulatedWorld : IDisposable
     public int? IndexOfPeer(string peerUrl) => Names.IndexOfPeerUrl(peerUrl);
 
     /// <summary>Returns the index of the member that a URL addresses, regardless of the port. Returns null for other URLs.</summary>
-    protected int? IndexOf(string url) => Names.IndexOfPeerUrl($"{url[..url.LastIndexOf(':')]}:{EtcdNames.PeerPort}");
+    protected int? IndexOf(string url) =>
+        ImportSource.IndexOf(url) ?? Names.IndexOfPeerUrl($"{url[..url.LastIndexOf(':')]}:{EtcdNames.PeerPort}");
 
     protected static int Number(Group digits) => int.Parse(digits.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture);
 

@@ -9,6 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 internal sealed partial class Simulation
 {
     private List<RecordedPass<EtcdFacts>>? _passes;
+    private EtcdDesired? _planned;
 
     /// <summary>
     /// Disables spontaneous leader changes and starts recording reconcile passes. From this point, the operator must follow its plans.
@@ -19,7 +20,25 @@ internal sealed partial class Simulation
         _passes = [];
     }
 
-    private void Note(EtcdLive live) => _passes?.Add(new(Time.GetUtcNow(), live.Cluster.ToString(), Decision: "", new(_desired, live)));
+    /// <summary>Records a reconcile pass. At each commit, the plan must terminate, even if it starts in the middle of a fault.</summary>
+    private void Note(EtcdLive live)
+    {
+        _passes?.Add(new(Time.GetUtcNow(), live.Cluster.ToString(), Decision: "", new(_desired, live)));
+        if (ReferenceEquals(_planned, _desired) || _flaw != Flaw.None)
+        {
+            return;
+        }
+
+        _planned = _desired;
+        try
+        {
+            EtcdForecast.Unfold(_desired, live);
+        }
+        catch (InvalidOperationException error)
+        {
+            Break("a-plan-terminates", error.Message);
+        }
+    }
 
     public void JudgePlans()
     {

@@ -1,0 +1,112 @@
+using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Tests.Proofs;
+
+namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
+
+/// <summary>
+/// <content>
+/// Computes a plan at each commit from the operator's last observation, as the review of a pull request does. The plan must terminate, and
+/// its verdict must match the outcome unless another commit or an external event intervenes.
+/// </content>
+/// </summary>
+internal sealed partial class SimulatedDay
+{
+    /// <summary>The blockers that report a missing image, node, Secret or snapshot. A plan assumes that these resources exist.</summary>
+    private static readonly string[] MissingResources =
+    [
+        "authority-unusable",
+        "joins-keep-failing",
+        "member-cannot-start",
+        "restore-failed",
+        "seed-does-not-start",
+        "snapshot-cannot-start",
+        "update-failed",
+        "version-does-not-start",
+    ];
+
+    private readonly List<(PlanForecast Plan, long At)> _plans = [];
+    private long? _lastEvent;
+
+    /// <summary>
+    /// Whether the scenario guarantees that the manifest's resources exist, and that the operator has observed every fault. No blocker can
+    /// then excuse a plan that promised to complete.
+    /// </summary>
+    public bool IsPredictable { get; set; }
+
+    /// <summary>The most recent plan with its inputs, or null if no plan has been computed.</summary>
+    public (EtcdFacts Facts, PlanForecast Plan)? LastPlan { get; private set; }
+
+    /// <summary>Whether the operator reports that the cluster has converged to the newest manifest.</summary>
+    public bool HasConverged => _process.Control.IsCurrent && Report is { Phase: ClusterPhase.Converged };
+
+    /// <summary>Computes the plan for the current manifest, and remembers the plan until the outcome is known.</summary>
+    public void NotePlan()
+    {
+        _process.Domain.PlanOverride = (desired, live) =>
+        {
+            LastPlan = (new(desired, live), EtcdForecast.Unfold(desired, live));
+            return LastPlan.Value.Plan;
+        };
+        try
+        {
+            Plan();
+        }
+        catch (InvalidOperationException error)
+        {
+            Break("a-plan-terminates", error.Message);
+            return;
+        }
+
+        // The operator needs time to observe the effects of an event, and a plan cannot predict effects that it has not seen.
+        if (IsPredictable || _lastEvent is not { } last || Time.GetElapsedTime(last) >= Quiet)
+        {
+            _plans.Add((LastPlan!.Value.Plan, Time.GetTimestamp()));
+        }
+    }
+
+    /// <summary>Compares the remembered plans with the operator's current status, which counts as the final outcome.</summary>
+    public void JudgeOutcome()
+    {
+        var report = Report!;
+        foreach (var (plan, at) in HasConverged || IsPredictable || !IsHindered(report) ? _plans : [])
+        {
+            var status = $"{report.Phase} [{report.Blocker?.Rule}]: {(report.Doing.Length > 0 ? report.Doing : report.Summary)}";
+            var outcome = new RunOutcome(status, HasConverged, report.Phase == ClusterPhase.Refused, HasActed: _lastChange > at);
+            if (outcome.FindContradiction(plan) is { } contradiction)
+            {
+                Break("a-verdict-matches-the-outcome", contradiction);
+            }
+        }
+
+        _plans.Clear();
+    }
+
+    private void PlanCommit()
+    {
+        _plans.Clear();
+        if (Fault is null && _read.Documents.Length == 1)
+        {
+            NotePlan();
+        }
+    }
+
+    private void DiscardPlans()
+    {
+        _plans.Clear();
+        _lastEvent = Time.GetTimestamp();
+    }
+
+    private void JudgeVerdicts()
+    {
+        if (_plans.Count > 0 && (HasConverged || IsAtRest))
+        {
+            JudgeOutcome();
+        }
+    }
+
+    /// <summary>Returns whether an ongoing fault, the maintenance window or a missing resource explains why the cluster is stuck.</summary>
+    private bool IsHindered(ClusterReport report) =>
+        Kubernetes.Down.Count > 0 || Refused is not null || !Window.IsOpen || MissingResources.Contains(report.Blocker?.Rule);
+}

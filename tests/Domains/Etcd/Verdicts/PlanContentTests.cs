@@ -1,0 +1,93 @@
+using GitOpsOperator.Domains.Etcd.Faults;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
+
+/// <summary>Tests plans for observations that a real cluster produces but the model does not.</summary>
+public sealed class PlanContentTests
+{
+    [Fact]
+    public void Losing_the_leader_under_write_load_leads_to_a_replacement()
+    {
+        var live = WriteLoad.Apply(Scene.Running(3), offset: -1);
+
+        var plans = LossForecast.Unfold(Scene.Desired(3), live, places: null, Scene.Hashes);
+
+        Assert.All(plans, plan => Assert.Equal((PlanVerdict.Changes, null), (plan.Verdict, plan.Stop?.Rule)));
+    }
+
+    [Fact]
+    public void Lagging_followers_do_not_stop_a_plan()
+    {
+        var live = WriteLoad.Apply(Scene.Running(3), offset: -100_000);
+
+        var plan = EtcdForecast.Unfold(Scene.Desired(3, version: "3.5.30"), live, Scene.Hashes);
+
+        Assert.Equal((PlanVerdict.Changes, null), (plan.Verdict, plan.Stop?.Reason));
+    }
+
+    [Fact]
+    public void Plan_for_a_cluster_on_older_data_still_reports_the_older_history()
+    {
+        var running = Scene.Running(3);
+        var live = running with { Record = WriteLoad.Apply(running, offset: 0).Record, Settled = false };
+
+        var plan = EtcdForecast.Unfold(Scene.Desired(5), live, Scene.Hashes);
+
+        Assert.Equal(EtcdBlockers.OlderHistory, plan.Stop?.Kind);
+    }
+
+    [Fact]
+    public void Plan_for_a_restore_replaces_the_members_and_names_the_snapshot()
+    {
+        var live = Scene.Running(3);
+        var asked = Scene.Desired(3).Changed(spec => spec with { Restore = new(null, "snapshot-1.db") });
+        var digest = EtcdForecast.Unfold(asked, live, Scene.Hashes).Stop!.Approval!;
+
+        var plan = EtcdForecast.Unfold(asked with { Approvals = [digest], NewIncarnation = "incarnation-2" }, live, Scene.Hashes);
+
+        Assert.Equal((PlanVerdict.Changes, new PlanSummary(0, 0, 3, 0)), (plan.Verdict, plan.Summary));
+        Assert.Equal("all data will be replaced with snapshot-1.db on PVC orders-snapshots", Assert.Single(plan.Change));
+    }
+
+    [Fact]
+    public void Plan_for_deleting_a_restored_cluster_deletes_the_volumes_of_the_earlier_cluster()
+    {
+        var asked = Scene.Desired(1).Changed(spec => spec with { Restore = new(null, "snapshot-1.db") });
+        var digest = EtcdForecast.Unfold(asked, Scene.Running(1), Scene.Hashes).Stop!.Approval!;
+        var restored = Scene.AtRest(asked with { Approvals = [digest], NewIncarnation = "incarnation-2" }, Scene.Running(1));
+        var deleted = asked.Changed(spec => spec with { DeleteVolumes = true }) with { Tombstone = "incarnation-2" };
+
+        var plan = EtcdForecast.Unfold(deleted, restored, Scene.Hashes);
+
+        Assert.Equal(PlanVerdict.Changes, plan.Verdict);
+        Assert.Equal(["orders-1", "orders-0"], plan.Steps.Where(step => step.Kind == "DeleteClaim").Select(step => step.Subject));
+    }
+
+    [Theory]
+    [InlineData("by-hand-20260101-120000", true)]
+    [InlineData("scheduled-20260101-0300", false)]
+    [InlineData("c0ffee0-before-3.5.16", false)]
+    public void Plan_warns_only_if_its_snapshot_overwrites_a_manual_snapshot(string purpose, bool warns)
+    {
+        var running = Scene.Running(3);
+        var version = Scene.Desired(3).Spec.Version;
+        var live = running with
+        {
+            SnapshotClaim = new("claim-snapshots", Terminating: false),
+            Record = running.Record! with
+            {
+                Snapshot = new("snapshot-2.db", version) { For = "by-hand-20260102-120000" },
+                Earlier = new([new KeptSnapshot("snapshot-1.db", version) { For = purpose }]),
+            },
+        };
+
+        var plan = EtcdForecast.Unfold(Scene.Desired(3, version: "3.5.30"), live, Scene.Hashes);
+
+        Assert.Equal(warns ? 1 : 0, plan.Warnings.Length);
+        Assert.All(plan.Warnings, warning => Assert.Contains($"snapshot-1.db ({purpose})", warning, StringComparison.Ordinal));
+    }
+}
