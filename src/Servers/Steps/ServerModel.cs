@@ -57,7 +57,8 @@ public abstract class ServerModel
     }
 
     /// <summary>Returns the simulated replica after it has started serving with its shard's published configuration.</summary>
-    public ReplicaLive Serving(ServersLive live, ShardLive shard, ReplicaLive replica) => Up(replica, SimulateStatus(live, shard, replica));
+    public ReplicaLive Serving(ServersLive live, ShardLive shard, ReplicaLive replica) =>
+        Up(replica with { PodIp = replica.PodIp ?? $"pod-{shard.Index}-{replica.Ordinal}" }, SimulateStatus(live, shard, replica));
 
     /// <summary>Returns the simulated replica after it has reloaded the published configuration.</summary>
     public ReplicaLive Loaded(ServersLive live, ShardLive shard, ReplicaLive replica) =>
@@ -116,7 +117,6 @@ public abstract class ServerModel
         )
         {
             DataInPod = shard.Set.Claim is null,
-            PodIp = $"pod-{shard.Index}-{ordinal}",
             Arguments = shard.Set.Arguments,
         };
 
