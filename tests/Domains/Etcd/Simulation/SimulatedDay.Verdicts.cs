@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -19,6 +20,7 @@ internal sealed partial class SimulatedDay
         "authority-unusable",
         "joins-keep-failing",
         "member-cannot-start",
+        "member-without-node",
         "restore-failed",
         "seed-does-not-start",
         "snapshot-cannot-start",
@@ -59,10 +61,13 @@ internal sealed partial class SimulatedDay
             return;
         }
 
+        var (facts, plan) = LastPlan!.Value;
+
         // The operator needs time to observe the effects of an event, and a plan cannot predict effects that it has not seen.
-        if (IsPredictable || _lastEvent is not { } last || Time.GetElapsedTime(last) >= Quiet)
+        var isSeen = _lastEvent is not { } last || Time.GetElapsedTime(last) >= Quiet;
+        if (IsPredictable || (isSeen && !facts.Live.Members.Any(IsRejectedByKubernetes)))
         {
-            _plans.Add((LastPlan!.Value.Plan, Time.GetTimestamp()));
+            _plans.Add((plan, Time.GetTimestamp()));
         }
     }
 
@@ -82,6 +87,15 @@ internal sealed partial class SimulatedDay
 
         _plans.Clear();
     }
+
+    /// <summary>
+    /// Returns whether Kubernetes does not run a member's pod. A plan cannot know whether a new pod spec satisfies the scheduler or an
+    /// admission policy.
+    /// </summary>
+    private static bool IsRejectedByKubernetes(MemberLive member) =>
+        member
+            is { Pod.NodeNotReadyReason: not null }
+                or { StatefulSet: not null, Endpoint: EndpointLive.Unreachable { CannotStart: true } };
 
     private void PlanCommit()
     {

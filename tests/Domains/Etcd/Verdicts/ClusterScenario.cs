@@ -28,7 +28,7 @@ internal sealed class ClusterScenario : IDisposable
         ["repairing"] = cluster => cluster.Reach("{size: 3}").Inject(kubernetes => kubernetes.Wipe(1), seconds: 8),
         ["degraded"] = cluster =>
             cluster.Reach("{size: 3}").Inject(kubernetes => kubernetes.NodeDown(kubernetes.VolumeOf(1)!.Node), seconds: 40),
-        ["hibernated"] = cluster => cluster.Reach("{}").Reach("{hibernate: true}"),
+        ["hibernated"] = cluster => cluster.Reach("{}").Reach("{hibernate: true}").Pass(seconds: 40),
         ["restored"] = cluster => cluster.Reach("{}").Reach("{restore: {file: snapshot-1.db}}").Reach("{restore: null}"),
         ["imported"] = cluster => cluster.StartImportSource().Reach($"{{importFrom: {{endpoint: '{ImportSource.ClientUrl}'}}}}"),
         ["secured"] = cluster => cluster.Reach("{tls: {}, auth: {users: [{name: client, roles: [root]}]}}"),

@@ -62,7 +62,7 @@ public sealed class PlanVerdictTests
     [Tier(Tier.Long)]
     [InlineData("new", "users")]
     [InlineData("growing", "size")]
-    [InlineData("restored", "version")]
+    [InlineData("converged", "version")]
     [InlineData("restored", "larger volumes")]
     [InlineData("restored", "restore")]
     [InlineData("restored", "hibernation")]

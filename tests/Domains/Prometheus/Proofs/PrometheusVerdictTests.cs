@@ -20,6 +20,7 @@ public sealed class PrometheusVerdictTests
     public static TheoryData<string> States => [.. ServerVerdicts.States];
 
     [Fact]
+    [Tier(Tier.Long)]
     public void Every_manifest_field_has_a_change() => Assert.Equal("", string.Join(", ", Verdicts.ListFieldsWithoutChange()));
 
     [Fact]

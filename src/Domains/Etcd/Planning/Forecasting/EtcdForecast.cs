@@ -29,6 +29,8 @@ public static class EtcdForecast
             };
         }
 
+        start = EtcdModel.ResetTimersIfStopped(start);
+
         // Cache the hashes. Every decision needs the hashes of all members, and most steps leave the hashes unchanged.
         var hashes = rendered.Remembering();
         var model = new EtcdModel(desired, hashes);

@@ -110,6 +110,18 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
                     Change(before, member.Index, m => m with { Pod = m.Pod! with { Terminating = true, StuckOn = m.Pod.Node } })
             );
 
+    /// <summary>
+    /// Restarts the grace period of all members if none of them has a StatefulSet or a pod, as in a hibernating cluster. The time during
+    /// which the members were stopped does not show whether they can start.
+    /// </summary>
+    internal static EtcdLive ResetTimersIfStopped(EtcdLive live) =>
+        live.Members.All(member => member is { StatefulSet: null, Pod: null, IsSetRefused: false })
+            ? live with
+            {
+                Members = [.. live.Members.Select(member => member with { Endpoint = new EndpointLive.Unreachable(false) })],
+            }
+            : live;
+
     internal static EtcdLive Change(EtcdLive live, int index, Func<MemberLive, MemberLive> change)
     {
         var before = live.Members.FirstOrDefault(m => m.Index == index) ?? new MemberLive(index);
