@@ -95,6 +95,7 @@ internal sealed partial class SimulatedDay
     private static bool IsRejectedByKubernetes(MemberLive member) =>
         member
             is { Pod.NodeNotReadyReason: not null }
+                or { IsSetRefused: true }
                 or { StatefulSet: not null, Endpoint: EndpointLive.Unreachable { CannotStart: true } };
 
     private void PlanCommit()
