@@ -11,12 +11,15 @@ namespace GitOpsOperator.Domains.Etcd;
 
 public sealed partial class EtcdDomain
 {
+    /// <summary>Replaces the fault analysis of plans in simulations, which compute too many plans to analyze each one.</summary>
+    internal Func<EtcdDesired, EtcdLive, PlanForecast, PlanForecast>? FaultAnalysisOverride { get; set; }
+
     /// <inheritdoc/>
     protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live) => EtcdForecast.Unfold(desired, live);
 
     /// <inheritdoc/>
     protected override PlanForecast AnalyzeFaults(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
-        _faults.Check(desired, live, plan, EtcdHashes.Rendered);
+        FaultAnalysisOverride?.Invoke(desired, live, plan) ?? _faults.Check(desired, live, plan, EtcdHashes.Rendered);
 
     /// <inheritdoc/>
     protected override async Task<ImmutableArray<PlanForecast>> PlanAfterAsync(

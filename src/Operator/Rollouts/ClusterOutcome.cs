@@ -34,6 +34,7 @@ internal static class ClusterOutcomes
         ReconcileBlockers.NeedsApproval,
         ReconcileBlockers.Waiting,
         ReconcileBlockers.PassFailed,
+        ReconcileBlockers.ReportOnly,
     ];
 
     /// <param name="report">The cluster's report, or null if the cluster has not been reconciled since the change.</param>
@@ -41,7 +42,7 @@ internal static class ClusterOutcomes
     public static (ClusterOutcome Outcome, DateTimeOffset? Since) FromReport(ClusterReport? report) =>
         report switch
         {
-            { Phase: ClusterPhase.Converged } when report.Members.All(member => member.Healthy) => (
+            { IsAtRest: true } when report.Members.All(member => member.Healthy) => (
                 ClusterOutcome.Healthy,
                 report.Members.Select(member => member.Since).Append(report.Since).Max()
             ),
