@@ -181,6 +181,19 @@ internal sealed class OperatorWorld : IAsyncDisposable
         await ((IAsyncDisposable)host).DisposeAsync();
     }
 
+    /// <summary>
+    /// Stops the operator after it has finished polling the newest commit. Only the end of a poll stores which clusters the operator may
+    /// reconcile without Git, and a cluster's first steps can run before that.
+    /// </summary>
+    public async Task StopAfterPollAsync(IHost host)
+    {
+        await UntilAsync(
+            () => Task.FromResult(State(host).Repositories["platform"] is { IsPolled: true } poll && poll.Report.Revision == Head),
+            "the poll has ended"
+        );
+        await StopOperatorAsync(host);
+    }
+
     public static OperatorState State(IHost host) => host.Services.GetRequiredService<OperatorState>();
 
     /// <summary>Sends an HTTP request to the operator. Probe paths use the health port, and other paths use the main port.</summary>

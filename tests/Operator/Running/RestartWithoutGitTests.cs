@@ -58,7 +58,7 @@ public sealed class RestartWithoutGitTests
         world.Commit("main.yaml", _ => Monitoring);
         var host = await world.StartOperatorAsync("first", configure: EnableMonitoring);
         await UntilAsync(() => Reports().Count(report => report is { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: true }) == 2);
-        await world.StopOperatorAsync(host);
+        await world.StopAfterPollAsync(host);
         var before = await ListVersionsAsync(client);
         Assert.Contains(before, item => item.Contains("rulefiles", StringComparison.Ordinal));
         Directory.Move(world.RepositoryUrl, $"{world.RepositoryUrl}-gone");

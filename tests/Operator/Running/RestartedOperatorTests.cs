@@ -51,7 +51,7 @@ public sealed class RestartedOperatorTests
             );
         }
 
-        await world.StopOperatorAsync(host);
+        await world.StopAfterPollAsync(host);
         var before = await VersionsAsync(client);
         Change(world, document);
 
@@ -70,7 +70,7 @@ public sealed class RestartedOperatorTests
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         var host = await StartAsync(world, "first");
         await OperatorWorld.UntilAsync(async () => await HasMemberAsync(client), "the first member is started");
-        await world.StopOperatorAsync(host);
+        await world.StopAfterPollAsync(host);
         Change(world, "cannot be read");
         await client.CoreV1.DeleteNamespacedServiceAsync("orders-peers", "default", cancellationToken: Token);
 
