@@ -36,6 +36,7 @@ internal sealed partial class Reviewer(
         }
 
         var held = FindBulkRefusal(proposal);
+        var rollout = await waves.DescribeAsync(proposal, withoutLiveState is null, cancellationToken);
         return new()
         {
             Head = proposal.Head,
@@ -52,8 +53,8 @@ internal sealed partial class Reviewer(
                     ? Array.Empty<Finding>()
                     : [new(FindingSeverity.Warning, new(proposal.Changes[0].Path, 1, 1), "", $"{held}", BulkChangeLimit.Rule.Id)],
             ],
-            Held = held?.Reason,
-            Waves = await waves.DescribeAsync(proposal, withoutLiveState is null, cancellationToken),
+            Held = held?.Reason ?? rollout.Blocked,
+            Waves = rollout.Lines,
             NotChecked = withoutLiveState is null ? DescribeOtherShards(proposal) : [],
             ErrorsBefore = proposal.ErrorsBefore,
             Blocker = proposal.Blocker,

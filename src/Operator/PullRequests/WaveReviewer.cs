@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Reviews;
@@ -38,11 +37,11 @@ internal sealed class WaveReviewer(
 
     /// <param name="usesLiveState">False if the review must not reveal the state of the clusters.</param>
     /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>
-    public async Task<ImmutableArray<string>> DescribeAsync(Proposal proposal, bool usesLiveState, CancellationToken cancellationToken)
+    public async Task<RolloutForecast> DescribeAsync(Proposal proposal, bool usesLiveState, CancellationToken cancellationToken)
     {
         if (waves.IsEmpty || (proposal.Changes.IsEmpty && proposal.Invalid.IsEmpty))
         {
-            return [];
+            return RolloutForecast.None;
         }
 
         if (_target != proposal.Target)
@@ -60,14 +59,16 @@ internal sealed class WaveReviewer(
 
         var idle = Rollout.None with { Base = proposal.Target, Seen = proposal.Target };
         var assumed = Describe(proposal, new(waves, idle, merged, _ => null, DateTimeOffset.UnixEpoch));
-        return assumed.IsEmpty ? [] : assumed.Add(Assumption);
+
+        // The change could be a rollback, so an assumed hold does not affect the verdict.
+        return assumed.Lines.IsEmpty ? RolloutForecast.None : new(assumed.Lines.Add(Assumption), Blocked: null);
     }
 
-    private ImmutableArray<string> Describe(Proposal proposal, RolloutInput input)
+    private RolloutForecast Describe(Proposal proposal, RolloutInput input)
     {
         // An invalid manifest affects the rollout only if its cluster already exists.
         var unusable = proposal.Invalid.RemoveAll(cluster => input.FindRunning(cluster) is null);
-        return RolloutForecast.Describe(
+        return RolloutForecast.Create(
             input.WithTarget(input.Target with { Unusable = unusable }),
             proposal.Changes.Select(change => change.Cluster).Concat(unusable.Where(Read(proposal.Target).ContainsKey))
         );
@@ -75,7 +76,8 @@ internal sealed class WaveReviewer(
 
     private RolloutTarget CreateTarget(Proposal proposal, LiveRollout? state)
     {
-        var changes = proposal.Changes.ToDictionary(change => change.Cluster);
+        // While the bulk change limit holds a commit, the changes include its edits of manifests that the pull request makes invalid.
+        var changes = proposal.Changes.ExceptBy(proposal.Invalid, change => change.Cluster).ToDictionary(change => change.Cluster);
         var unchanged = Read(proposal.Target).Values.ExceptBy(changes.Keys.Concat(proposal.Invalid), document => document.Cluster);
         var changed = changes.Values.Select(change => change.Document).OfType<ClusterDocument>();
         return new(
@@ -84,7 +86,8 @@ internal sealed class WaveReviewer(
             Unusable: [],
             IsWhole: false,
             Read,
-            state?.IsLive ?? (document => changes.GetValueOrDefault(document.Key)?.Change == DocumentChange.Changed)
+            state?.IsLive ?? (document => changes.GetValueOrDefault(document.Key)?.Change == DocumentChange.Changed),
+            (cluster, _, _) => proposal.Findings.Any(finding => finding.Subject == cluster)
         );
     }
 

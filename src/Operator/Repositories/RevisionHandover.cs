@@ -112,7 +112,15 @@ internal sealed class RevisionHandover(
         var held = rollout is null
             ? ImmutableDictionary<ClusterKey, HeldCluster>.Empty
             : await rollout.DecideAsync(
-                new(revision, usable, unusable, isWhole && kept.Count == 0, commit => documents.At(commit), clusters.IsChange),
+                new(
+                    revision,
+                    usable,
+                    unusable,
+                    isWhole && kept.Count == 0,
+                    commit => documents.At(commit),
+                    clusters.IsChange,
+                    new InvalidFiles(mirror, revision, findings).HaveChanged
+                ),
                 cancellationToken
             );
         if (tooMany.IsEmpty)
@@ -308,7 +316,7 @@ internal sealed class RevisionHandover(
 
     /// <summary>
     /// Returns the older manifest that a cluster keeps using until its rollout wave starts. Returns null if no known revision contains that
-    /// manifest.
+    /// manifest. Approval and tombstone annotations wait too, because their effect depends on the spec in the same commit.
     /// </summary>
     private static SourcedDocument? InForce(SourcedDocument newest, HeldCluster waiting)
     {
@@ -317,16 +325,7 @@ internal sealed class RevisionHandover(
             return null;
         }
 
-        return new(
-            // Take approvals and similar instructions from the newest manifest, because they must not wait for the rollout wave.
-            document.WithAuthorizationsFrom(newest.Document),
-            newest.Source with
-            {
-                Commit = source.Commit,
-                PartCommits = source.PartCommits,
-                Held = waiting.Why,
-            }
-        );
+        return new(document, newest.Source with { Commit = source.Commit, PartCommits = source.PartCommits, Held = waiting.Why });
     }
 
     private bool IsTaken(SourcedDocument followed, ClusterOwners owners)

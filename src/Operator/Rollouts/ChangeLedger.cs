@@ -70,7 +70,7 @@ internal static class ChangeLedger
             {
                 parts[member.Key] = CreatePart(member, own);
             }
-            else if (member.IsUnreadable)
+            else if (member.HasUnreadableEdits)
             {
                 parts[member.Key] = new(member.WaveIndex, member.Commits, [FieldEdit.Unreadable]);
             }
@@ -81,7 +81,10 @@ internal static class ChangeLedger
             return [.. open];
         }
 
-        var content = parts.SelectMany(part => part.Value.Edits.Select(edit => $"{part.Key} {edit.Field} {edit.Value}"));
+        // A review cannot always tell whether a pull request edits an invalid manifest, and it must compute the same ID.
+        var content = parts
+            .Where(part => !part.Value.IsUnreadable)
+            .SelectMany(part => part.Value.Edits.Select(edit => $"{part.Key} {edit.Field} {edit.Value}"));
         return [.. open, new(ContentDigest.Compute(content.Prepend(previous)), parts.ToImmutable())];
     }
 
@@ -102,7 +105,7 @@ internal static class ChangeLedger
             member.Commits,
             [
                 .. edits.Select(edit =>
-                    member.RunsKnownGoodSpec && member.Running.Value?.Has(edit) == true ? edit with { Result = EditResult.Passed } : edit
+                    member.RunsKnownGoodSpec && member.Running.Value?.Tests(edit) == true ? edit with { Result = EditResult.Passed } : edit
                 ),
             ]
         );
@@ -202,7 +205,7 @@ internal static class ChangeLedger
     private static EditResult Judge(RolloutMember member, FieldEdit edit) =>
         member.Stage switch
         {
-            RolloutStage.Done when member.Wanted!.Has(edit) => EditResult.Passed,
+            RolloutStage.Done when member.Wanted!.Tests(edit) => EditResult.Passed,
             RolloutStage.Failed
                 when member.Wanted?.Has(edit) == true && (edit.Result != EditResult.Passed || member.Entry!.Kind == EntryKind.Done) =>
                 EditResult.Failed,

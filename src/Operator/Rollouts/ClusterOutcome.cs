@@ -34,7 +34,6 @@ internal static class ClusterOutcomes
         ReconcileBlockers.NeedsApproval,
         ReconcileBlockers.Waiting,
         ReconcileBlockers.PassFailed,
-        ReconcileBlockers.ReportOnly,
     ];
 
     /// <param name="report">The cluster's report, or null if the cluster has not been reconciled since the change.</param>
@@ -42,7 +41,8 @@ internal static class ClusterOutcomes
     public static (ClusterOutcome Outcome, DateTimeOffset? Since) FromReport(ClusterReport? report) =>
         report switch
         {
-            { IsAtRest: true } when report.Members.All(member => member.Healthy) => (
+            // In report mode, the report-only blocker hides whether the manifest was accepted, so being at rest is not enough.
+            { Phase: ClusterPhase.Converged } when report.Members.All(member => member.Healthy) => (
                 ClusterOutcome.Healthy,
                 report.Members.Select(member => member.Since).Append(report.Since).Max()
             ),
@@ -50,4 +50,9 @@ internal static class ClusterOutcomes
                 when !Waits.Contains(blocker.Kind) => (ClusterOutcome.Failed, report.BlockedSince),
             _ => (ClusterOutcome.UnderWay, null),
         };
+
+    /// <summary>Returns whether a cluster cannot reach its current spec without a fix or an approval.</summary>
+    public static bool IsBlocked(ClusterReport? report) =>
+        report is { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, IsAtRest: false, Blocker.Kind: var rule }
+        && (rule == ReconcileBlockers.NeedsApproval || !Waits.Contains(rule));
 }

@@ -16,6 +16,10 @@ internal sealed class ManifestDigest
 
     private const string Absent = "-";
 
+    private const string HibernatePath = "spec.hibernate";
+
+    private static readonly string HibernateField = ContentDigest.Compute([HibernatePath]);
+
     private static readonly ConditionalWeakTable<ClusterDocument, ManifestDigest> Computed = [];
 
     private readonly ClusterDocument _document;
@@ -29,6 +33,13 @@ internal sealed class ManifestDigest
     /// <summary>The digest of the whole spec. Stored records contain this digest, so its computation must not change.</summary>
     public string Spec { get; }
 
+    /// <summary>The value of the tombstone annotation, or null if the manifest does not request a deletion.</summary>
+    public string? Tombstone => _document.Annotations.GetValueOrDefault(ClusterDocument.TombstoneAnnotation);
+
+    /// <summary>True if the manifest hibernates or deletes the cluster. Such a cluster converges without running any member.</summary>
+    private bool StopsMembers =>
+        Tombstone is not null || (bool.TryParse(_document.Fields.GetValueOrDefault(HibernatePath), out var isSet) && isSet);
+
     private IEnumerable<KeyValuePair<string, string>> DesiredFields =>
         _document.DesiredFields.Where(entry => !ClusterDocument.IsSwitch(entry.Key));
 
@@ -40,6 +51,12 @@ internal sealed class ManifestDigest
     public static ManifestDigest For(ClusterDocument document) => Computed.GetValue(document, static one => new(one));
 
     public bool Has(FieldEdit edit) => edit.Value == (edit.IsWholeSpec ? Spec : Values.GetValueOrDefault(edit.Field, Absent));
+
+    /// <summary>Returns whether running the manifest tests an edit. A cluster without members can test only its hibernation.</summary>
+    public bool Tests(FieldEdit edit) => Has(edit) && (!StopsMembers || edit.Field == HibernateField);
+
+    public bool HasSameAuthorizations(ManifestDigest other) =>
+        Tombstone == other.Tombstone && _document.Approvals.SequenceEqual(other._document.Approvals);
 
     /// <param name="before">The previous manifest, or null if it is unknown. In that case, every field counts as edited.</param>
     public ImmutableArray<FieldEdit> ListEditsSince(ManifestDigest? before)

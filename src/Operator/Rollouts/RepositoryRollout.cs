@@ -31,7 +31,7 @@ internal sealed class RepositoryRollout(
 
     private readonly string _key = $"{repository}.rollout";
     private volatile Rollout? _rollout;
-    private volatile Decision _last = new(null, null, ImmutableDictionary<ClusterKey, ClusterOutcome>.Empty);
+    private volatile Decision _last = new(null, null, ImmutableDictionary<ClusterKey, ClusterOutcome>.Empty, [], []);
     private bool _isForgotten;
 
     public Waves Waves => waves;
@@ -47,10 +47,14 @@ internal sealed class RepositoryRollout(
     /// <summary>
     /// True if a cluster's outcome has changed since the last call to <c>DecideAsync</c>. The new outcome may advance or stop the rollout.
     /// </summary>
-    public bool IsNews => _last.Outcomes.Any(judged => judged.Value != ClusterOutcomes.FromReport(FindReport(judged.Key)).Outcome);
+    public bool IsNews =>
+        _last.Outcomes.Any(judged => judged.Value != ClusterOutcomes.FromReport(FindReport(judged.Key)).Outcome)
+        || _last.Waiting.Any(cluster => ClusterOutcomes.IsBlocked(FindReport(cluster)))
+        || _last.Invalid.Any(cluster => FindReport(cluster)?.Phase == ClusterPhase.Suspended);
 
     /// <summary>Returns whether the cluster's outcome can affect the rollout.</summary>
-    public bool Concerns(ClusterKey cluster) => _last.Outcomes.ContainsKey(cluster);
+    public bool Concerns(ClusterKey cluster) =>
+        _last.Outcomes.ContainsKey(cluster) || _last.Waiting.Contains(cluster) || _last.Invalid.Contains(cluster);
 
     /// <summary>Decides which clusters receive a revision now, and persists the decision.</summary>
     /// <returns>The clusters that are held at an older revision.</returns>
@@ -82,7 +86,13 @@ internal sealed class RepositoryRollout(
         }
 
         _rollout = isStored ? plan.Rollout : input.Rollout;
-        _last = new(plan.Report, plan.Due, outcomes);
+        _last = new(
+            plan.Report,
+            plan.Due,
+            outcomes,
+            [.. plan.Members.Where(member => plan.Held.ContainsKey(member.Key) && !member.IsBlocked).Select(member => member.Key)],
+            [.. plan.Members.Where(member => member.Wanted is null).Select(member => member.Key)]
+        );
         return held.ToDictionary(hold => hold.Key, hold => new HeldCluster(hold.Value, input.FindRunning(hold.Key)));
     }
 
@@ -113,5 +123,13 @@ internal sealed class RepositoryRollout(
     private ClusterReport? FindReport(ClusterKey cluster) => known.IsPending(cluster) ? null : known.Find(repository, cluster);
 
     /// <param name="Outcomes">The outcome of each cluster that has started a change, at the time of the decision.</param>
-    private sealed record Decision(RolloutReport? Report, DateTimeOffset? Due, IReadOnlyDictionary<ClusterKey, ClusterOutcome> Outcomes);
+    /// <param name="Waiting">The held clusters that become urgent if they report that they are blocked.</param>
+    /// <param name="Invalid">The clusters with invalid manifests, which leave their waves if they report that they are suspended.</param>
+    private sealed record Decision(
+        RolloutReport? Report,
+        DateTimeOffset? Due,
+        IReadOnlyDictionary<ClusterKey, ClusterOutcome> Outcomes,
+        HashSet<ClusterKey> Waiting,
+        HashSet<ClusterKey> Invalid
+    );
 }

@@ -52,7 +52,7 @@ internal enum EntryKind
 
 /// <summary>The spec that a cluster has received.</summary>
 /// <param name="Revision">A revision that contains the spec. The cluster keeps using that revision's manifest while it waits.</param>
-/// <param name="At">The time when the cluster received the spec.</param>
+/// <param name="At">The time when the cluster received the spec, or when it last went from healthy or updating to failed.</param>
 internal sealed record RolloutEntry(string Revision, string Spec, EntryKind Kind, DateTimeOffset At)
 {
     /// <summary>Stands for the spec of a running cluster whose manifest is in no known revision.</summary>

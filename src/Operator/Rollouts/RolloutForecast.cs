@@ -5,8 +5,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>Describes for a reviewer what the planner would decide after a merge.</summary>
-internal static class RolloutForecast
+/// <param name="Lines">The description of the waves.</param>
+/// <param name="Blocked">The reason why a cluster that the merge changes cannot start until a person acts, or null if all can.</param>
+internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blocked)
 {
+    public static readonly RolloutForecast None = new([], null);
+
     private const int MaxNames = 5;
 
     /// <summary>
@@ -15,7 +19,7 @@ internal static class RolloutForecast
     /// </summary>
     /// <param name="input">The planner's input, with the result of the merge as its target.</param>
     /// <param name="touched">The clusters whose manifests the merge adds, edits, invalidates or removes.</param>
-    public static ImmutableArray<string> Describe(RolloutInput input, IEnumerable<ClusterKey> touched)
+    public static RolloutForecast Create(RolloutInput input, IEnumerable<ClusterKey> touched)
     {
         var plan = RolloutPlanner.Decide(input);
         var pending = plan.Members.Where(member => member.Stage == RolloutStage.Pending).ToDictionary(member => member.Key);
@@ -26,15 +30,13 @@ internal static class RolloutForecast
             );
         if (!isAffected || (plan.Held.Count == 0 && pending.Count < 2))
         {
-            return [];
+            return None;
         }
 
-        var immediate = plan
-            .Begins.Where(cluster => pending[cluster] is { IsNew: true } or { IsRollback: true } or { HasFailed: true })
-            .ToHashSet();
+        var immediate = plan.Begins.Where(cluster => pending[cluster] is { SkipsWaves: true } or { IsUrgent: true }).ToHashSet();
         var blocked = plan.Held.Where(held => held.Value.NeedsPerson).ToList();
         var ordered = pending.Keys.Except(immediate).Except(blocked.Select(held => held.Key)).ToHashSet();
-        return
+        ImmutableArray<string> lines =
         [
             .. immediate.Count > 0
                 ? [$"immediately, without waiting for a wave: {RolloutHold.ListNames(immediate, MaxNames)}"]
@@ -44,6 +46,11 @@ internal static class RolloutForecast
                 .GroupBy(held => held.Value.Text, held => held.Key)
                 .Select(group => $"blocked: {RolloutHold.ListNames(group, MaxNames)}. Reason: {group.Key}"),
         ];
+
+        // Clusters that the merge does not edit are ignored, so that a revert or a partial fix can be merged during a stopped rollout.
+        var edited = blocked.FindAll(held => !pending[held.Key].Edits.IsEmpty);
+        var names = RolloutHold.ListNames(edited.Select(held => held.Key), MaxNames);
+        return new(lines, edited.Count == 0 ? null : $"{names} would be blocked: {edited[0].Value.Blocker.Reason}");
     }
 
     /// <param name="ordered">The pending clusters that start with their waves.</param>

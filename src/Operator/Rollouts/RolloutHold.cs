@@ -36,6 +36,15 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
                 Blocker = Blocker with { Reason = $"{place} is waiting for {Blocker.Reason}" },
             };
 
+    /// <summary>Adds the approval that lets a broken cluster receive its fix, unless the hold already offers an approval.</summary>
+    public RolloutHold WithShortcut(List<MissingEvidence> missing) =>
+        Blocker.Approval is null
+            ? this with
+            {
+                Blocker = Blocker with { Remediation = $"{Blocker.Remediation}. {DescribeShortcut(missing)}" },
+            }
+            : this;
+
     public static RolloutHold ForFailures(List<RolloutMember> failed, ImmutableArray<RolloutChange> changes)
     {
         var reason = $"the rollout stopped because {ListNames(failed.Select(member => member.Key), MaxNames)} failed after being updated";
@@ -59,9 +68,13 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         var more = first.Tests.Length > MaxNames ? $", and {first.Tests.Length - MaxNames} more clusters did not pass it" : "";
         var commits = ListCommits(missing.AsEnumerable().Reverse().SelectMany(one => one.Change.Parts[member.Key].Commits));
         var suspended = first.Tests.Where(test => test.State == TestState.Suspended).Select(test => test.Cluster).Take(1).ToList();
-        var fix = suspended is [var cluster]
-            ? $"Resume {cluster} to test the change, or revert {commits}"
-            : $"Revert {commits} in all manifests";
+        var fix = suspended switch
+        {
+            [var cluster] => $"Resume {cluster} to test the change, or revert {commits}",
+            _ when first.Tests.Any(test => test.State == TestState.Stopped) =>
+                $"Start that cluster again to test the change, or revert {commits}",
+            _ => $"Revert {commits} in all manifests",
+        };
         var hold = ForStop(
             $"the change has not passed wave '{first.Wave.Name}', because {string.Join(", ", causes)}{more}",
             $"{fix}. To roll out the change anyway, {DescribeApproval(missing)}"
@@ -69,13 +82,13 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         return hold with { Blocker = hold.Blocker with { Approval = ListApprovals(missing) } };
     }
 
-    /// <summary>Returns the hold of a failed cluster whose fix also changes an earlier wave.</summary>
+    /// <summary>Returns the hold of a broken cluster whose fix also changes an earlier wave.</summary>
     public static RolloutHold ForUntestedFix(string place, List<MissingEvidence> missing) =>
         new(
             new(
                 AdmissionBlockers.WaveNotBegun,
                 $"{place} is waiting for wave '{missing[0].Wave.Name}' to test the same change",
-                $"The rollout continues automatically. To apply the change to the failed clusters now, {DescribeApproval(missing)}"
+                $"The rollout continues automatically. {DescribeShortcut(missing)}"
             ),
             false
         );
@@ -107,6 +120,9 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     private static string DescribeApproval(List<MissingEvidence> missing) =>
         $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{ListApprovals(missing)}\" to any manifest in the repository";
 
+    private static string DescribeShortcut(List<MissingEvidence> missing) =>
+        $"To apply the change to the failed clusters now, {DescribeApproval(missing)}";
+
     private static string DescribeInvalid(RolloutMember member) =>
         $"{member.Key} has {(member.Wanted is null ? "an invalid manifest" : "selected an invalid resource")}";
 
@@ -115,6 +131,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         {
             TestState.Failed => "failed with it",
             TestState.Suspended => "is suspended",
+            TestState.Stopped => "is hibernating or deleted",
             TestState.Removed => "was removed from Git",
             _ => "no longer has the change",
         };

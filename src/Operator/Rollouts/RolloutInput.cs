@@ -10,6 +10,10 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// <summary>Returns a repository's manifests at a revision, keyed by cluster. The result is empty if the revision is missing.</summary>
 internal delegate IReadOnlyDictionary<ClusterKey, SourcedDocument> DocumentsAt(string revision);
 
+/// <summary>Returns whether the files that contain a cluster's validation errors have changed since an earlier revision.</summary>
+/// <param name="lastValid">The last valid manifest of the cluster, or null if it is unknown.</param>
+internal delegate bool InvalidFilesChanged(ClusterKey cluster, ClusterDocument? lastValid, string since);
+
 /// <summary>A revision to roll out. This is either the newest revision of a repository or the result of merging a pull request.</summary>
 /// <param name="Documents">The valid manifests of the revision.</param>
 /// <param name="Unusable">The existing clusters whose manifests in the revision are invalid.</param>
@@ -24,7 +28,8 @@ internal sealed record RolloutTarget(
     IReadOnlyCollection<ClusterKey> Unusable,
     bool IsWhole,
     DocumentsAt At,
-    Func<ClusterDocument, bool> IsLive
+    Func<ClusterDocument, bool> IsLive,
+    InvalidFilesChanged ChangesInvalidFiles
 );
 
 /// <summary>Combines the stored rollout, Git and the clusters' reports into the facts on which the planner decides.</summary>
@@ -93,14 +98,22 @@ internal sealed class RolloutInput(
         return running is null || rollout.Seen == target.Revision ? member : AddEdits(member, sourced, before);
     }
 
-    /// <summary>The labels of an invalid manifest are unknown, so the cluster remains in its previous wave.</summary>
+    /// <summary>
+    /// The labels of an invalid manifest are unknown, so the cluster remains in its previous wave. The cluster keeps its last accepted
+    /// manifest, so only its report shows whether it is suspended.
+    /// </summary>
     private RolloutMember CreateInvalidMember(ClusterKey cluster)
     {
         var before = Read(rollout.Base).GetValueOrDefault(cluster)?.Document;
-        var wave = FindRunning(cluster) is { } running ? waves.IndexOf(running.Document, before) : waves.IndexOf(cluster);
+        var running = FindRunning(cluster)?.Document;
+        var wave = running is null ? waves.IndexOf(cluster) : waves.IndexOf(running, before);
         return CreateMember(cluster, wave, wanted: null, rollout.Entries.GetValueOrDefault(cluster)?.Spec, before) with
         {
+            IsSuspended = findReport(cluster)?.Phase == ClusterPhase.Suspended,
             IsUnreadable = true,
+            HasUnreadableEdits =
+                rollout.Seen != target.Revision
+                && (Read(rollout.Seen ?? rollout.Base).ContainsKey(cluster) || ChangesInvalidFiles(cluster, running)),
             Commits = [PlanText.ShortCommit(target.Revision)],
         };
     }
@@ -108,14 +121,18 @@ internal sealed class RolloutInput(
     private RolloutMember CreateMember(ClusterKey cluster, int wave, ManifestDigest? wanted, string? running, ClusterDocument? before)
     {
         var entry = rollout.Entries.GetValueOrDefault(cluster);
-        var (outcome, since) = ClusterOutcomes.FromReport(findReport(cluster));
-        var reached = since ?? now;
+        var report = findReport(cluster);
+        var (outcome, since) = ClusterOutcomes.FromReport(report);
+
+        // A failure lasts from its stored time, so that retries cannot extend the wait for a tolerated failure.
+        var reached = entry is { HasFailed: true } && outcome != ClusterOutcome.Healthy ? entry.At : since ?? now;
         return new(cluster, wave, wanted, running)
         {
             Entry = entry,
             Former = rollout.Former.GetValueOrDefault(cluster, []),
             Running = new(() => DigestOf(FindRunning(cluster), before), LazyThreadSafetyMode.None),
             Outcome = outcome,
+            IsBlocked = ClusterOutcomes.IsBlocked(report),
             SoakEnd = (entry?.At > reached ? entry.At : reached) + waves.All[wave].Soak,
             Now = now,
         };
@@ -125,6 +142,7 @@ internal sealed class RolloutInput(
     {
         var previous = Read(rollout.Seen ?? rollout.Base).GetValueOrDefault(member.Key);
         var since = DigestOf(previous, before);
+        var wasReadable = previous is not null && ManifestDigest.For(previous.Document).Spec == since?.Spec;
         if (since is null && member.IsBehind)
         {
             // The manifest was invalid, missing or named differently in the previous revision.
@@ -144,10 +162,15 @@ internal sealed class RolloutInput(
             : member with
             {
                 Edits = edits,
+                HasUnreadableEdits =
+                    member.IsUnreadable && (wasReadable || ChangesInvalidFiles(member.Key, sourced.Document.After(before!))),
                 IsReturning = previous is null,
                 Commits = ListCommits(sourced, previous),
             };
     }
+
+    private bool ChangesInvalidFiles(ClusterKey cluster, ClusterDocument? lastValid) =>
+        (rollout.Seen ?? rollout.Base) is not { } previous || target.ChangesInvalidFiles(cluster, lastValid, previous);
 
     /// <summary>Returns the commits that changed a manifest or its selected resources. The newest commit may be unrelated.</summary>
     private ImmutableArray<string> ListCommits(SourcedDocument current, SourcedDocument? previous)

@@ -75,6 +75,12 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// <summary>True if the manifest or one of its selected resources cannot be read, so that its edits are unknown.</summary>
     public bool IsUnreadable { get; init; }
 
+    /// <summary>True if the newest revision changes the unreadable files. False if the rollout has already recorded that.</summary>
+    public bool HasUnreadableEdits { get; init; }
+
+    /// <summary>True if the cluster cannot reach its running spec without a fix or an approval, even outside a rollout.</summary>
+    public bool IsBlocked { get; init; }
+
     /// <summary>The edits that the newest revision makes to the manifest. Empty if the rollout has already recorded them.</summary>
     public ImmutableArray<FieldEdit> Edits { get; init; } = [];
 
@@ -116,6 +122,15 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
 
     /// <summary>True if Git returns the cluster to a known good spec.</summary>
     public bool IsRollback => Former.Any(IsWanted);
+
+    /// <summary>
+    /// True if a pending cluster starts without any wait. A cluster whose tombstone is withdrawn must not keep its previous manifest, which
+    /// would continue the deletion.
+    /// </summary>
+    public bool SkipsWaves => IsNew || IsRollback || (Running.Value?.Tombstone is { } tombstone && tombstone != Wanted?.Tombstone);
+
+    /// <summary>True if the pending spec may be the fix for a broken cluster. It waits only for the tests of its own edits.</summary>
+    public bool IsUrgent => HasFailed || IsBlocked;
 
     /// <summary>True if the cluster counts toward its wave's <c>atOnce</c> limit.</summary>
     public bool IsChanging =>

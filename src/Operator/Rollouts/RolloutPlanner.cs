@@ -110,12 +110,12 @@ internal sealed class RolloutPlanner
     /// <param name="limit">The hold that the wave's concurrency limit imposes, if any.</param>
     private RolloutHold? FindHold(RolloutMember member, string place, RolloutHold? earlier, RolloutHold? limit)
     {
-        if (member.IsNew || member.IsRollback)
+        if (member.SkipsWaves)
         {
             return null;
         }
 
-        if (_stop is not null && !member.HasFailed)
+        if (_stop is not null && !member.IsUrgent)
         {
             return _stop;
         }
@@ -126,19 +126,18 @@ internal sealed class RolloutPlanner
             return RolloutHold.ForUntested(member, untested);
         }
 
-        if (!member.HasFailed)
+        if (!member.IsUrgent)
         {
             // A test that is still running belongs to an unfinished earlier wave.
             return earlier ?? limit;
         }
 
-        // A failed cluster needs its fix urgently, so it waits only for the tests of that fix.
         if (missing.Count == 0)
         {
             return null;
         }
 
-        return earlier is { NeedsPerson: true } ? earlier : RolloutHold.ForUntestedFix(place, missing);
+        return earlier is { NeedsPerson: true } ? earlier.WithShortcut(missing) : RolloutHold.ForUntestedFix(place, missing);
     }
 
     /// <summary>Returns the reason why later waves wait for a wave, or null if the wave is finished.</summary>

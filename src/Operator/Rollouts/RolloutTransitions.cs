@@ -116,14 +116,25 @@ internal static class RolloutTransitions
     /// <summary>Returns the entry of a cluster that does not start a change now, or null if the base revision describes it.</summary>
     private static RolloutEntry? Refresh(RolloutInput input, RolloutMember member)
     {
+        // If the cluster must wait later, its revision must not bring back earlier approval or tombstone annotations.
+        var hasNewAuthorizations =
+            input.Rollout.Seen != input.Target.Revision
+            && member is { Wanted: { } wanted, IsBehind: false, IsSuspended: false }
+            && member.Running.Value?.HasSameAuthorizations(wanted) == false;
         if (member.HasStarted)
         {
             var entry = member.Entry!;
-            return entry with { Kind = member.Stage == RolloutStage.Done ? EntryKind.Done : entry.Kind, HasFailed = member.HasFailed };
+            return entry with
+            {
+                Revision = hasNewAuthorizations ? input.Target.Revision : entry.Revision,
+                Kind = member.Stage == RolloutStage.Done ? EntryKind.Done : entry.Kind,
+                At = member.HasFailed ? member.SoakEnd - input.Waves.All[member.WaveIndex].Soak : entry.At,
+                HasFailed = member.HasFailed,
+            };
         }
 
         // If the cluster must wait later, it needs a revision that defines it and does not suspend it.
-        var isMissingInBase = member.Entry is not null || !input.HasActiveBase(member.Key);
+        var isMissingInBase = member.Entry is not null || !input.HasActiveBase(member.Key) || hasNewAuthorizations;
         var isCurrent = member.Stage == RolloutStage.Settled || member is { Wanted: not null, RunningSpec: null };
         return isMissingInBase && isCurrent ? RolloutEntry.CreateSettled(input.Target.Revision, member.Wanted!.Spec) : member.Entry;
     }

@@ -18,6 +18,9 @@ internal enum TestState
     /// <summary>The cluster has the change in Git, but was suspended before its soak time ended.</summary>
     Suspended,
 
+    /// <summary>The cluster has the change in Git, but runs no members because it is hibernating or deleted.</summary>
+    Stopped,
+
     /// <summary>The cluster's manifest was removed from Git before the soak time ended.</summary>
     Removed,
 
@@ -52,8 +55,10 @@ internal sealed class WaveEvidence(
 )
 {
     /// <summary>Clusters with the same edited fields get the same answer, so the work is linear in the size of a fleet.</summary>
-    private readonly Dictionary<(string Change, int Wave, string Awaited, string Dropped, bool IsRetry), List<MissingEvidence>> _answers =
-    [];
+    private readonly Dictionary<
+        (string Change, string Domain, int Wave, string Awaited, string Dropped, bool IsRetry),
+        List<MissingEvidence>
+    > _answers = [];
 
     /// <summary>Returns the evidence that is missing for a pending cluster to start.</summary>
     public List<MissingEvidence> FindMissing(RolloutMember member)
@@ -69,10 +74,10 @@ internal sealed class WaveEvidence(
             var awaited = FieldsOf(part, edit => member.MayWant(edit) && member.Running.Value?.Has(edit) != true);
             var dropped = FieldsOf(part, edit => !member.MayWant(edit));
             var isRetry = member.HasFailed || part.Edits.Any(edit => edit.Result == EditResult.Failed);
-            var key = (change.Id, member.WaveIndex, string.Join(',', awaited), string.Join(',', dropped), isRetry);
+            var key = (change.Id, member.Key.Domain, member.WaveIndex, string.Join(',', awaited), string.Join(',', dropped), isRetry);
             if (!_answers.TryGetValue(key, out var answer))
             {
-                _answers[key] = answer = FindMissing(change, member.WaveIndex, awaited, dropped, isRetry);
+                _answers[key] = answer = FindMissing(change, member.Key.Domain, member.WaveIndex, awaited, dropped, isRetry);
             }
 
             missing.AddRange(answer);
@@ -84,10 +89,18 @@ internal sealed class WaveEvidence(
     private static List<string> FieldsOf(ChangePart part, Func<FieldEdit, bool> isMatch) =>
         [.. part.Edits.Where(isMatch).Select(edit => edit.Field)];
 
+    /// <param name="domain">The product of the waiting cluster. Other products count only in a wave that has no part of this one.</param>
     /// <param name="awaited">The fields in which the waiting cluster would receive the change.</param>
     /// <param name="dropped">The fields in which a later commit has replaced the change for the waiting cluster.</param>
     /// <param name="isRetry">Whether the waiting cluster has failed itself. The failures of other clusters then do not hold it.</param>
-    private List<MissingEvidence> FindMissing(RolloutChange change, int ownWave, List<string> awaited, List<string> dropped, bool isRetry)
+    private List<MissingEvidence> FindMissing(
+        RolloutChange change,
+        string domain,
+        int ownWave,
+        List<string> awaited,
+        List<string> dropped,
+        bool isRetry
+    )
     {
         List<MissingEvidence> untested = [];
         List<MissingEvidence> failures = [];
@@ -102,7 +115,9 @@ internal sealed class WaveEvidence(
                 continue;
             }
 
-            var testsByField = awaited.ConvertAll(name => ListTests(parts, name, dropped));
+            var hasDomain = parts.Any(part => part.Key.Domain == domain);
+            var witnesses = parts.Where(part => !hasDomain || part.Key.Domain == domain).ToList();
+            var testsByField = awaited.ConvertAll(name => ListTests(witnesses, name, dropped));
             untested.AddRange(
                 testsByField
                     .Where(tests => parts.Key < ownWave && !tests.IsEmpty && tests.All(test => test.State != TestState.Passed))
@@ -127,7 +142,7 @@ internal sealed class WaveEvidence(
     /// the wave, the wave's other edits stand for it, because the same change can have a different form in different manifests.
     /// </summary>
     private ImmutableArray<(ClusterKey Cluster, TestState State)> ListTests(
-        IEnumerable<KeyValuePair<ClusterKey, ChangePart>> parts,
+        List<KeyValuePair<ClusterKey, ChangePart>> parts,
         string name,
         List<string> dropped
     )
@@ -152,13 +167,15 @@ internal sealed class WaveEvidence(
         }
 
         var isWanted = member is not null && open.All(edit => edit == FieldEdit.Unreadable || (member.Wanted?.Has(edit) ?? true));
+        var isStopped = isWanted && open.Any(edit => edit != FieldEdit.Unreadable && member!.Wanted?.Tests(edit) == false);
         return member?.Stage switch
         {
-            RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid when isWanted =>
+            RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid when isWanted && !isStopped =>
                 TestState.Running,
             RolloutStage.Failed when isWanted => TestState.Failed,
             _ when open.Any(edit => edit.Result == EditResult.Failed) => TestState.Failed,
             RolloutStage.Suspended when isWanted => TestState.Suspended,
+            _ when isStopped => TestState.Stopped,
             null => TestState.Removed,
             _ => TestState.Reverted,
         };

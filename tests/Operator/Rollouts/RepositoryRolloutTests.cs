@@ -211,7 +211,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     /// <summary>This annotation makes a Prometheus drop all selected resources that are not in Git.</summary>
     [Fact]
     [Tier(Tier.Test)]
-    public async Task Objects_from_annotation_waits_for_its_wave_but_an_approval_does_not()
+    public async Task Annotations_wait_for_the_wave_together_with_the_rest_of_the_manifest()
     {
         const string Annotations = "annotations: {gitops-operator.dev/objects-from: Git, gitops-operator.dev/approve: d1}, labels";
         _git.Commit(
@@ -223,7 +223,43 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         await FollowAsync();
 
         Assert.Equal(2, _domain.Followed[Canary].Annotations.Count);
-        Assert.Equal(["gitops-operator.dev/approve"], _domain.Followed[Production].Annotations.Keys);
+        Assert.Empty(_domain.Followed[Production].Annotations);
+    }
+
+    [Theory]
+    [Tier(Tier.Test)]
+    [InlineData("canary.yaml")]
+    [InlineData("canary-rules.yaml")]
+    public async Task Reverted_typo_in_a_canary_releases_a_commit_that_changed_other_files(string file)
+    {
+        var valid = file == "canary.yaml" ? Prometheus("canary") : Rule("canary");
+        var invalid = file == "canary.yaml" ? Prometheus("canary", "banana") : valid.Replace("spec:", "spek:", StringComparison.Ordinal);
+        _git.Commit("A typo", (file, invalid));
+        await FollowAsync();
+        _git.Commit("Another version", ("production.yaml", Prometheus("production", "v3.5.0")));
+        await FollowAsync();
+        Assert.Equal("v3.4.0", VersionOf(Production));
+
+        _git.Commit("Revert the typo", (file, valid));
+        await FollowAsync();
+
+        Assert.Equal("v3.5.0", VersionOf(Production));
+    }
+
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task Waiting_cluster_starts_its_own_change_when_it_becomes_blocked()
+    {
+        _git.Commit("Another canary version", ("canary.yaml", Prometheus("canary", "v3.6.0")));
+        await FollowAsync();
+        _git.Commit("Another version", ("production.yaml", Prometheus("production", "v3.5.0")));
+        await FollowAsync();
+        Assert.Equal("v3.4.0", VersionOf(Production));
+
+        _life.Known.Report("platform", RolloutReports.Failed(Production, DateTimeOffset.UnixEpoch));
+        await FollowAsync();
+
+        Assert.Equal("v3.5.0", VersionOf(Production));
     }
 
     private static string Prometheus(string name, string version = "v3.4.0") =>

@@ -1,4 +1,6 @@
 using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
 using static GitOpsOperator.Operator.Tests.Rollouts.TestFleet;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
@@ -263,6 +265,107 @@ public sealed class RolloutPlannerTests
         Assert.Equal(_fleet.Now + Soak, _fleet.Pass().Due);
         _fleet.Now += Soak;
         Assert.Equal(18, _fleet.Pass().Begins.Count());
+    }
+
+    [Fact]
+    public void Tolerated_failure_does_not_hold_later_rollouts_while_the_cluster_retries()
+    {
+        _fleet.StopAfterFailures = 2;
+        _fleet.Push("new");
+        _fleet.Fail(0);
+        _fleet.CompleteWave();
+        _fleet.CompleteWave();
+        Assert.Null(_fleet.CompleteWave().Report);
+
+        _fleet.ForgetReport(0);
+        Assert.Equal(Keys(59), _fleet.Push("newer", 59).Begins);
+        _fleet.Fail(0);
+        Assert.Equal(Keys(58), _fleet.Push("newer", 58).Begins);
+    }
+
+    [Fact]
+    public void Suspended_canary_with_an_invalid_manifest_does_not_hold_later_waves()
+    {
+        _fleet.Set("spec.suspend", "true", 0).Commit().Pass();
+        _fleet.Report(0, ClusterPhase.Suspended);
+        _fleet.Invalid.Add(0);
+        _fleet.Push("new");
+
+        Assert.Equal(18, _fleet.CompleteWave().Begins.Count());
+    }
+
+    [Fact]
+    public void Fix_for_a_failed_cluster_does_not_wait_for_an_unrelated_invalid_canary()
+    {
+        FailInSecondWave();
+        _fleet.Invalid.Add(0);
+        _fleet.Commit().Pass();
+
+        Assert.Equal(Keys(7), _fleet.Push("newer", 7).Begins);
+    }
+
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(true, null)]
+    [InlineData(true, "d1")]
+    public void Fix_for_a_cluster_that_broke_outside_a_rollout_does_not_wait_for_other_changes(bool hasCanaryFailed, string? approval)
+    {
+        _fleet.Push("new", 0);
+        if (hasCanaryFailed)
+        {
+            _fleet.Fail(0);
+        }
+
+        _fleet.Report(59, ClusterPhase.Blocked, new(new("cluster-lost"), "all members are lost", "Restore") { Approval = approval });
+
+        Assert.Equal(Keys(59), _fleet.Set("spec.restore", "snapshot", 58, 59).Commit().Pass().Begins);
+    }
+
+    [Fact]
+    public void Fix_for_a_blocked_cluster_offers_an_approval_if_its_canary_cannot_start()
+    {
+        _fleet.Push("new", 0);
+        _fleet.Fail(0);
+        _fleet.Fail(59);
+
+        _fleet.Approvals = _fleet.Push("newer", 1, 59).Held[Key(59)].Blocker.Remediation.Split('"')[1];
+
+        Assert.Equal(Keys(59), _fleet.Commit().Pass().Begins);
+    }
+
+    [Fact]
+    public void Healthy_cluster_that_reports_its_hold_or_drift_is_not_urgent()
+    {
+        _fleet.Push("new", 0);
+        _fleet.Report(58, ClusterPhase.Blocked, new(AdmissionBlockers.RolloutStopped, "untested", "Approve") { Approval = "d1" });
+        _fleet.Report(59, ClusterPhase.Blocked, new(ReconcileBlockers.ReportOnly, "the cluster has drift", "Correct the drift"));
+
+        Assert.Empty(_fleet.Push("newer", 58, 59).Begins);
+    }
+
+    [Fact]
+    public void Manifest_that_withdraws_a_tombstone_starts_immediately()
+    {
+        _fleet.Tombstones.Add(59);
+        _fleet.Commit().Pass();
+        _fleet.Push("new", 0);
+
+        _fleet.Tombstones.Clear();
+
+        Assert.Equal(Keys(59), _fleet.Set("spec.restore", "snapshot", 59).Commit().Pass().Begins);
+    }
+
+    [Fact]
+    public void Waiting_cluster_keeps_the_last_annotations_that_it_received()
+    {
+        _fleet.Push("new", 0);
+        _fleet.Tombstones.Add(59);
+        _fleet.Commit().Pass();
+
+        var plan = _fleet.Push("new", 59);
+
+        Assert.Empty(plan.Begins);
+        Assert.Equal("r2", plan.Rollout.Entries[Key(59)].Revision);
     }
 
     private void FailInSecondWave()

@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.Tests.Toy;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
@@ -19,14 +22,17 @@ internal sealed class TestFleet
 
     private readonly int _canaries;
     private readonly int _second;
+    private readonly int? _prometheus;
+    private readonly Dictionary<string, ImmutableSortedDictionary<string, string>[]> _history = [];
     private readonly Dictionary<string, Dictionary<ClusterKey, SourcedDocument>> _revisions = [];
     private readonly Dictionary<ClusterKey, ClusterReport?> _reports = [];
     private readonly ImmutableSortedDictionary<string, string>[] _files;
     private string _head = "";
 
-    public TestFleet(int canaries, int second, int rest)
+    /// <param name="prometheus">The number of the only cluster that is not an etcd cluster, if any.</param>
+    public TestFleet(int canaries, int second, int rest, int? prometheus = null)
     {
-        (_canaries, _second) = (canaries, second);
+        (_canaries, _second, _prometheus) = (canaries, second, prometheus);
         _files = [.. Enumerable.Repeat(Empty.Add("spec.version", "old"), canaries + second + rest)];
         Commit();
     }
@@ -45,6 +51,12 @@ internal sealed class TestFleet
 
     /// <summary>The value of the approval annotation from the next commit on.</summary>
     public string Approvals { get; set; } = "";
+
+    /// <summary>The clusters whose manifests have a tombstone annotation from the next commit on.</summary>
+    public HashSet<int> Tombstones { get; } = [];
+
+    private Waves Waves =>
+        new([CreateWave("canary", 0, _canaries, AtOnce), CreateWave("second", _canaries, _second, 0)], StopAfterFailures);
 
     public static ClusterKey Key(int number) => new("etcd", "default", $"c{number:00}");
 
@@ -67,10 +79,12 @@ internal sealed class TestFleet
         var previous = _revisions.GetValueOrDefault(_head);
         _head = $"r{_revisions.Count}";
         var documents = _revisions[_head] = [];
+        _history[_head] = [.. _files];
         foreach (var (number, fields) in _files.Index().Where(file => !Invalid.Contains(file.Index)))
         {
             var annotations = Empty.Add(ClusterDocument.ApprovalAnnotation, Approvals);
-            var document = new ToyDocument(Key(number), new($"{number}.yaml", 1, 1), "", Empty, annotations, 1) { Fields = fields };
+            annotations = Tombstones.Contains(number) ? annotations.Add(ClusterDocument.TombstoneAnnotation, "uid") : annotations;
+            var document = new ToyDocument(KeyOf(number), new($"{number}.yaml", 1, 1), "", Empty, annotations, 1) { Fields = fields };
             var before = previous?.GetValueOrDefault(document.Key);
             documents[document.Key] = new(document, before?.Document.Fields == fields ? before.Source : new("test", _head));
         }
@@ -84,18 +98,19 @@ internal sealed class TestFleet
     /// <summary>Runs the planner. The clusters that start a change have no report until they are healed or fail.</summary>
     public RolloutPlan Pass()
     {
-        var waves = new Waves([CreateWave("canary", 0, _canaries, AtOnce), CreateWave("second", _canaries, _second, 0)], StopAfterFailures);
         var documents = _revisions[_head];
-        var unusable = Enumerable.Range(0, _files.Length).Select(Key).Except(documents.Keys).ToList();
+        var keys = Enumerable.Range(0, _files.Length).Select(KeyOf).ToList();
+        var unusable = keys.Except(documents.Keys).ToList();
         var target = new RolloutTarget(
             _head,
             documents.Values,
             unusable,
             unusable.Count == 0,
             revision => _revisions[revision],
-            _ => false
+            _ => false,
+            (key, _, since) => _history[since][keys.IndexOf(key)] != _history[_head][keys.IndexOf(key)]
         );
-        var plan = RolloutPlanner.Decide(new(waves, RolloutRecord.Read(Record), target, key => _reports.GetValueOrDefault(key), Now));
+        var plan = RolloutPlanner.Decide(CreateInput(target));
         Record = RolloutRecord.Write(plan.Rollout);
         foreach (var cluster in plan.Begins)
         {
@@ -103,6 +118,23 @@ internal sealed class TestFleet
         }
 
         return plan;
+    }
+
+    /// <summary>Reviews a pull request that contains the uncommitted edits and the <see cref="Invalid"/> manifests.</summary>
+    public Task<RolloutForecast> ReviewAsync()
+    {
+        var changes =
+            from file in _files.Index()
+            let document = _revisions[_head][KeyOf(file.Index)].Document
+            where document.Fields != file.Item
+            select new ProposedChange(document.Key, "", DocumentChange.Changed, [], document with { Fields = file.Item });
+        var proposal = new Proposal(_head, "head", _files.Length, [.. changes], [], 0, null) { Invalid = [.. Invalid.Select(KeyOf)] };
+        var reviewer = new WaveReviewer(
+            Waves,
+            revision => _revisions[revision].ToDictionary(entry => entry.Key, entry => entry.Value.Document),
+            new((target, _) => Task.FromResult(CreateInput(target)), _ => false)
+        );
+        return reviewer.DescribeAsync(proposal, usesLiveState: true, TestContext.Current.CancellationToken);
     }
 
     /// <summary>Lets the given clusters become healthy. If none is given, all clusters that have no report do.</summary>
@@ -116,6 +148,10 @@ internal sealed class TestFleet
 
     public void Fail(int cluster) => _reports[Key(cluster)] = RolloutReports.Failed(Key(cluster), Now);
 
+    /// <summary>Sets a report without members, with the given phase and blocker.</summary>
+    public void Report(int cluster, ClusterPhase phase, Blocker? blocker = null) =>
+        _reports[Key(cluster)] = RolloutReports.Healthy(Key(cluster), Now) with { Phase = phase, Blocker = blocker, BlockedSince = Now };
+
     public void ForgetReport(int cluster) => _reports[Key(cluster)] = null;
 
     /// <summary>Lets the started clusters become healthy and their soak time pass, and runs the planner.</summary>
@@ -126,6 +162,11 @@ internal sealed class TestFleet
         return Pass();
     }
 
-    private static Wave CreateWave(string name, int first, int count, int atOnce) =>
-        new(name, null, [.. Enumerable.Range(first, count).Select(number => $"{Key(number)}")], Soak, atOnce);
+    private RolloutInput CreateInput(RolloutTarget target) =>
+        new(Waves, RolloutRecord.Read(Record), target, key => _reports.GetValueOrDefault(key), Now);
+
+    private ClusterKey KeyOf(int number) => number == _prometheus ? new("prometheus", "default", Key(number).Name) : Key(number);
+
+    private Wave CreateWave(string name, int first, int count, int atOnce) =>
+        new(name, null, [.. Enumerable.Range(first, count).Select(number => $"{KeyOf(number)}")], Soak, atOnce);
 }

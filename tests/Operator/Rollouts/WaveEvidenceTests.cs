@@ -1,5 +1,7 @@
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Rollouts;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
 using static GitOpsOperator.Operator.Tests.Rollouts.TestFleet;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
@@ -103,6 +105,80 @@ public sealed class WaveEvidenceTests
         _fleet.Commit().Pass();
 
         Assert.Equal(isCanaryEdited ? [] : Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    [Fact]
+    public void Prometheus_canary_does_not_test_an_etcd_upgrade()
+    {
+        var fleet = new TestFleet(2, 1, 1, prometheus: 1);
+        fleet.Push("new");
+        fleet.Set("spec.suspend", "true", 0).Commit().Pass();
+
+        AssertStopped(fleet.CompleteWave(), "etcd/c00 is suspended");
+    }
+
+    [Fact]
+    public void Hibernating_canary_tests_a_change_only_after_it_wakes_up()
+    {
+        _fleet.Set("spec.hibernate", "true", 0).Commit().Pass();
+        Assert.Null(_fleet.CompleteWave().Report);
+        _fleet.Push("new");
+
+        AssertStopped(_fleet.CompleteWave(), "etcd/c00 is hibernating or deleted");
+        Assert.Equal(Keys(0), _fleet.Set("spec.hibernate", null, 0).Commit().Pass().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    [Fact]
+    public void Hibernation_of_all_clusters_passes_the_waves()
+    {
+        Assert.Equal(Keys(0), _fleet.Set("spec.hibernate", "true").Commit().Pass().Begins);
+        Assert.Equal(Keys(1), _fleet.CompleteWave().Begins);
+    }
+
+    [Fact]
+    public void Deleted_canary_tests_no_change()
+    {
+        _fleet.Tombstones.Add(0);
+        _fleet.Push("new");
+
+        AssertStopped(_fleet.CompleteWave(), "etcd/c00 is hibernating or deleted");
+    }
+
+    [Fact]
+    public void Canary_with_uncorrected_drift_in_report_mode_does_not_pass()
+    {
+        _fleet.Push("new");
+        _fleet.Report(0, ClusterPhase.Blocked, new(ReconcileBlockers.ReportOnly, "the cluster has drift", "Correct the drift"));
+
+        var plan = _fleet.CompleteWave();
+
+        Assert.Empty(plan.Begins);
+        Assert.Contains("etcd/c00 failed", plan.Report!.Stopped, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Reverted_typo_in_a_canary_releases_commits_that_did_not_edit_the_canary()
+    {
+        _fleet.Invalid.Add(0);
+        _fleet.Commit().Pass();
+        Assert.Empty(_fleet.Push("new", 2).Begins);
+
+        _fleet.Invalid.Clear();
+
+        Assert.Equal(Keys(2), _fleet.Commit().Pass().Begins);
+    }
+
+    [Fact]
+    public void Reverted_typo_in_a_canary_holds_commits_that_edited_the_canary()
+    {
+        _fleet.Invalid.Add(0);
+        _fleet.Commit().Pass();
+        _fleet.Push("new");
+
+        _fleet.Invalid.Clear();
+
+        AssertStopped(_fleet.Push("old", 0), "etcd/c00 no longer has the change");
     }
 
     private static void AssertStopped(RolloutPlan plan, string cause)

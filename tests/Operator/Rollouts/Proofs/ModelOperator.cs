@@ -24,7 +24,15 @@ internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFai
     {
         var documents = Read(world.Revision);
         var unusable = ListInvalid(world.Tree);
-        var target = new RolloutTarget(world.Revision, documents.Values, unusable, unusable.IsEmpty, Read, one => IsLive(world, one));
+        var target = new RolloutTarget(
+            world.Revision,
+            documents.Values,
+            unusable,
+            unusable.IsEmpty,
+            Read,
+            one => IsLive(world, one),
+            (key, _, since) => !world.Tree.HasSameFile(_keys.IndexOf(key), ModelTree.Parse(since))
+        );
         var input = CreateInput(world, target);
         var plan = RolloutPlanner.Decide(input);
         return (
@@ -65,7 +73,7 @@ internal sealed class ModelOperator(ImmutableArray<int> waveOf, int stopAfterFai
             revision => Read(revision).ToDictionary(entry => entry.Key, entry => entry.Value.Document),
             new((target, _) => Task.FromResult(CreateInput(world, target)), document => IsLive(world, document))
         );
-        return reviewer.DescribeAsync(proposal, usesLiveState: true, CancellationToken.None).GetAwaiter().GetResult();
+        return reviewer.DescribeAsync(proposal, usesLiveState: true, CancellationToken.None).GetAwaiter().GetResult().Lines;
     }
 
     private RolloutInput CreateInput(ModelWorld world, RolloutTarget target)

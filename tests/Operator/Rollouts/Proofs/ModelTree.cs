@@ -47,6 +47,8 @@ internal readonly record struct ModelTree(int Bits)
 
     public bool Has(int cluster, FileMarks marks) => ((Bits >> ((BitsPerFile * cluster) + 4)) & (int)marks) != 0;
 
+    public bool HasSameFile(int cluster, ModelTree other) => (((Bits ^ other.Bits) >> (BitsPerFile * cluster)) & 127) == 0;
+
     public ModelTree Set(int cluster, int field, int value)
     {
         var shift = (BitsPerFile * cluster) + (2 * field);

@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Git.Mirror;
+
+namespace GitOpsOperator.Operator.Rollouts;
+
+/// <summary>Finds out from the Git history whether a revision edits files whose content cannot be compared.</summary>
+/// <param name="findings">The validation errors and warnings of the revision.</param>
+internal sealed class InvalidFiles(GitMirror mirror, string revision, ImmutableArray<Finding> findings)
+{
+    /// <inheritdoc cref="InvalidFilesChanged"/>
+    public bool HaveChanged(ClusterKey cluster, ClusterDocument? lastValid, string since)
+    {
+        if (lastValid is null || !mirror.Has(since))
+        {
+            return true;
+        }
+
+        var selected = lastValid.PartFiles.ToHashSet();
+        var files = findings
+            .Where(finding => finding.Severity == FindingSeverity.Error)
+            .Where(finding => finding.Subject == cluster || selected.Contains(finding.Location.Path))
+            .Select(finding => new ManifestFiles(finding.Location.Path, null))
+            .Append(lastValid.Files)
+            .ToHashSet();
+        var before = mirror.LastCommitsThatChanged(since, files);
+        var after = mirror.LastCommitsThatChanged(revision, files);
+        return files.Any(file => before.GetValueOrDefault(file) != after.GetValueOrDefault(file));
+    }
+}

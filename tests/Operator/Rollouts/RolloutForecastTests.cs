@@ -1,0 +1,50 @@
+namespace GitOpsOperator.Operator.Tests.Rollouts;
+
+/// <summary>Tests which holds affect the verdict of a review. The model check tests the description of the waves.</summary>
+public sealed class RolloutForecastTests
+{
+    private readonly TestFleet _fleet = new(1, 1, 1);
+
+    [Fact]
+    public async Task Merge_that_only_waits_for_its_waves_is_not_blocked()
+    {
+        var forecast = await _fleet.Set("spec.version", "new").ReviewAsync();
+
+        Assert.NotEmpty(forecast.Lines);
+        Assert.Null(forecast.Blocked);
+    }
+
+    [Fact]
+    public async Task Merge_that_no_canary_can_test_is_blocked()
+    {
+        _fleet.Set("spec.suspend", "true", 0).Commit().Pass();
+
+        var forecast = await _fleet.Set("spec.version", "new").ReviewAsync();
+
+        Assert.Matches("^etcd/c01, etcd/c02 would be blocked: .* etcd/c00 is suspended$", forecast.Blocked);
+    }
+
+    [Fact]
+    public async Task Revert_of_only_the_failed_canary_is_not_blocked()
+    {
+        _fleet.Push("new");
+        _fleet.Fail(0);
+        _fleet.Pass();
+
+        var forecast = await _fleet.Set("spec.version", "old", 0).ReviewAsync();
+
+        Assert.Contains(forecast.Lines, line => line.StartsWith("blocked: etcd/c01", StringComparison.Ordinal));
+        Assert.Null(forecast.Blocked);
+    }
+
+    /// <summary>Both lists contain the canary if the bulk change limit holds an earlier edit of its manifest.</summary>
+    [Fact]
+    public async Task Cluster_that_is_listed_as_changed_and_as_invalid_counts_as_invalid()
+    {
+        _fleet.Invalid.Add(0);
+
+        var forecast = await _fleet.Set("spec.version", "new").ReviewAsync();
+
+        Assert.EndsWith("etcd/c00 has an invalid manifest", forecast.Blocked, StringComparison.Ordinal);
+    }
+}
