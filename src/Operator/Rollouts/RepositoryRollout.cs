@@ -105,7 +105,10 @@ internal sealed class RepositoryRollout(
             target,
             FindReport,
             time.GetUtcNow()
-        );
+        )
+        {
+            FindLastReport = cluster => known.Find(repository, cluster),
+        };
 
     /// <summary>
     /// Clears the stored rollout state after waves are removed from the configuration. If waves were enabled again later, the stale state

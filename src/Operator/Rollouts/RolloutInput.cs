@@ -49,6 +49,12 @@ internal sealed class RolloutInput(
         [target.Revision] = target.Documents.ToDictionary(document => document.Cluster),
     };
 
+    /// <summary>
+    /// Returns a cluster's last report, even if a reconcile pass is pending. Changing the message of a hold causes such a pass, so the hold
+    /// of a blocked cluster would otherwise alternate between two messages.
+    /// </summary>
+    public Func<ClusterKey, ClusterReport?>? FindLastReport { get; init; }
+
     public Waves Waves => waves;
 
     public Rollout Rollout => rollout;
@@ -65,7 +71,7 @@ internal sealed class RolloutInput(
                 .Select(known => known.Value.Document),
         ];
 
-    public RolloutInput WithTarget(RolloutTarget other) => new(waves, rollout, other, findReport, now);
+    public RolloutInput WithTarget(RolloutTarget other) => new(waves, rollout, other, findReport, now) { FindLastReport = FindLastReport };
 
     public ImmutableArray<RolloutMember> ListMembers() =>
         [.. target.Documents.Select(CreateMember).Concat(target.Unusable.Select(CreateInvalidMember)).OrderBy(member => member.Key)];
@@ -132,7 +138,7 @@ internal sealed class RolloutInput(
             Former = rollout.Former.GetValueOrDefault(cluster, []),
             Running = new(() => DigestOf(FindRunning(cluster), before), LazyThreadSafetyMode.None),
             Outcome = outcome,
-            IsBlocked = ClusterOutcomes.IsBlocked(report),
+            IsBlocked = ClusterOutcomes.IsBlocked(report ?? FindLastReport?.Invoke(cluster)),
             SoakEnd = (entry?.At > reached ? entry.At : reached) + waves.All[wave].Soak,
             Now = now,
         };
