@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
@@ -77,7 +78,15 @@ public sealed class OutsideTests
 
         // Only a user can grant a missing permission, so the cluster is blocked after a few failed reconcile passes.
         string[] sync = ["sync", "--timeout", "20"];
-        var without = await scene.Commands.RunOnRepositoryAsync(await scene.Commands.OperatorAccountAsync(Token), sync, Token, Settings);
+        var account = await scene.Commands.OperatorAccountAsync(Token);
+        var waited = Stopwatch.StartNew();
+        ProgramRun.Result without;
+        do
+        {
+            // Deleting the Deployment does not wait for its pod. The command refuses to run until the Lease is released or has expired.
+            without = await scene.Commands.RunOnRepositoryAsync(account, sync, Token, Settings);
+        } while (without.Error.Contains("holds its Lease", StringComparison.Ordinal) && waited.Elapsed < TimeSpan.FromMinutes(1));
+
         Assert.True(without.ExitCode == 4, $"exit code {without.ExitCode}: {without.Output}{without.Error}");
         Assert.Contains("permission to port-forward to pods in namespace default", without.Output, StringComparison.Ordinal);
 

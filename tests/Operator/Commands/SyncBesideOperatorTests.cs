@@ -103,19 +103,56 @@ public sealed class SyncBesideOperatorTests : IAsyncLifetime
         Assert.Equal((ExitCode.Success, 1), (code, _toys.NodesOf("a")));
     }
 
-    [Fact]
-    public async Task Sync_takes_the_Lease_and_the_records_of_an_operator_that_is_not_running()
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("leaderElection: {enabled: true, namespace: " + Installed + "}", 1)]
+    public async Task Sync_takes_the_Lease_of_a_stopped_operator_only_if_leader_election_is_enabled(string settings, int transitions)
     {
         await _world.StopOperatorAsync((await InstallAsync())[0]);
         ToyCommands.Commit(_world, nodes: 2, "a");
 
-        var (code, _, _) = await SyncAsync(_toys.Configure());
+        var (code, _, _) = await SyncAsync(_toys.Configure(settings: settings));
 
         Assert.Equal((ExitCode.Success, 2), (code, _toys.NodesOf("a")));
         var lease = await _client.CoordinationV1.ReadNamespacedLeaseAsync(Name, Installed, cancellationToken: Token);
-        Assert.Equal((1, ""), (lease.Spec.LeaseTransitions, lease.Spec.HolderIdentity ?? ""));
-        var records = await _client.CoreV1.ListNamespacedConfigMapAsync("default", cancellationToken: Token);
-        Assert.DoesNotContain(records.Items, map => map.Name() == $"{Name}-revisions");
+        Assert.Equal((transitions, ""), (lease.Spec.LeaseTransitions ?? 0, lease.Spec.HolderIdentity ?? ""));
+    }
+
+    [Theory]
+    [InlineData(0, "", ExitCode.Error, 0)]
+    [InlineData(2, "", ExitCode.Success, 1)]
+    [InlineData(0, "leaderElection: {enabled: false, namespace: default}", ExitCode.Success, 1)]
+    public async Task Sync_refuses_while_an_unreachable_operator_holds_the_Lease(int hours, string settings, ExitCode expected, int nodes)
+    {
+        var lease = new V1Lease
+        {
+            Metadata = new() { Name = Name },
+            Spec = new()
+            {
+                HolderIdentity = "operator-0_0123abcd",
+                LeaseDurationSeconds = 3600,
+                RenewTime = TimeProvider.System.GetUtcNow().AddHours(-hours).UtcDateTime,
+            },
+        };
+        await _client.CoordinationV1.CreateNamespacedLeaseAsync(lease, Installed, cancellationToken: Token);
+
+        var (code, _, error) = await SyncAsync(_toys.Configure(settings: settings));
+
+        Assert.Equal((expected, nodes), (code, _toys.NodesOf("a")));
+        Assert.Equal(expected == ExitCode.Error, error.Contains("holds its Lease", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Sync_does_not_mistake_its_own_Lease_for_a_second_operator()
+    {
+        var lease = new V1Lease { Metadata = new() { Name = Name } };
+        await _client.CoordinationV1.CreateNamespacedLeaseAsync(lease, Installed, cancellationToken: Token);
+        var configuration = _toys.Configure(settings: "leaderElection: {enabled: true}");
+
+        var first = await SyncAsync(configuration);
+        var second = await SyncAsync(configuration);
+
+        Assert.Equal((ExitCode.Success, ExitCode.Success), (first.Code, second.Code));
     }
 
     [Fact]

@@ -22,7 +22,8 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 {
     /// <summary>The fix if <c>sync</c> cannot determine whether an installed operator manages the same clusters.</summary>
     public const string SeparateHint =
-        "If no installed operator manages these clusters, set leaderElection.namespace to a namespace without an operator, such as default";
+        "If no installed operator manages these clusters, set leaderElection.namespace to a namespace without an operator, such as "
+        + "default, and set leaderElection.enabled to false";
 
     private readonly (string Namespace, string Name) _own = configuration.LeaderElection.SharedObject(
         configuration.OperatorId,
@@ -31,10 +32,16 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
     private V1Lease? _lease;
 
+    /// <summary>True if the Lease had a holder and had not expired when the command read it.</summary>
+    private bool _isHeld;
+
     /// <summary>The status of the installed operator, or null if it does not respond.</summary>
     private OperatorStatusDto? _status;
 
     private bool IsNamespaceSet => configuration.LeaderElection.Namespace.Length > 0;
+
+    /// <summary>True if the command must acquire its own Lease before it changes anything.</summary>
+    private bool UsesElection => configuration.LeaderElection.Enabled ?? LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig);
 
     private string Namespace => _lease?.Namespace() ?? (IsNamespaceSet ? _own.Namespace : OperatorOptions.Namespace);
 
@@ -47,11 +54,19 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         try
         {
             _lease = await FindLeaseAsync(cancellationToken);
+            _isHeld =
+                _lease?.Spec is { HolderIdentity.Length: > 0, RenewTime: { } renewed, LeaseDurationSeconds: { } seconds }
+                && TimeProvider.System.GetUtcNow() - renewed < TimeSpan.FromSeconds(seconds);
             var names = Shard.HoldingLease(_lease?.Spec?.HolderIdentity).Select(shard => shard.InstanceOf(_own.Name)).Prepend(_own.Name);
             foreach (var (@namespace, name) in names.Select(name => (Namespace, name)).Append(_own).Distinct())
             {
-                var reading = client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken);
-                if ((await reading.NullIfAsync(HttpStatusCode.NotFound))?.GetAnnotation(StopSwitch.Annotation) is { } reason)
+                // The role of a namespace-scoped operator permits listing this ConfigMap by name, but does not permit getting it.
+                var maps = await client.CoreV1.ListNamespacedConfigMapAsync(
+                    @namespace,
+                    fieldSelector: $"metadata.name={name}",
+                    cancellationToken: cancellationToken
+                );
+                if (maps.Items.SingleOrDefault()?.GetAnnotation(StopSwitch.Annotation) is { } reason)
                 {
                     return new(
                         Verdict.Blocked,
@@ -70,13 +85,12 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         }
     }
 
-    /// <summary>
-    /// If the installed operator does not respond, configures <c>sync</c> to act as another replica of that operator. The command then
-    /// waits for the Lease, watches the emergency stop, and continues the rollouts that the operator has recorded.
-    /// </summary>
-    public async Task JoinUnlessRunningAsync(CancellationToken cancellationToken)
+    /// <summary>Reads the status of the installed operator, unless the operator has released its Lease.</summary>
+    /// <exception cref="CommandException">The operator holds its Lease, but the command cannot query the operator.</exception>
+    public async Task QueryAsync(CancellationToken cancellationToken)
     {
-        if (_lease is null)
+        // A Lease that seems to have expired does not skip the query, because the local clock may be ahead.
+        if (string.IsNullOrEmpty(_lease?.Spec?.HolderIdentity))
         {
             return;
         }
@@ -86,9 +100,16 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
             new(Name, null, configuration.Kubeconfig, configuration.Context, TimeProvider.System) { LeaseAt = (Namespace, _own.Name) }
         );
         _status = OperatorConnection.Token is null ? await running.ReadAsync(cancellationToken).NullIfUnansweredAsync() : null;
-        if (_status is null)
+        var waitsForLease = UsesElection && Namespace == _own.Namespace;
+        if (_status is null && _isHeld && !waitsForLease)
         {
-            (configuration.LeaderElection.Enabled, configuration.LeaderElection.Namespace) = (true, Namespace);
+            var fix = OperatorConnection.Token is null
+                ? $"Check that the operator sets http.listen, and grant get and create on pods/portforward in namespace {Namespace}"
+                : "Unset GITOPS_OPERATOR_TOKEN, because a token can hide clusters";
+            throw new CommandException(
+                $"Cannot sync, because operator {Name} holds its Lease and the command cannot query which clusters it manages. {fix}. "
+                    + $"Alternatively, shut the operator down. {SeparateHint}"
+            );
         }
     }
 
@@ -129,16 +150,27 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         CommandException Refuse(string reason) => new($"Cannot sync, because operator {Name} is running and {reason}");
     }
 
-    /// <summary>Searches all namespaces for the Lease if that is permitted. Otherwise, checks only the expected namespace.</summary>
+    /// <summary>
+    /// Searches all namespaces for the Lease if that is permitted. Otherwise, checks only the expected namespace. The user can skip the
+    /// search by selecting a namespace and disabling leader election.
+    /// </summary>
     private async Task<V1Lease?> FindLeaseAsync(CancellationToken cancellationToken)
     {
+        if (IsNamespaceSet && configuration.LeaderElection.Enabled == false)
+        {
+            return null;
+        }
+
         var leases = client.CoordinationV1;
         var all = IsNamespaceSet
             ? null
             : await leases
                 .ListLeaseForAllNamespacesAsync(fieldSelector: $"metadata.name={_own.Name}", cancellationToken: cancellationToken)
                 .NullIfAsync(HttpStatusCode.Forbidden);
-        return all?.Items switch
+
+        // The command's own Lease can remain from an earlier run. If an operator holds that Lease, the election stops the command.
+        var others = all?.Items.Where(lease => !UsesElection || lease.Namespace() != _own.Namespace).ToList();
+        return others switch
         {
             null => await leases
                 .ReadNamespacedLeaseAsync(_own.Name, Namespace, cancellationToken: cancellationToken)

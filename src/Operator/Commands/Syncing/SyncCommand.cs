@@ -26,7 +26,8 @@ internal static class SyncCommand
             all rollout waves, and waits for each soak time that ends before the timeout.
 
             The command obeys the emergency stop of an installed operator with the same ID. It refuses to run while
-            that operator is running and manages one of the same repositories or clusters.
+            that operator is running and manages one of the same repositories or clusters. The command finds the
+            operator through its Lease, so it cannot detect an operator that runs without leader election.
             """,
             OperatorCommand.Exit(ExitCode.Success, "all clusters have converged"),
             OperatorCommand.Exit(ExitCode.Progressing, "a cluster is still progressing or waiting for its wave"),
@@ -57,7 +58,7 @@ internal static class SyncCommand
             return Problem.Report(terminal, stop);
         }
 
-        await installed.JoinUnlessRunningAsync(cancellationToken);
+        await installed.QueryAsync(cancellationToken);
         using var loggers = OperatorLogging.Create(LogLevel.Information);
         await using var services = OperatorServices.Build(configuration, loggers, TimeProvider.System);
         await services.GetRequiredService<BackgroundWork>().StartWithinAsync(KubernetesAccess.Timeout, cancellationToken);
