@@ -17,6 +17,9 @@ namespace GitOpsOperator.Operator.Commands;
 /// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
 internal sealed class LiveResults(LiveClusterSession session, CommandResult result, Loss? loss)
 {
+    /// <summary>The location of the local folder that contains the manifests. Null if the location is unknown.</summary>
+    public FolderLocation? Place { get; init; }
+
     /// <summary>Adds the results for the current manifests of the configured repositories.</summary>
     public async Task AddRepositoriesAsync(OperatorShards running, CancellationToken cancellationToken)
     {
@@ -57,7 +60,8 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         async Task AddPlanAsync(ClusterDocument document, DocumentSource source)
         {
             var domain = session.Domains[document.Key.Domain];
-            if (RenamedClusters.FormerOf(document, defined, domain.KnownOrigins) is { } former)
+            var origins = domain.KnownOrigins.Where(made => !source.IsDraft || made.Key == document.Key || IsInFile(made.Value, document));
+            if (RenamedClusters.FormerOf(document, defined, origins.ToDictionary()) is { } former)
             {
                 source = source with { Note = RenamedClusters.Explain(document.Key, former) };
                 if (source.IsDraft && known.GetValueOrDefault(former)?.Phase != ClusterPhase.Orphaned)
@@ -95,6 +99,15 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         // The operator accepts a manifest before it restarts the pods. The restarts may still be stuck or waiting for a maintenance window.
         return hasDrift || (plan.Summary.Restart == 0 && plan.Stop is null);
     }
+
+    /// <summary>
+    /// Returns true if a cluster was created from the file that contains a local manifest. Other folders and repositories can have files
+    /// with the same name, so the repository and the full path must both match.
+    /// </summary>
+    private bool IsInFile(ClusterOrigin origin, ClusterDocument document) =>
+        Place is { } place
+        && origin.Path == place.PathInRepository(document.Entry.Path)
+        && new RepositoryScopes(place.Repositories.Select(repository => repository.Scope)).Find(origin) is not null;
 
     private async Task AddDriftAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
     {

@@ -11,7 +11,7 @@ public sealed class FolderPlanTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Renamed_cluster_is_reported_as_unmanaged_even_without_the_operator()
+    public async Task Only_a_renamed_cluster_is_reported_as_unmanaged_without_the_operator()
     {
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -28,6 +28,15 @@ public sealed class FolderPlanTests
         Assert.True(code == 5, text);
         Assert.Contains("etcd/orders\n  removed from Git", text, StringComparison.Ordinal);
         Assert.Equal(1, text.AsSpan().Count("clusters cannot be renamed"));
+
+        // A file with the same name in another folder does not replace the cluster.
+        var staging = Directory.CreateDirectory(Path.Combine(world.Repository, "staging")).FullName;
+        File.Move(Path.Combine(world.Repository, "orders.yaml"), Path.Combine(staging, "orders.yaml"));
+
+        (code, text) = await PlanAsync(world, new ToyCommands(world).Configure(), staging);
+
+        Assert.True(code == 1, text);
+        Assert.DoesNotContain("no longer managed", text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -43,10 +52,10 @@ public sealed class FolderPlanTests
         Assert.Equal((1, 1), (text.AsSpan().Count("maintenance window"), text.AsSpan().Count("Not checked: the limit")));
     }
 
-    private static Task<(int Code, string Text)> PlanAsync(OperatorWorld world, string configuration) =>
+    private static Task<(int Code, string Text)> PlanAsync(OperatorWorld world, string configuration, string? folder = null) =>
         Programs.RunAsync(
             Path.Combine(AppContext.BaseDirectory, "gitops-operator"),
-            ["plan", world.Repository, "--config", configuration, "--server", LoopbackPorts.RefusingUrl],
+            ["plan", folder ?? world.Repository, "--config", configuration, "--server", LoopbackPorts.RefusingUrl],
             "",
             Token
         );

@@ -74,7 +74,8 @@ internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? 
         folder = folder with { Documents = folder.Documents.RemoveAll(entry => ofOthers.Any(error => error.Subject == entry.Cluster)) };
         result.Findings.AddRange(ofOthers);
         result.NotChecked.AddRange(admission.ListNotChecked(folder, configuration.Limits.ClustersChangedAtOnce));
-        await new LiveResults(session, result, loss).AddAsync(folder.Documents, status?.Reports ?? [], cancellationToken);
+        var live = new LiveResults(session, result, loss) { Place = folder.Place };
+        await live.AddAsync(folder.Documents, status?.Reports ?? [], cancellationToken);
     }
 
     /// <summary>
