@@ -12,7 +12,15 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 internal static class PlanSettings
 {
-    private static readonly HashSet<string> ExportedOperatorOptions = ["operatorId", "namespaces", "repositories", "timing", "limits"];
+    private static readonly HashSet<string> ExportedOperatorOptions =
+    [
+        "operatorId",
+        "namespaces",
+        "repositories",
+        "timing",
+        "limits",
+        "leaderElection",
+    ];
 
     private static readonly HashSet<string> ExportedRepositoryOptions =
     [
@@ -49,6 +57,9 @@ internal static class PlanSettings
             Timing = configuration.Timing,
             Limits = configuration.Limits,
             Repositories = repositories,
+
+            // These options locate the ConfigMap in which the operator records its rollouts.
+            LeaderElection = new() { Namespace = configuration.SharedObject.Namespace, Name = configuration.LeaderElection.Name },
         };
         var sections = configuration.Modules.Select(module => module.Options).OfType<DomainOptions>().Select(options => options.Section);
         return new SerializerBuilder()
@@ -90,6 +101,11 @@ internal static class PlanSettings
             if (type == typeof(OperatorConfiguration))
             {
                 return all.Where(option => ofOperator.Contains(option.Name));
+            }
+
+            if (type == typeof(LeaderElectionConfiguration))
+            {
+                return all.Where(option => option.Name is "namespace" or "name");
             }
 
             return type == typeof(RepositoryConfiguration) ? all.Where(option => ExportedRepositoryOptions.Contains(option.Name)) : all;

@@ -53,6 +53,17 @@ public sealed class PlanSettingsTests : IDisposable
     }
 
     [Fact]
+    public void Served_settings_locate_the_records_of_the_operator_without_enabling_leader_election()
+    {
+        var own = ReadOver("leaderElection: {enabled: true, namespace: tools, name: election}\n", "");
+
+        var read = ReadOver(null, PlanSettings.Write(own, _ => true));
+
+        Assert.Equal(("tools", "election"), read.SharedObject);
+        Assert.Null(read.LeaderElection.Enabled);
+    }
+
+    [Fact]
     public void Served_settings_omit_credentials_and_hidden_repositories()
     {
         var served = Served(name => name == "apps");
