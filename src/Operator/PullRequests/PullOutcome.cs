@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Forges;
@@ -44,9 +45,13 @@ internal static class PullOutcome
         foreach (var document in proposal.Changes.Select(change => change.Document).OfType<ClusterDocument>())
         {
             var cluster = reviews.GetValueOrDefault(document.Key);
-            var earlier = cluster?.Verdict == ReviewVerdict.Unknown ? findEarlier(document) : null;
-            var shown = cluster?.Plan is { } plan ? PlanReview.Summarize(plan, $"pull request {number}") : null;
-            if ((earlier ?? shown) is { } reviewed)
+            var reviewed = cluster switch
+            {
+                { Verdict: ReviewVerdict.Unknown } or { Plan.Verdict: PlanVerdict.Unknown } => findEarlier(document),
+                { Plan: { } plan } => PlanReview.Summarize(plan, $"pull request {number}"),
+                _ => null,
+            };
+            if (reviewed is not null)
             {
                 promised.Add((document, reviewed));
             }
