@@ -66,6 +66,22 @@ public sealed class CommandResultTests
         }
     }
 
+    /// <summary>Released CLIs report success for a verdict that they do not know.</summary>
+    [Theory]
+    [InlineData(PlanVerdict.Waits, null)]
+    [InlineData(PlanVerdict.Suspended, "suspended")]
+    [InlineData(PlanVerdict.ReportOnly, "report-only")]
+    [InlineData(PlanVerdict.Unknown, "unknown")]
+    public void Stopped_plan_has_a_verdict_that_released_CLIs_and_scripts_know(PlanVerdict verdict, string? detail)
+    {
+        var response = CommandResponse.FromPlan(CreatePlan(verdict, null));
+
+        var json = JsonNode.Parse(response.Json)!;
+        Assert.Equal(PlanVerdict.Waits, response.Verdict);
+        Assert.Equal("waits", (string?)json["verdict"]);
+        Assert.Equal(detail, (string?)json["verdictDetail"]);
+    }
+
     [Fact]
     public void Exit_codes_have_the_documented_precedence()
     {

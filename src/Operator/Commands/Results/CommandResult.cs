@@ -54,7 +54,7 @@ internal sealed class CommandResult
     public void Add(CommandResponse answer)
     {
         var text = IsVerbose ? answer.VerboseText ?? answer.Text : answer.Text;
-        var verdict = Verdicts.Of(answer.Verdict, answer.NeedsCommit);
+        var verdict = Verdicts.Of(answer.ExactVerdict ?? answer.Verdict, answer.NeedsCommit);
         Clusters.Add(new(verdict, text, answer.Markdown, answer.Json, HasNoSteps: answer.Verdict == PlanVerdict.NothingToDo));
     }
 

@@ -57,7 +57,7 @@ internal static class ReconcileCommand
                 var verdicts = new List<Verdict>();
                 foreach (var shard in shards)
                 {
-                    verdicts.Add(await RunAsync(shard, named, terminal, cancellationToken));
+                    verdicts.Add(await RunAsync(shard, named, failedPass: Verdict.Waiting, terminal, cancellationToken));
                 }
 
                 return ExitCodes.From(verdicts);
@@ -67,9 +67,11 @@ internal static class ReconcileCommand
     }
 
     /// <param name="target">The name of a repository or cluster, or null for all repositories.</param>
+    /// <param name="failedPass">The verdict if the operator handles the request, but a reconcile pass fails.</param>
     public static async Task<Verdict> RunAsync(
         OperatorClient running,
         string? target,
+        Verdict failedPass,
         Terminal terminal,
         CancellationToken cancellationToken
     )
@@ -103,14 +105,20 @@ internal static class ReconcileCommand
             ObservationTimeout,
             cancellationToken
         );
-        return Print(status, outcome, ClusterKey.TryParse(target, out var key) ? $"{key}" : null, terminal);
+        return Print(status, outcome, ClusterKey.TryParse(target, out var key) ? $"{key}" : null, failedPass, terminal);
     }
 
     /// <summary>
     /// Prints the result of the request, including the revisions that were read and any errors that prevent manifests from being applied.
     /// </summary>
     /// <param name="cluster">The requested cluster, or null if the request is for whole repositories.</param>
-    private static Verdict Print(OperatorStatusDto status, ReconcileRequestDto outcome, string? cluster, Terminal terminal)
+    private static Verdict Print(
+        OperatorStatusDto status,
+        ReconcileRequestDto outcome,
+        string? cluster,
+        Verdict failedPass,
+        Terminal terminal
+    )
     {
         var asked = (status.Repositories ?? []).FindAll(one => outcome.Repositories?.Contains(one.Name!) == true);
         var clusters = ClustersOf(status, outcome).FindAll(one => cluster is null || one.Cluster == cluster);
@@ -129,7 +137,7 @@ internal static class ReconcileCommand
         foreach (var one in clusters.Where(one => one.Pending == true || one.Blocked?.Rule == ReconcileBlockers.PassFailed.Id))
         {
             var cause = one.Pending == true ? "" : $": {one.Blocked?.Reason}";
-            problems.Add(new(Verdict.Waiting, $"{one.Cluster}: not reconciled yet{cause}"));
+            problems.Add(new(one.Pending == true ? Verdict.Waiting : failedPass, $"{one.Cluster}: not reconciled yet{cause}"));
         }
 
         problems.AddRange(outcome.GoesOn == true ? [new(Verdict.Waiting, $"{outcome.Error}")] : []);

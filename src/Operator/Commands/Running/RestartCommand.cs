@@ -65,10 +65,10 @@ internal static class RestartCommand
             .ConfigMapOf(status)
             .ChangeAsync(ClusterDocument.RestartAnnotation, requests => RestartRequests.Add(requests, cluster, now), cancellationToken);
         terminal.Print($"{cluster}: pods created before {RestartTime.Write(now)} will be restarted one at a time");
-        var verdict = await ReconcileCommand.RunAsync(running, $"{cluster}", terminal, cancellationToken);
+        var verdict = await ReconcileCommand.RunAsync(running, $"{cluster}", failedPass: Verdict.Done, terminal, cancellationToken);
 
-        // Manifest errors are printed but do not prevent the restart, so report success. After a failure, a CI job might retry the command
-        // and restart the pods twice.
+        // Manifest errors and failed passes are printed but do not cancel the restart, so report success. After a failure, a CI job might
+        // retry the command and restart the pods twice.
         return verdict == Verdict.Blocked ? Verdict.Done : verdict;
     }
 }
