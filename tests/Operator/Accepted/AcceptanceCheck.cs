@@ -19,7 +19,7 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
     private static readonly string[] Expected =
     [
         // The admission policy for pods reserves other volume types for cluster administrators.
-        "no volume but of the kinds",
+        "The allowed volume types are",
         // A long name exceeds the limit only if the revision hash is also long. Validation already warns about such names.
         "-4294967295\": must be no more than 63 characters",
         // Support for this value depends on the cluster's feature gates.
