@@ -92,7 +92,8 @@ public sealed class WindowDayTests
             lines.Add(Pause(random, 60));
         }
 
-        lines.AddRange(["rest", "window open"]);
+        // A fault can interrupt the snapshot for a version change. The status then tells the user to delete the pod for a retry.
+        lines.AddRange(["rest", "delete pod orders-snapshot", "rest", "window open"]);
         return new(lines);
 
         string Commit(params string[] changes)
