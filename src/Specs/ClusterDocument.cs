@@ -120,23 +120,8 @@ public abstract record ClusterDocument(
     /// </summary>
     public virtual ClusterDocument ShareFieldsWith(ClusterDocument before) => this;
 
-    /// <summary>
-    /// Returns a copy of this manifest with the approval and deletion annotations of <c>newer</c>. All other annotations that are not part
-    /// of the desired state are also copied from <c>newer</c>.
-    /// </summary>
-    public ClusterDocument WithAuthorizationsFrom(ClusterDocument newer) =>
-        this with
-        {
-            Annotations = newer
-                .Annotations.Where(annotation => !IsDesired(PathOf(annotation)))
-                .Concat(Annotations.Where(annotation => IsDesired(PathOf(annotation))))
-                .ToImmutableSortedDictionary(),
-        };
-
     /// <summary>Returns true if the desired state has changed between the previous version, <c>before</c>, and this manifest.</summary>
     public bool DiffersFrom(ClusterDocument before) => !After(before).DesiredFields.SequenceEqual(before.DesiredFields);
-
-    private static string PathOf(KeyValuePair<string, string> annotation) => $"metadata.annotations.{annotation.Key}";
 
     /// <summary>Every image that the pods would run, including default images, with the field that sets the image.</summary>
     public virtual IEnumerable<(string Field, string Image)> Images => [];
