@@ -29,10 +29,11 @@ internal static class StormCommand
             "storm",
             """
             Run a chaos test. Starts the operator, an etcd cluster and clients in a separate sandbox, and injects random faults into
-            the cluster and the operator. Then removes the faults and verifies the responses that the clients received for writes,
-            shared keys, a watch and leases.
-            Exit code: 0 if no acknowledged write was lost, all responses met etcd's guarantees and the operator deleted no volume of
-            a member that a quorum still listed, 3 if a check failed, 1 if the test could not run.
+            the cluster and the operator. Commits wait for a canary cluster and for maintenance windows. Then removes the faults and
+            verifies the responses that the clients received for writes, shared keys, a watch and leases.
+            Exit code: 0 if no acknowledged write was lost, all responses met etcd's guarantees, the operator obeyed the windows and
+            waves and deleted no volume of a member that a quorum still listed, and both clusters converged. 3 if a check failed,
+            1 if the test could not run.
             """
         )
         {

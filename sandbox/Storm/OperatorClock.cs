@@ -35,9 +35,13 @@ internal sealed class OperatorClock
 
     public bool IsRight { get; private set; }
 
+    /// <summary>The number of times that the clock has been set.</summary>
+    public int Jumps { get; private set; }
+
     /// <param name="ahead">The offset from the real time. A negative value sets the clock back, and zero restores it.</param>
     public void Jump(TimeSpan ahead)
     {
+        Jumps++;
         IsRight = ahead == TimeSpan.Zero;
 
         // Replace the file atomically, because the library can read it at any time.

@@ -38,6 +38,9 @@ internal sealed record StormAction(string Name, int Weight, int Least, int Most)
     public static readonly StormAction Configure = new("option committed", 2, 0, 0);
     public static readonly StormAction Slip = new("bad setting committed and reverted", 6, 15, 90);
     public static readonly StormAction Setting = new("setting committed and reverted", 6, 20, 120);
+    public static readonly StormAction CanarySuspended = new("option committed with a suspended canary", 2, 15, 45);
+    public static readonly StormAction CanaryBroken = new("option committed with a broken canary", 1, 20, 60);
+    public static readonly StormAction CanaryReverted = new("option committed with a broken canary and a revert", 2, 20, 45);
 
     public static readonly IReadOnlyList<StormAction> All =
     [
@@ -72,5 +75,8 @@ internal sealed record StormAction(string Name, int Weight, int Least, int Most)
         Configure,
         Slip,
         Setting,
+        CanarySuspended,
+        CanaryBroken,
+        CanaryReverted,
     ];
 }

@@ -5,7 +5,7 @@ using k8s;
 namespace GitOpsOperator.Sandbox.Storm;
 
 /// <summary>Performs scheduled storm events on the current members. It skips any action that would leave too few intact members.</summary>
-internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> versions)
+internal sealed class StormDeeds(StormScene scene, StormCommits commits)
 {
     /// <summary>
     /// The fsync delays in seconds. They range from delays that cause etcd warnings to delays that cause a leader election.
@@ -14,7 +14,6 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
     private static readonly TimeSpan RestartPatience = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
 
-    private readonly StormCommits _commits = new(scene, versions);
     private readonly HashSet<string> _copied = new(StringComparer.Ordinal);
     private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
 
@@ -102,7 +101,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
             _ when action == StormAction.DeleteStatefulSet => await DeleteStatefulSetAsync(shuffled.FirstOrDefault(), cancellationToken),
             _ when action == StormAction.NodeGone => await LoseNodeAsync(drawn, node, cancellationToken),
             _ when action == StormAction.CutNewcomer => AwaitNewcomer(drawn, cancellationToken),
-            _ => await _commits.DoAsync(drawn, cancellationToken),
+            _ => await commits.DoAsync(drawn, cancellationToken),
         };
     }
 
@@ -306,7 +305,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
         {
             await scene.EndDueAsync(cancellationToken);
             if (
-                await scene.Desired.StatusAsync(cancellationToken)
+                await scene.Desired.StatusAsync(DesiredCluster.Name, cancellationToken)
                     is { Blocked: { Rule: "two-histories" or "departure-unconfirmed" } blocked }
                 && blocked.Rule != told
             )

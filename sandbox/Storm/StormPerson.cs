@@ -14,12 +14,20 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
     /// <summary>The group is atomic, so that backtracking cannot split one list into two.</summary>
     private const string MemberList = "(?>" + MemberName + "(?:, " + MemberName + ")*)";
 
+    /// <summary>How often the administrator reads the status.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
+
     private static readonly TimeSpan OfTruth = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan OfNodes = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan OfStoppedRollouts = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan OfTheRest = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan OfOldVolumes = TimeSpan.FromSeconds(120);
 
     private (string Rule, DateTimeOffset Since) _told = ("", DateTimeOffset.MinValue);
+    private (string Digests, DateTimeOffset Since) _offered = ("", DateTimeOffset.MinValue);
+
+    /// <summary>Returns the name under which the journal counts how often the cluster has started to report a rule.</summary>
+    public static string BlockedBy(string rule) => $"blocked by {rule}";
 
     /// <summary>Reads the cluster's status, and intervenes if the cluster has been blocked long enough.</summary>
     public async Task LookAsync(CancellationToken cancellationToken)
@@ -30,19 +38,20 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
             scene.Journal.Count("operator exited unexpectedly");
         }
 
-        var status = await scene.Desired.StatusAsync(cancellationToken);
+        await ApproveUntestedAsync(cancellationToken);
+        var status = await scene.Desired.StatusAsync(DesiredCluster.Name, cancellationToken);
         var rule = status?.Blocked?.Rule ?? "";
         if (rule != _told.Rule)
         {
             _told = (rule, scene.Time.GetUtcNow());
             if (rule.Length > 0)
             {
-                scene.Journal.Count($"blocked by {rule}");
+                scene.Journal.Count(BlockedBy(rule));
                 scene.Journal.Tell($"the operator reports {status}");
             }
         }
 
-        if (rule.Length == 0)
+        if (rule is "" or StormStatus.WindowRule or StormStatus.WaveRule)
         {
             await GiveUpOldVolumesAsync(cancellationToken);
             return;
@@ -60,6 +69,28 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
         {
             scene.Journal.Count($"answered {rule}");
             _told = (rule, scene.Time.GetUtcNow());
+        }
+    }
+
+    /// <summary>
+    /// Approves a change that the canary can no longer pass. This happens if the operator fetched an edit of <c>orders</c> in the same poll
+    /// as the commit that broke the canary. The offer is read from the summary, because the cluster's status may show another blocker.
+    /// </summary>
+    private async Task ApproveUntestedAsync(CancellationToken cancellationToken)
+    {
+        var summary = scene.Desired.IsCanaryIntact ? await scene.Desired.ReadStatusFileAsync("README.md", cancellationToken) : null;
+        var digests = WaveOffer().Match(summary ?? "").Groups[1].Value;
+        if (digests != _offered.Digests)
+        {
+            _offered = (digests, scene.Time.GetUtcNow());
+        }
+
+        if (digests.Length > 0 && scene.Time.GetUtcNow() - _offered.Since > OfStoppedRollouts && scene.Desired.WaveApprovals.Add(digests))
+        {
+            scene.Journal.Tell("the administrator approves a change that the canary has not passed");
+            scene.Journal.Count("untested change approved");
+            scene.Rollouts.Allow(scene.Desired.Settings);
+            await scene.Desired.PushAsync("Skip the canary", cancellationToken);
         }
     }
 
@@ -164,6 +195,9 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
 
     [GeneratedRegex("gitops-operator.dev/approve: \"([0-9a-f]+)\"")]
     private static partial Regex Approval();
+
+    [GeneratedRegex("Stopped:.*gitops-operator.dev/approve: \"([0-9a-f,]+)\"")]
+    private static partial Regex WaveOffer();
 
     /// <summary>
     /// Matches an approval digest (group 1), followed by the members to keep (group 2) and then the members to discard. The status has no

@@ -20,6 +20,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly Action<string> _heard;
     private readonly BackgroundProgram _sandbox;
+    private readonly string? _git;
     private readonly OperatorClock[] _clocks;
     private readonly BackgroundProgram?[] _operators = [null, null];
     private readonly bool[] _wanted = [false, false];
@@ -32,8 +33,13 @@ internal sealed partial class StormPrograms : IAsyncDisposable
         _heard = heard;
         _sandbox = sandbox;
         _clocks = [.. Enumerable.Range(0, 2).Select(which => new OperatorClock(options.Binaries, OfOperator(which, "clock")))];
+        _git = state.GitInside;
         ControlSocket = state.ControlSocket;
+        Windows = new(time.GetUtcNow().AddDays(1), options.Duration);
     }
+
+    /// <summary>The operators' maintenance windows. The window is closed until <see cref="StartWindowsAsync"/> is called.</summary>
+    public StormWindows Windows { get; private set; }
 
     public string ControlSocket { get; }
 
@@ -41,6 +47,8 @@ internal sealed partial class StormPrograms : IAsyncDisposable
     public string Kubeconfig => Path.Combine(SandboxFolder(_options), "kubeconfig");
 
     public string HistoryPath => Path.Combine(_options.Directory, "history.jsonl");
+
+    private string OperatorKubeconfig => Path.Combine(_options.Directory, "kubeconfig-operator");
 
     private string Scheme => _options.Tls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp;
 
@@ -91,7 +99,13 @@ internal sealed partial class StormPrograms : IAsyncDisposable
             }
 
             var programs = new StormPrograms(options, time, heard, sandbox, state);
-            await programs.ConfigureAsync(state, apiPort, cancellationToken);
+            var access = await File.ReadAllTextAsync(programs.Kubeconfig, cancellationToken);
+            await Api.Kubeconfig.WriteAsync(
+                programs.OperatorKubeconfig,
+                Server().Replace(access, $"server: https://127.0.0.1:{apiPort}"),
+                cancellationToken
+            );
+            await programs.ConfigureAsync(cancellationToken);
             return programs;
         }
         catch
@@ -138,6 +152,15 @@ internal sealed partial class StormPrograms : IAsyncDisposable
             await running.DisposeAsync();
             _operators[which] = null;
         }
+    }
+
+    /// <summary>Restarts the operator with maintenance windows that are scheduled for a storm that starts now.</summary>
+    public async Task StartWindowsAsync(CancellationToken cancellationToken)
+    {
+        await KillOperatorAsync(0);
+        Windows = new(_time.GetUtcNow(), _options.Duration);
+        await ConfigureAsync(cancellationToken);
+        StartOperator(0);
     }
 
     public OperatorClock ClockOf(int which) => _clocks[which];
@@ -233,11 +256,8 @@ internal sealed partial class StormPrograms : IAsyncDisposable
         }
     }
 
-    private async Task ConfigureAsync(SandboxState state, int apiPort, CancellationToken cancellationToken)
+    private async Task ConfigureAsync(CancellationToken cancellationToken)
     {
-        var kubeconfig = Path.Combine(_options.Directory, "kubeconfig-operator");
-        var text = await File.ReadAllTextAsync(Kubeconfig, cancellationToken);
-        await Api.Kubeconfig.WriteAsync(kubeconfig, Server().Replace(text, $"server: https://127.0.0.1:{apiPort}"), cancellationToken);
         foreach (var which in (int[])[0, 1])
         {
             await File.WriteAllTextAsync(
@@ -246,13 +266,18 @@ internal sealed partial class StormPrograms : IAsyncDisposable
                     CultureInfo.InvariantCulture,
                     $"""
                     stateDirectory: {Path.Combine(_options.Directory, $"state-{which}")}
-                    kubeconfig: {kubeconfig}
+                    kubeconfig: {OperatorKubeconfig}
                     recording: {Path.Combine(_options.Directory, $"recording-{which}.jsonl")}
                     repositories:
                       - name: clusters
-                        url: {state.GitInside}/clusters.git
+                        url: {_git}/clusters.git
                         path: clusters
                         interval: 2s
+                        maintenanceWindows: {Windows.Yaml}
+                        waves:
+                          - name: canary
+                            clusters: [etcd/{DesiredCluster.Canary}]
+                            soak: 5s
                     leaderElection:
                       enabled: true
                       namespace: {ClusterSight.Namespace}

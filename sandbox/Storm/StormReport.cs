@@ -23,6 +23,14 @@ internal static class StormReport
             yield return line;
         }
 
+        var rollouts = verdict.Rollouts;
+        yield return $"waits for the window {rollouts.WindowWaits}, waits for the wave {rollouts.WaveWaits}"
+            + (rollouts.IsUntested ? ". VIOLATION: a storm of this length must wait for both" : "");
+        foreach (var violation in rollouts.Violations)
+        {
+            yield return $"  VIOLATION: {violation}";
+        }
+
         yield return "actions: "
             + string.Join(", ", counts.OrderBy(count => count.Key, StringComparer.Ordinal).Select(count => $"{count.Key} {count.Value}"));
         yield return $"volumes deleted: {verdict.Volumes.Count}, by hand {verdict.Volumes.Count(volume => volume.ByPerson)}, "

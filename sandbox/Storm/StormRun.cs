@@ -10,8 +10,8 @@ using k8s.Autorest;
 namespace GitOpsOperator.Sandbox.Storm;
 
 /// <summary>
-/// Runs one storm. It injects seeded random faults into a cluster while a client writes. It then heals all faults and checks that every
-/// acknowledged write still exists.
+/// Runs one storm. It injects seeded random faults into a cluster while a client writes, and while commits wait for a canary and for
+/// maintenance windows. It then heals all faults and checks that every acknowledged write still exists.
 /// </summary>
 internal sealed class StormRun(StormOptions options, TextWriter output, TimeProvider time)
 {
@@ -21,11 +21,8 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
 
     private static readonly TimeSpan FirstConvergence = TimeSpan.FromMinutes(4);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan PersonLooks = TimeSpan.FromSeconds(3);
 
-    /// <returns>
-    /// 0 if all checks pass. 3 if an acknowledged write was lost, a response violated etcd's guarantees, or a volume was deleted unsafely.
-    /// </returns>
+    /// <returns>0 if <see cref="StormVerdict.Holds"/> is true, or 3 if a check failed.</returns>
     /// <exception cref="StormFailedException">The storm could not be run.</exception>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
@@ -58,9 +55,12 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         journal.Tell(
             string.Create(CultureInfo.InvariantCulture, $"storm, seed {options.Seed}, {options.Duration.TotalMinutes:0.#} minutes")
         );
-        var desired = new DesiredCluster(Path.Combine(repositories, "clusters.git"), Path.Combine(options.Directory, "clone"))
+        var desired = new DesiredCluster(
+            Path.Combine(repositories, "clusters.git"),
+            Path.Combine(options.Directory, "clone"),
+            new(versions[0])
+        )
         {
-            Version = versions[0],
             Tls = options.Tls,
         };
         await desired.CreateAsync(cancellationToken);
@@ -81,13 +81,17 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
             desired,
             way,
             volumes,
+            new RolloutWatch(client, programs, versions, journal, time),
             journal,
             time
         );
-        Task[] beside = [way.RunAsync(new Uri(access.Host).Port, over.Token), volumes.RunAsync(over.Token)];
+        var person = new StormPerson(scene, new Random(options.Seed));
+        List<Task> beside = [way.RunAsync(new Uri(access.Host).Port, over.Token), volumes.RunAsync(over.Token)];
         try
         {
-            return await RunAsync(scene, answers, versions, cancellationToken);
+            await CreateClustersAsync(scene, person, cancellationToken);
+            beside.Add(scene.Rollouts.RunAsync(over.Token));
+            return await RunAsync(scene, person, answers, versions, cancellationToken);
         }
         finally
         {
@@ -96,38 +100,53 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         }
     }
 
-    private async Task<int> RunAsync(
-        StormScene scene,
-        MemberAnswers answers,
-        IReadOnlyList<string> versions,
-        CancellationToken cancellationToken
-    )
+    private async Task CreateClustersAsync(StormScene scene, StormPerson person, CancellationToken cancellationToken)
     {
-        var person = new StormPerson(scene, new Random(options.Seed));
         scene.Programs.StartOperator(0);
         if (options.Certificates is { } folder)
         {
             await MountAsync(scene.Client, folder, cancellationToken);
         }
 
-        if (await UntilConvergedAsync(scene, person, FirstConvergence, cancellationToken) is { } way)
+        if (await StormConvergence.WaitAsync(scene, person, FirstConvergence, cancellationToken) is { } way)
         {
-            throw new StormFailedException($"the cluster did not converge before the storm: {way}");
+            throw new StormFailedException($"the clusters did not converge before the storm: {way}");
+        }
+    }
+
+    private async Task<int> RunAsync(
+        StormScene scene,
+        StormPerson person,
+        MemberAnswers answers,
+        IReadOnlyList<string> versions,
+        CancellationToken cancellationToken
+    )
+    {
+        scene.Programs.StartWriter();
+        var commits = new StormCommits(scene, versions);
+        var deeds = new StormDeeds(scene, commits);
+        await deeds.CopyAllAsync(cancellationToken);
+
+        // The first faults hit a cluster whose upgrade has passed the canary and is waiting for the window.
+        scene.Journal.Tell($"committed before the first window: {await commits.SwitchVersionAsync(cancellationToken)}");
+        var begun = time.GetTimestamp();
+        while (CountWaits(scene, StormStatus.WindowRule) == 0 && time.GetElapsedTime(begun) < FirstConvergence)
+        {
+            await Task.Delay(Tick, time, cancellationToken);
+            await person.LookAsync(cancellationToken);
         }
 
-        scene.Programs.StartWriter();
-        var deeds = new StormDeeds(scene, versions);
-        await deeds.CopyAllAsync(cancellationToken);
-        await BlowAsync(scene, person, deeds, cancellationToken);
+        await scene.Programs.StartWindowsAsync(cancellationToken);
+        await BlowAsync(scene, person, deeds, commits, cancellationToken);
 
         scene.Journal.Tell("the storm is over");
         await scene.HealAsync(but: null, cancellationToken);
         scene.Desired.Size = 3;
-        scene.Desired.Version = versions[^1];
+        scene.Desired.Change(scene.Desired.Settings with { Version = versions[^1] });
         await scene.Desired.PushAsync("After the storm", cancellationToken);
-        var left = await UntilConvergedAsync(scene, person, options.Settling, cancellationToken);
+        var left = await StormConvergence.WaitAsync(scene, person, options.Settling, cancellationToken);
         var verdict = await JudgeAsync(scene, answers, versions, left, cancellationToken);
-        var status = (await scene.Desired.StatusAsync(cancellationToken))?.ToString() ?? "none";
+        var status = (await scene.Desired.StatusAsync(DesiredCluster.Name, cancellationToken))?.ToString() ?? "none";
         foreach (var line in StormReport.Of(options, verdict, scene.Journal.Counts, status))
         {
             scene.Journal.Tell(line);
@@ -135,6 +154,8 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
 
         return verdict.Holds ? Held : Violated;
     }
+
+    private static int CountWaits(StormScene scene, string rule) => scene.Journal.Counts.GetValueOrDefault(StormPerson.BlockedBy(rule));
 
     /// <summary>Waits for the operator to create the client Secret and writes its files to a directory, like a mounted Secret.</summary>
     private async Task MountAsync(IKubernetes client, string folder, CancellationToken cancellationToken)
@@ -163,20 +184,35 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         }
     }
 
-    private async Task BlowAsync(StormScene scene, StormPerson person, StormDeeds deeds, CancellationToken cancellationToken)
+    private async Task BlowAsync(
+        StormScene scene,
+        StormPerson person,
+        StormDeeds deeds,
+        StormCommits commits,
+        CancellationToken cancellationToken
+    )
     {
         var begun = time.GetTimestamp();
         using var events = StormSchedule.Of(options.Seed).GetEnumerator();
         events.MoveNext();
         var next = time.GetUtcNow();
         var look = time.GetUtcNow();
+        var isOpen = false;
         while (time.GetElapsedTime(begun) < options.Duration && scene.Programs.WriterRuns)
         {
             await scene.EndDueAsync(cancellationToken);
+            if (scene.Programs.Windows.IsOpen(time.GetUtcNow()) != isOpen)
+            {
+                isOpen = !isOpen;
+                scene.Journal.Tell(
+                    isOpen ? "the window opens" : $"the window closes, committed: {await commits.SwitchVersionAsync(cancellationToken)}"
+                );
+            }
+
             if (time.GetUtcNow() >= look)
             {
                 await person.LookAsync(cancellationToken);
-                look = time.GetUtcNow() + PersonLooks;
+                look = time.GetUtcNow() + StormPerson.Interval;
             }
 
             if (time.GetUtcNow() >= next && scene.Lasting < MostAtOnce)
@@ -213,39 +249,6 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         }
     }
 
-    /// <summary>
-    /// Waits until the operator reports that the latest commit has converged. Returns null on success, or the last status after a timeout.
-    /// </summary>
-    private async Task<string?> UntilConvergedAsync(
-        StormScene scene,
-        StormPerson person,
-        TimeSpan within,
-        CancellationToken cancellationToken
-    )
-    {
-        var begun = time.GetTimestamp();
-        StormStatus? status = null;
-        while (time.GetElapsedTime(begun) < within)
-        {
-            await scene.EndDueAsync(cancellationToken);
-            await person.LookAsync(cancellationToken);
-            status = await scene.Desired.StatusAsync(cancellationToken);
-            if (
-                status is { Phase: "Converged" }
-                && scene.Desired.IsCurrent(status.Revision)
-                && status.Members.Count(member => member.Healthy) == scene.Desired.Size
-                && scene.Damaged.Count == 0
-            )
-            {
-                return null;
-            }
-
-            await Task.Delay(PersonLooks, time, cancellationToken);
-        }
-
-        return status?.ToString() ?? "the operator has not reported a status";
-    }
-
     private async Task<StormVerdict> JudgeAsync(
         StormScene scene,
         MemberAnswers answers,
@@ -263,7 +266,14 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         await scene.Programs.StopWriterAsync();
         var told = await ClientHistories.ReadAsync(scene.Programs.HistoryPath, cancellationToken);
         var stored = await StoredAsync(scene, answers, cancellationToken);
-        return new(told.Puts, stored is null ? null : told.Puts.Lost(stored), told.Verify(versions), ended, scene.Volumes.Deleted, left);
+        var lost = stored is null ? null : told.Puts.Lost(stored);
+        var rollouts = new RolloutVerdict(
+            options.Duration,
+            CountWaits(scene, StormStatus.WindowRule),
+            CountWaits(scene, StormStatus.WaveRule),
+            scene.Rollouts.Violations
+        );
+        return new(told.Puts, lost, told.Verify(versions), ended, scene.Volumes.Deleted, left, rollouts);
     }
 
     /// <summary>

@@ -13,6 +13,7 @@ internal sealed class StormScene(
     DesiredCluster desired,
     ApiWay way,
     VolumeWatch volumes,
+    RolloutWatch rollouts,
     StormJournal journal,
     TimeProvider time
 )
@@ -33,6 +34,8 @@ internal sealed class StormScene(
     public ApiWay Way => way;
 
     public VolumeWatch Volumes => volumes;
+
+    public RolloutWatch Rollouts => rollouts;
 
     public StormJournal Journal => journal;
 

@@ -5,6 +5,9 @@ namespace GitOpsOperator.Sandbox.Storm;
 /// <summary>The fields of the cluster's file on the status branch that the simulated administrator reads.</summary>
 internal sealed class StormStatus
 {
+    public const string WindowRule = "maintenance-window";
+    public const string WaveRule = "wave-not-begun";
+
     public string Phase { get; set; } = "";
 
     public string Summary { get; set; } = "";

@@ -7,6 +7,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 /// Injects random faults into an etcd cluster, and prints the seed. The faults include stale volumes, members forced into a new cluster,
 /// long node outages, partitions of new members and a slow API server. No acknowledged write may be lost, and every response must be
 /// consistent with the write history. The operator must never delete the volume of a member that a quorum of the other members still lists.
+/// Commits must wait for a canary and for maintenance windows, and both clusters must converge at the end.
 /// </summary>
 [Tier(Tier.Storm)]
 public sealed class StormTests
