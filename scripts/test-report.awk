@@ -1,6 +1,7 @@
 # Summarizes the logs that test-runner.sh writes, and exits with 1 if a test failed.
 #   mode=result    one line for each log
 #   mode=summary   the failures, the reasons for skips, and the totals
+# In a summary, each selection in the environment variable UNMATCHED counts as a failure.
 # A log holds the console output of xunit, or of a linter, and ends with "Exit code: N".
 
 BEGIN { MAX_DETAIL_LINES = 40; RECENT_LINES = 15 }
@@ -47,6 +48,11 @@ in_failure { end_failure() }
 
 END {
   if (mode == "summary") {
+    unmatched_count = split(ENVIRON["UNMATCHED"], unmatched, " ")
+    for (i = 1; i <= unmatched_count; i++) {
+      print "\nFAILED No test matches \"" unmatched[i] "\" in the tiers " tiers ". Correct the name, or select another tier with --tier."
+      all_failed++
+    }
     # Every area has a shard, even if it has no test in the tier.
     if (all_passed + all_failed + all_skipped == 0 && name !~ /-[0-9]+of[0-9]+$/) { print "No test matches the selection."; all_failed = 1 }
     if (all_failed) print ""

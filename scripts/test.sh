@@ -28,10 +28,12 @@ resolve() {
 }
 
 selections=() projects=()
+declare -A resolved
 for argument in "$@"; do
   mapfile -t found < <(resolve "$argument")
   ((${#found[@]} > 0)) || abort "Unknown area or test class \"$argument\". The areas are: $(list_areas | xargs)."
   selections+=("${found[@]}")
+  resolved[$argument]=${found[*]}
   for selection in "${found[@]}"; do projects+=("$(find_project "${selection%%/*}")"); done
 done
 [[ ${selections[*]} != */* ]] || tiers=${tiers:-check,test,long,storm}
@@ -71,4 +73,13 @@ for selection in "${selections[@]}"; do
   logs+=("$results/${selection/\//.}.log")
   grep -qs '^Exit code: ' "${logs[-1]}" || abort "The tests of $selection were interrupted."
 done
-report summary "${logs[@]}" && ((workers == 0))
+
+# A class name can exist in several areas, so an argument is unmatched only if none of its areas ran a test.
+unmatched=
+for argument in "$@"; do
+  for selection in ${resolved[$argument]}; do
+    grep -qE '^   GitOpsOperator\.[A-Za-z.]+ +Total: 0\b' "$results/${selection/\//.}.log" || continue 2
+  done
+  unmatched+=" $argument"
+done
+UNMATCHED=$unmatched report summary "${logs[@]}" && ((workers == 0))
