@@ -20,13 +20,14 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// <para><c>follow</c> applies the first fix that the operator's remediation suggests.</para>
 /// <para>
 /// <c>edit statefulset orders-0 {…}</c> changes an object manually. <c>see</c> has the same arguments and asserts that the object has these
-/// fields.
+/// fields. <c>missing service orders-client</c> asserts that an object does not exist.
 /// </para>
 /// <para>
 /// <c>voters 3 3.5.33</c> asserts the number of voters and their version. <c>members 0 2 3</c> asserts which members are running.
 /// </para>
 /// <para><c>window closed</c> closes the maintenance window. After <c>nodes slow</c>, no container starts until <c>nodes ready</c>.</para>
 /// <para><c>fill 300</c> stores 300 MiB of keys. <c>writable</c> asserts that etcd has no alarm.</para>
+/// <para><c>quota 512</c> asserts each pod's quota in MiB. <c>halfway</c> waits until a rollout is between two restarts.</para>
 /// </remarks>
 internal sealed record DayScript(IReadOnlyList<string> Lines)
 {
@@ -58,7 +59,8 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
     /// <returns>A description of the first property violation, or null if no property was violated.</returns>
     public string? Live(int seed = 1)
     {
-        using var day = new SimulatedDay(seed, secrets: !Lines.Contains("operator without secrets"));
+        var image = Lines.Contains("operator with image") ? "registry.example/gitops-operator:1" : null;
+        using var day = new SimulatedDay(seed, secrets: !Lines.Contains("operator without secrets"), image);
         var texts = new Stack<string>();
         string? expected = null;
         foreach (var line in Lines)
@@ -132,6 +134,14 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 }
 
                 break;
+            case "halfway":
+                for (var round = 0; day.Kubernetes.Record is not { HasBegun: true, Intent: null } && day.Broken is null; round++)
+                {
+                    Assert.True(round < Settling, day.Told);
+                    day.Advance();
+                }
+
+                break;
             case "label":
                 var (key, value) = words[1].Split('=') is [var name, var given] ? (name, given) : (words[1].TrimEnd('-'), null);
                 day.Happen($"{words[0]} has another label", () => day.Kubernetes.Label(words[0], key, value));
@@ -174,6 +184,10 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 break;
             case "writable":
                 break;
+            case "quota":
+                var quotas = day.Kubernetes.Behind(day.Names.ClientService).Select(pod => WindowInvariant.QuotaOf(pod) >> 20);
+                Assert.Equal(rest, string.Join(' ', quotas.Distinct()));
+                break;
             case "voters":
                 var running = day.Etcd.Members.Where(member => !member.IsLearner).ToList();
                 var versions = day.Etcd.Running.Select(member => $"{member.Version}").Distinct();
@@ -192,6 +206,9 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
             case "see":
                 var there = day.Kubernetes.Store.Get(KindOf(words[0]), SimulatedKubernetes.Namespace, words[1])!.ToNode();
                 Assert.Empty(ObjectComparison.Compare(Fields(rest), there));
+                break;
+            case "missing":
+                Assert.Null(day.Kubernetes.Store.Get(KindOf(words[0]), SimulatedKubernetes.Namespace, words[1]));
                 break;
             case "issuer":
                 day.Happen($"an authority is in Secret {rest}", () => day.Kubernetes.MakeIssuer(rest));

@@ -31,6 +31,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
 
     private readonly DocumentReader _reader = new([new EtcdClusterKind()]);
     private readonly bool _secrets;
+    private readonly string? _image;
     private readonly WindowInvariant _windowInvariant;
     private SimulatedProcess _process;
     private string _text = "";
@@ -45,10 +46,12 @@ internal sealed partial class SimulatedDay : SimulatedWorld
     private string? _noReasonToWrite;
 
     /// <param name="secrets">Whether the operator may manage certificates.</param>
-    public SimulatedDay(int seed, bool secrets = true)
+    /// <param name="image">The operator's own image. Without it, the snapshot pod does not test a new etcd version.</param>
+    public SimulatedDay(int seed, bool secrets = true, string? image = null)
         : base(seed)
     {
         _secrets = secrets;
+        _image = image;
         Etcd.IsCalm = true;
         Kubernetes.SpreadsPods = true;
         Etcd.MayGoBack = () => Document is { } document && (IsGivenUp || !document.Approvals.IsEmpty);
@@ -266,7 +269,8 @@ internal sealed partial class SimulatedDay : SimulatedWorld
             Time,
             string.Create(CultureInfo.InvariantCulture, $"operator-{++_count}"),
             Window,
-            _secrets
+            _secrets,
+            _image
         );
 
     private void End()

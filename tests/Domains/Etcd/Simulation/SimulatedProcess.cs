@@ -28,6 +28,7 @@ internal sealed class SimulatedProcess : IDisposable
 
     /// <param name="admission">The maintenance window from the operator's configuration.</param>
     /// <param name="secrets">The value of <c>etcd.tls</c> in the operator's configuration.</param>
+    /// <param name="image">The value of <c>etcd.image</c> in the operator's configuration.</param>
     public SimulatedProcess(
         SimulatedKubernetes kubernetes,
         SimulatedApi api,
@@ -36,7 +37,8 @@ internal sealed class SimulatedProcess : IDisposable
         TimeProvider time,
         string name,
         IAdmission admission,
-        bool secrets
+        bool secrets,
+        string? image
     )
     {
         _view = new(kubernetes.Store, time, MaxAge, secrets);
@@ -74,7 +76,7 @@ internal sealed class SimulatedProcess : IDisposable
                 },
                 time
             ),
-            new EtcdExecutor(client, view, _endpoints, new() { Writer = name }, time)
+            new EtcdExecutor(client, view, _endpoints, new() { Writer = name, Image = image }, time)
         );
         Control = Domain.Control(Scene.Orders, () => { });
         _running = Control.RunAsync(_stop.Token);
