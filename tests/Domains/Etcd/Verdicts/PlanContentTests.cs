@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Faults;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -38,6 +39,24 @@ public sealed class PlanContentTests
         var plan = EtcdForecast.Unfold(Scene.Desired(5), live, Scene.Hashes);
 
         Assert.Equal(EtcdBlockers.OlderHistory, plan.Stop?.Kind);
+    }
+
+    /// <summary>A restarted member responds shortly before the election ends. A lasting lack of quorum may be a partition.</summary>
+    [Theory]
+    [InlineData(1, false, null)]
+    [InlineData(2, false, null)]
+    [InlineData(2, true, "quorum-lost")]
+    public void Plan_during_the_election_after_a_restart_completes(int size, bool isSettled, string? stop)
+    {
+        var desired = Scene.Desired(size, version: "3.5.30");
+        var restarted = Scene.Until(
+            desired,
+            Scene.Running(size),
+            live => live.Members.Any(member => MemberHealth.VersionOf(member) == desired.Spec.Version)
+        );
+        var electing = EtcdModel.Blind(EtcdModel.Lead(restarted, leaderId: 0)) with { Settled = isSettled };
+
+        Assert.Equal(stop, EtcdForecast.Unfold(desired, electing, Scene.Hashes).Stop?.Rule);
     }
 
     [Fact]

@@ -63,6 +63,7 @@ public sealed class PlanVerdictTests
     [InlineData("new", "users")]
     [InlineData("growing", "size")]
     [InlineData("converged", "version")]
+    [InlineData("restored", "version")]
     [InlineData("restored", "larger volumes")]
     [InlineData("restored", "restore")]
     [InlineData("restored", "hibernation")]

@@ -98,9 +98,12 @@ public static class EtcdForecast
         }
 
         var later = Later(desired, model, live);
-        if (ReferenceEquals(later, live) && live.Record?.Discarded is null)
+
+        // An election ends before the settle time does. A settled cluster without a leader would count as having lost its quorum.
+        var isIdle = ReferenceEquals(later, live) || (later.Settled && !live.Settled);
+        if (isIdle && live.Record?.Discarded is null && model.RegainQuorum(live, granted) is { } elected)
         {
-            later = model.RegainQuorum(live, granted);
+            return elected;
         }
 
         return ReferenceEquals(later, live) ? PastGrace(desired, model.Hashes, live) : later;

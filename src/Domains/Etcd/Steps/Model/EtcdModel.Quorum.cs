@@ -62,15 +62,15 @@ public sealed partial record EtcdModel
 
     /// <summary>
     /// Returns the state after the members have started and regained quorum, for example after hibernation. An observation without quorum
-    /// has no etcd member list, so this method infers the list from the members that have data. Returns the input instance if too few
-    /// members are starting, or if a membership change makes the list uncertain.
+    /// has no etcd member list, so this method infers the list from the members that have data. Returns null if too few members are
+    /// starting, or if a membership change makes the list uncertain.
     /// </summary>
     /// <param name="granted">The users and roles that the operator had applied before the members stopped.</param>
-    internal EtcdLive RegainQuorum(EtcdLive live, EtcdAuth? granted)
+    internal EtcdLive? RegainQuorum(EtcdLive live, EtcdAuth? granted)
     {
         if (live is not { Membership: null, Import: null, Record: { Intent: null or EtcdIntent.Update or EtcdIntent.Bootstrap } record })
         {
-            return live;
+            return null;
         }
 
         // The first member of a new cluster is sealed only after it has served. Its cluster ID is not in the cluster record yet.
@@ -79,12 +79,14 @@ public sealed partial record EtcdModel
         var starting = voters.Count(voter => IsStarting(live, voter));
         var majority = Quorum.Majority(Math.Max(voters.Length, record.Voters));
 
-        // If a majority responds without quorum, the members may be partitioned. A single member always elects itself.
-        var mayBePartitioned = responding.Length >= majority && voters.Length > 1;
+        // If a majority responds without quorum, the members may be partitioned. A single member always elects itself, and an
+        // election is expected right after a restart.
+        var isElecting = voters.Length == 1 || (record.Intent is EtcdIntent.Update && !live.Settled);
+        var mayBePartitioned = responding.Length >= majority && !isElecting;
         var clusterId = record.ClusterId ?? responding.FirstOrDefault()?.ClusterId;
         if (mayBePartitioned || responding.Length + starting < majority || clusterId is not { } id)
         {
-            return live;
+            return null;
         }
 
         var known = live with
