@@ -84,6 +84,9 @@ internal sealed record EtcdPlanningContext(
     /// <summary>The current leader, if the leader is an original member of a cluster that is being imported. Otherwise null.</summary>
     public ForeignMemberLive? ForeignLeader => LeaderId is { } id ? ForeignVoters.FirstOrDefault(v => v.Id == id) : null;
 
+    /// <summary>The status of the leader, which may be an original member of a cluster that is being imported.</summary>
+    public EndpointStatus? LeaderStatus => Leader is { } leader ? MemberHealth.Status(leader) : ForeignLeader?.Status;
+
     private ulong? LeaderId => Statuses.Select(s => s.LeaderId).Distinct().ToArray() is [var id] ? id : null;
 
     /// <summary>
@@ -137,7 +140,7 @@ internal sealed record EtcdPlanningContext(
     /// Returns whether the member has applied the leader's Raft log. A small lag is allowed, because the two members are queried at
     /// different times.
     /// </summary>
-    public bool IsCaughtUp(MemberLive member) => Leader is { } leader && IsCaughtUpWith(MemberHealth.Status(leader), member);
+    public bool IsCaughtUp(MemberLive member) => MemberHealth.Status(member)?.AppliedIndex + CaughtUpWithin >= LeaderStatus?.RaftIndex;
 
     /// <summary>
     /// Chooses the next leader among the given voters. Prefers the caught-up voter with the lowest member index, because scaling down
@@ -147,9 +150,7 @@ internal sealed record EtcdPlanningContext(
     public MemberLive? ChooseNextLeader(IEnumerable<MemberLive> voters) =>
         voters
             .Where(MemberHealth.IsHealthyVoter)
-            .OrderByDescending(m =>
-                IsCaughtUp(m) || IsCaughtUpWith(ForeignLeader?.Status, m) ? ulong.MaxValue : MemberHealth.Status(m)!.RaftIndex
-            )
+            .OrderByDescending(m => IsCaughtUp(m) ? ulong.MaxValue : MemberHealth.Status(m)!.RaftIndex)
             .ThenBy(m => m.Index)
             .FirstOrDefault();
 
@@ -185,7 +186,4 @@ internal sealed record EtcdPlanningContext(
             EtcdIntent.Update => true,
             _ => false,
         };
-
-    private static bool IsCaughtUpWith(EndpointStatus? leader, MemberLive member) =>
-        leader is not null && MemberHealth.Status(member) is { } own && own.AppliedIndex + CaughtUpWithin >= leader.RaftIndex;
 }

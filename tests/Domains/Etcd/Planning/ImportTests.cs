@@ -68,6 +68,19 @@ public sealed class ImportTests
 
     /// <summary>Under write load, the member that is queried last reports the highest Raft index.</summary>
     [Fact]
+    public void Rolling_restart_completes_while_a_source_member_is_the_leader()
+    {
+        var desired = Scene.Desired(3).Importing();
+        var joined = Scene.Until(desired, Scene.Foreign(3), live => live.Voters.Count() == 3 && live.Record!.Intent is null);
+        var changed = desired.Changed(spec => spec with { ImageRepository = "registry.example/etcd" });
+
+        var end = Scene.AtRest(changed, joined);
+
+        Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(changed, end));
+        Assert.All(end.Members, member => Assert.Equal(changed.Spec.Image, member.Pod!.Image));
+    }
+
+    [Fact]
     public void Leadership_moves_to_the_planned_member_although_raft_indexes_differ_slightly()
     {
         var live = Scene.Until(

@@ -113,9 +113,7 @@ internal static class AdditionRules
 
     // etcd promotes a learner only if the learner has 90% of the leader's log. A premature request is harmless, but etcd rejects it.
     private static bool HasCaughtUp(EtcdPlanningContext context, MemberLive learner) =>
-        MemberHealth.Status(learner) is { } own
-        && (context.Leader is { } leader ? MemberHealth.Status(leader) : context.ForeignLeader?.Status) is { } leading
-        && own.RaftIndex >= leading.RaftIndex / 10.0 * 9;
+        MemberHealth.Status(learner)?.RaftIndex >= context.LeaderStatus?.RaftIndex / 10.0 * 9;
 
     private static Decision<EtcdStep> AbortJoin(
         EtcdPlanningContext context,
