@@ -58,18 +58,20 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
         }
     }
 
-    /// <summary>True if a restart with <see cref="Repaired"/> would change the member's settings and keep its version.</summary>
+    /// <summary>
+    /// True if a restart with <see cref="Repaired"/> would change the member's settings and keep its version. After an interrupted restart,
+    /// the StatefulSet can have a version that the pod has never run.
+    /// </summary>
     public bool IsRepairable =>
         Member.StatefulSet is { } set
         && OutdatedMember.Is(Accepted, Member, Hashes)
+        && (Member.Pod?.Image is not { } image || image == set.Image || VersionOf(image) == LastVersion)
         && Repaired is var repaired
         && repaired.Spec.Version == LastVersion
         && OutdatedMember.Is(repaired.WithVolumesOf(set), Member, Hashes);
 
     /// <summary>The etcd version that the member reports, or else the version of its image. Null if both are unknown.</summary>
-    public EtcdVersion? LastVersion =>
-        MemberHealth.VersionOf(Member)
-        ?? (Member.StatefulSet?.Image is { } image ? EtcdImage.VersionOf(image) ?? VersionInManifest(image) : null);
+    public EtcdVersion? LastVersion => MemberHealth.VersionOf(Member) ?? (Member.StatefulSet?.Image is { } image ? VersionOf(image) : null);
 
     /// <summary>
     /// The etcd version that last wrote the member's data, or null if it is unknown. For a member that is restarting and does not respond
@@ -205,6 +207,8 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
         {
             Source = desired.Source with { Spec = release.In(desired.Spec) },
         };
+
+    private EtcdVersion? VersionOf(string image) => EtcdImage.VersionOf(image) ?? VersionInManifest(image);
 
     /// <summary>Returns the version of an image whose tag contains no version, or null if no known manifest uses the image.</summary>
     private EtcdVersion? VersionInManifest(string image)

@@ -100,6 +100,19 @@ public sealed class MaintenanceWindowTests
         Assert.Equal(begins, decision is Decision<EtcdStep>.Act);
     }
 
+    /// <summary>An interrupted restart has updated only the StatefulSet. A new pod would run a version that was never prepared.</summary>
+    [Fact]
+    public void Repair_does_not_replace_a_pod_whose_StatefulSet_has_another_version()
+    {
+        var desired = Scene.Desired(3, version: "3.5.34");
+        var accepted = Scene.Accepting(desired, Scene.Running(3));
+        var updated = new EtcdModel(desired, Scene.Hashes).Set(desired, 1, voter: true);
+
+        var stopped = accepted.With(1, member => member.HeldUp(pod => pod with { WaitingReason = "no volume" }) with { StatefulSet = updated });
+
+        Assert.Equal(EtcdBlockers.MemberCannotStart, Scene.Next(desired, stopped).Blocker?.Kind);
+    }
+
     private static EtcdDesired Deleted(EtcdDesired desired, EtcdLive live) =>
         desired with
         {
