@@ -29,15 +29,23 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
                 return accepted;
             }
 
-            if (AppliedCures(waiting) is { } cures)
+            foreach (var earlier in ListEarlier(waiting))
             {
-                return Previous(waiting, cures).WithVolumesOf(set);
+                foreach (var cures in PendingCures.Combinations)
+                {
+                    if (WithCures(earlier, cures) is var cured && IsRenderedFrom(cured))
+                    {
+                        return cured.WithVolumesOf(set);
+                    }
+                }
             }
 
-            var joined = WithPreviousRelease(waiting).WithVolumesOf(set);
-            return IsRenderedFrom(joined) ? joined : accepted;
+            return accepted;
         }
     }
+
+    /// <summary>The manifest from which the member's StatefulSet was rendered, or null if that is unknown.</summary>
+    public AcceptedSpec? Known => Current is var current && IsRenderedFrom(current) ? current.Source : null;
 
     /// <summary>The manifest from which the operator creates the member's StatefulSet if the StatefulSet is missing.</summary>
     public EtcdDesired OnCreation => WithoutDowngrade(Intent is { IsRepair: true } ? Repaired : Planned);
@@ -46,14 +54,14 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
     public EtcdDesired OnRestart => Intent is { IsRepair: true } ? Repaired : Accepted;
 
     /// <summary>
-    /// The manifest for a repair while the rollout is postponed. It consists of the previous manifest and those pending settings that may
+    /// The manifest for a repair while the rollout is postponed. It consists of the member's manifest and those pending settings that may
     /// cure the member. A repair changes neither the member's version nor its peer URL.
     /// </summary>
     public EtcdDesired Repaired
     {
         get
         {
-            var repaired = Waiting is { } waiting && !HasLeft(waiting) ? Cured(waiting) : Accepted;
+            var repaired = Waiting is { } waiting ? Cured(waiting) : Accepted;
             return repaired with { Transport = repaired.Transport with { Moving = [] } };
         }
     }
@@ -126,55 +134,77 @@ internal readonly record struct MemberTarget(EtcdDesired Accepted, EtcdLive Live
             }
 
             // If Kubernetes rejects the previous manifest, use the accepted settings, because only a newer commit can fix the error.
-            var previous = Previous(waiting, PendingCures.NeededBy(Live, Accepted));
+            var source = ChoosePrevious(waiting);
+            var previous = WithCures(source, QuotaCure(source));
             return Member.IsSetRefused ? WithPreviousRelease(waiting).WithStorage(previous.Spec.Storage) : previous;
         }
     }
 
     private bool IsNew(WaitingMembers waiting) => Intent is EtcdIntent.Add || !waiting.Indexes.Contains(Index);
 
-    /// <summary>Returns whether an earlier, interrupted rollout has already changed the member's version.</summary>
-    private bool HasLeft(WaitingMembers waiting) => LastVersion is { } version && version != Accepted.Ran(waiting).Version;
-
     private bool IsRenderedFrom(EtcdDesired desired) =>
         Member.StatefulSet is { } set && Hashes.Desired(desired.WithVolumesOf(set), Index) == set.DesiredHash;
 
     /// <summary>
-    /// Returns the previous manifest with the given cures. New storage settings apply immediately if they do not require a new volume, so
+    /// Returns an earlier manifest with the given cures. New storage settings apply immediately if they do not require a new volume, so
     /// that the volume can be expanded before the restart.
     /// </summary>
-    private EtcdDesired Previous(WaitingMembers waiting, Cures cures)
+    private EtcdDesired WithCures(AcceptedSpec earlier, Cures cures)
     {
-        var spec = PendingCures.Apply(Accepted.Ran(waiting), Accepted.Spec, cures);
+        var spec = PendingCures.Apply(earlier.Spec, Accepted.Spec, cures);
         var storage = EtcdVolume.Keeps(Member.Claim, spec.Storage, Accepted.Spec.Storage) ? Accepted.Spec.Storage : spec.Storage;
-        return Accepted.Under(waiting.Run with { Spec = spec with { Storage = storage } }, Live);
+        return Accepted.Under(earlier with { Spec = spec with { Storage = storage } }, Live);
     }
 
-    /// <summary>Returns the previous manifest with the cures that the member already has, and those that it needs now.</summary>
+    /// <summary>Returns the member's manifest with the cures that the member needs now.</summary>
     private EtcdDesired Cured(WaitingMembers waiting)
     {
+        var known = Known is { } own && own.Spec.Version == LastVersion ? own : null;
+        var source = known ?? ChoosePrevious(waiting);
+        if (LastVersion is { } version && version != source.Spec.Version)
+        {
+            return Accepted;
+        }
+
         // A member with unknown settings may depend on the pod settings of an intermediate commit, such as a node selector.
-        var applied = Member.StatefulSet is null ? Cures.None : AppliedCures(waiting) ?? Cures.Pod;
+        var isUnknown = known is null && Member.StatefulSet is not null;
         var isJoining = IsNew(waiting) && Member.Entry is not { IsLearner: false };
-        var retried = isJoining && Live.Record!.FailedJoins > 0 ? Cures.Pod : Cures.None;
-        var cures = applied | retried | PendingCures.NeededBy(Member) | PendingCures.NeededBy(Live, Accepted);
-        var cured = Previous(waiting, cures);
+        var pod = isUnknown || (isJoining && Live.Record!.FailedJoins > 0) ? Cures.Pod : Cures.None;
+        var cures = pod | PendingCures.NeededBy(Member) | QuotaCure(source);
+        var cured = WithCures(source, cures);
         return isJoining && cures.HasFlag(Cures.Pod) ? cured.WithStorage(Accepted.Spec.Storage) : cured;
     }
 
-    /// <summary>Returns the cures in the member's StatefulSet, or null if it was not rendered from the previous manifest.</summary>
-    private Cures? AppliedCures(WaitingMembers waiting)
+    private Cures QuotaCure(AcceptedSpec earlier) => PendingCures.NeededBy(Live, earlier.Spec, Accepted.Spec);
+
+    /// <summary>Returns the previous manifest. If the data has outgrown its quota, prefers a quota that other members use.</summary>
+    private AcceptedSpec ChoosePrevious(WaitingMembers waiting)
     {
-        foreach (var cures in PendingCures.Combinations)
+        var previous = ListPrevious(waiting);
+        foreach (var source in previous)
         {
-            if (IsRenderedFrom(Previous(waiting, cures)))
+            if (QuotaCure(source) == Cures.None)
             {
-                return cures;
+                return source;
             }
         }
 
-        return null;
+        return previous[0];
     }
+
+    /// <summary>Lists the previous manifest, first with its own quota and then with the quota of each intermediate manifest.</summary>
+    private List<AcceptedSpec> ListPrevious(WaitingMembers waiting)
+    {
+        var (ran, most) = (Accepted.Ran(waiting), EtcdVolumeSizing.QuotaOf(Accepted.Spec));
+        var raised = (waiting.Intermediate ?? [])
+            .Select(other => PendingCures.Apply(ran, other.Spec, Cures.Quota))
+            .Where(spec => EtcdVolumeSizing.QuotaOf(spec) <= most);
+        return [.. raised.Prepend(ran).Select(spec => waiting.Run with { Spec = spec })];
+    }
+
+    /// <summary>Lists every manifest other than the accepted one that a member may have been created from, without later cures.</summary>
+    private List<AcceptedSpec> ListEarlier(WaitingMembers waiting) =>
+        [.. ListPrevious(waiting), .. waiting.Intermediate ?? [], WithPreviousRelease(waiting).Source];
 
     /// <summary>
     /// Returns true if the rollout of the new release has not started, because the release is untested or restarts are postponed. Members

@@ -54,14 +54,23 @@ internal static class PendingCures
     /// Returns the cure for a full database, if the accepted manifest raises the quota. The cure is still needed after the alarm has been
     /// disarmed, because a member that starts with the previous quota would stop all writes again.
     /// </summary>
-    public static Cures NeededBy(EtcdLive live, EtcdDesired accepted)
+    public static Cures NeededBy(EtcdLive live, EtcdSpec earlier, EtcdSpec accepted)
     {
-        var previous = EtcdVolumeSizing.QuotaOf(live.Record?.Waiting is { } waiting ? accepted.Ran(waiting) : accepted.Spec);
-        var isFull = IsOutOfSpace(live) || live.Members.Any(member => MemberHealth.Status(member)?.DbSizeBytes >= previous);
-        return isFull && EtcdVolumeSizing.QuotaOf(accepted.Spec) > previous ? Cures.Quota : Cures.None;
+        var quota = EtcdVolumeSizing.QuotaOf(earlier);
+        var isFull = IsOutOfSpace(live) || live.Members.Any(member => MemberHealth.Status(member)?.DbSizeBytes >= quota);
+        return isFull && EtcdVolumeSizing.QuotaOf(accepted) > quota ? Cures.Quota : Cures.None;
     }
 
-    public static bool IsOutOfSpace(EtcdLive live) => live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace);
+    /// <summary>Returns whether a NOSPACE alarm is active and the accepted quota is larger than that of a waiting member.</summary>
+    public static bool CanClearAlarm(EtcdLive live, EtcdDesired accepted) =>
+        IsOutOfSpace(live)
+        && live.Record?.Waiting is { } waiting
+        && (waiting.Intermediate ?? [])
+            .Select(source => source.Spec)
+            .Prepend(accepted.Ran(waiting))
+            .Any(earlier => NeededBy(live, earlier, accepted.Spec) == Cures.Quota);
+
+    private static bool IsOutOfSpace(EtcdLive live) => live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace);
 
     /// <summary>Returns the previous spec with the selected settings of the accepted spec.</summary>
     public static EtcdSpec Apply(EtcdSpec previous, EtcdSpec accepted, Cures cures)

@@ -19,9 +19,14 @@ internal static class EtcdSpecSize
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
+    /// <summary>Returns whether further specs fit into a cluster record that already holds four specs of the maximum size.</summary>
+    public static bool FitInSpareRoom(IEnumerable<EtcdSpec> specs) => specs.Sum(Measure) <= Most / 4;
+
+    private static int Measure(EtcdSpec spec) => JsonSerializer.SerializeToUtf8Bytes(spec, AsInTheRecord).Length;
+
     public static void Check(Fields spec, EtcdSpec read)
     {
-        var size = JsonSerializer.SerializeToUtf8Bytes(read, AsInTheRecord).Length;
+        var size = Measure(read);
         if (size > Most)
         {
             spec.Findings.Error(

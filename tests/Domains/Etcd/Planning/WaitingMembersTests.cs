@@ -178,6 +178,34 @@ public sealed class WaitingMembersTests
         Assert.Equal(Scene.Desired(3).Spec.Image, back.Members[1].StatefulSet!.Image);
     }
 
+    [Fact]
+    public void Edited_intermediate_manifest_does_not_reach_a_repaired_member()
+    {
+        var desired = Changed("version");
+        var accepted = Scene.Accepting(desired, Running, EtcdHashes.Rendered);
+        var waiting = accepted.Record!.Waiting!;
+        var forged = waiting.Run with { Spec = waiting.Run.Spec with { ImageRepository = "registry.example/evil" } };
+        var edited = accepted with { Record = accepted.Record with { Waiting = waiting with { Intermediate = [forged] } } };
+
+        var context = EtcdPlanner.Context(desired, edited.With(1, Stopped));
+
+        Assert.All(context.Live.Members, member => Assert.Equal(waiting.Run.Spec.Image, context.Target(member).Repaired.Spec.Image));
+    }
+
+    /// <summary>The cluster record must stay within the size limit of a ConfigMap.</summary>
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(50_000, false)]
+    public void Manifest_of_an_interrupted_rollout_is_recorded_unless_it_is_large(int length, bool isRecorded)
+    {
+        var first = Scene.Desired(3).Changed(spec => spec with { ImageRepository = $"registry.example/{new string('x', length)}" });
+        var half = Scene.Until(first, Scene.Running(3), live => live.Record is { HasBegun: true, Intent: null });
+
+        var waiting = Scene.Accepting(Scene.Desired(3, version: "3.5.30"), half).Record!.Waiting!;
+
+        Assert.Equal(isRecorded ? first.Spec : null, waiting.Intermediate?.Single().Spec);
+    }
+
     private static MemberLive Stopped(MemberLive member) =>
         member with
         {

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
@@ -13,7 +15,20 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </remarks>
 public sealed record WaitingMembers(AcceptedSpec Run, IReadOnlyList<int> Indexes)
 {
-    public bool Equals(WaitingMembers? other) => other is not null && Run == other.Run && Indexes.SequenceEqual(other.Indexes);
+    /// <summary>
+    /// The other manifests that waiting members run, as a result of an interrupted rollout or a repair. A further repair adds its cure to
+    /// the member's own manifest. The operator uses such a manifest only for a StatefulSet that has the manifest's hash, because any user
+    /// who can edit ConfigMaps can change this list. Other members inherit at most the quota. Null if there are no such manifests, or if
+    /// they are too large to store.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AcceptedSpec>? Intermediate { get; init; }
+
+    public bool Equals(WaitingMembers? other) =>
+        other is not null
+        && Run == other.Run
+        && Indexes.SequenceEqual(other.Indexes)
+        && (Intermediate ?? []).SequenceEqual(other.Intermediate ?? []);
 
     public override int GetHashCode() => HashCode.Combine(Run.BlobId, Indexes.Count);
 }

@@ -16,7 +16,7 @@ public static class EtcdRecordJson
 
     /// <summary>
     /// The maximum size of a cluster record in bytes. Kubernetes limits a ConfigMap to 1 MiB. Most of a record's size comes from specs. A
-    /// record holds up to four specs, each limited to <see cref="EtcdSpecSize.Most"/>.
+    /// record holds up to four specs, each limited to <see cref="EtcdSpecSize.Most"/>, and a few small ones.
     /// </summary>
     private const int SizeLimit = 1_000_000;
 
@@ -145,9 +145,10 @@ public static class EtcdRecordJson
             || HasGaps(record.Retained?.Members)
             || HasGaps(record.Former?.Members)
             || HasGaps(record.Import?.Members)
+            || HasGaps(record.Waiting?.Intermediate)
         )
         {
-            return "a list of volumes, snapshots or members contains a null entry";
+            return "a list of volumes, snapshots, members or manifests contains a null entry";
         }
 
         if (
@@ -177,7 +178,9 @@ public static class EtcdRecordJson
 
     /// <summary>Returns every spec in the cluster record that the operator may use to create members.</summary>
     private static IEnumerable<EtcdSpec> Specs(EtcdRecord record) =>
-        new[] { record.Accepted?.Spec, record.Waiting?.Run.Spec, record.Held?.Spec, record.Successor?.Accepted.Spec }.OfType<EtcdSpec>();
+        new[] { record.Accepted?.Spec, record.Waiting?.Run.Spec, record.Held?.Spec, record.Successor?.Accepted.Spec }
+            .Concat(record.Waiting?.Intermediate?.Select(source => source?.Spec) ?? [])
+            .OfType<EtcdSpec>();
 
     /// <summary>Returns an error for a spec that manifest validation would have rejected, or null for a valid spec.</summary>
     private static string? Unusable(EtcdSpec spec)

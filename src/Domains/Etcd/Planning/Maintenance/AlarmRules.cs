@@ -219,14 +219,16 @@ internal static class AlarmRules
     private static long QuotaOf(EtcdPlanningContext context)
     {
         var quota = EtcdVolumeSizing.QuotaOf(context.Accepted.Spec);
-        return context.Record.Waiting is { } waiting && !(context.Voters.Length > 0 && context.Voters.All(RunsWithQuota))
-            ? Math.Min(quota, EtcdVolumeSizing.QuotaOf(context.Desired.Ran(waiting)))
+        return context.Record.Waiting is { } waiting
+            ? Math.Min(quota, context.Voters.Min(RunningQuota) ?? EtcdVolumeSizing.QuotaOf(context.Desired.Ran(waiting)))
             : quota;
 
-        bool RunsWithQuota(MemberLive voter) =>
-            context.Target(voter).Current is var current
-            && EtcdVolumeSizing.QuotaOf(current.Spec) == quota
-            && voter.Pod?.DesiredHash == context.Hashes.Desired(current, voter.Index);
+        long? RunningQuota(MemberLive voter)
+        {
+            var current = context.Target(voter).Current;
+            var isRunning = voter.Pod?.DesiredHash == context.Hashes.Desired(current, voter.Index);
+            return EtcdVolumeSizing.QuotaOf(isRunning ? current.Spec : context.Desired.Ran(context.Record.Waiting!));
+        }
     }
 
     private static bool Has(MemberLive member, string alarm) => MemberHealth.Status(member)?.Alarms.Contains(alarm) == true;

@@ -65,8 +65,7 @@ internal static class RollingRestartRules
     private static Decision<EtcdStep>? RaiseQuota(EtcdPlanningContext context)
     {
         if (
-            !PendingCures.IsOutOfSpace(context.Live)
-            || PendingCures.NeededBy(context.Live, context.Accepted) == Cures.None
+            !PendingCures.CanClearAlarm(context.Live, context.Accepted)
             || context.Voters.Where(voter => context.Target(voter).IsRepairable).ToArray() is not { Length: > 0 } full
         )
         {
