@@ -108,7 +108,10 @@ public sealed class MaintenanceWindowTests
         var accepted = Scene.Accepting(desired, Scene.Running(3));
         var updated = new EtcdModel(desired, Scene.Hashes).Set(desired, 1, voter: true);
 
-        var stopped = accepted.With(1, member => member.HeldUp(pod => pod with { WaitingReason = "no volume" }) with { StatefulSet = updated });
+        var stopped = accepted.With(
+            1,
+            member => member.HeldUp(pod => pod with { WaitingReason = "no volume" }) with { StatefulSet = updated }
+        );
 
         Assert.Equal(EtcdBlockers.MemberCannotStart, Scene.Next(desired, stopped).Blocker?.Kind);
     }
