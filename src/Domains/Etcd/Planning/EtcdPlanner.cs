@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -35,7 +34,7 @@ public static class EtcdPlanner
         QuorumGate gate
     )
     {
-        var context = Context(desired, live, hashes, gate);
+        var context = new EtcdPlanningContext(desired, live, hashes, gate);
         if (SelectionMode.Normal.Select(context, PlannerRules.All) is not ({ } decision, { } rule, _))
         {
             return (new Decision<EtcdStep>.Converged(), RuleTable<EtcdPlanningContext, EtcdStep>.Converged);
@@ -62,7 +61,7 @@ public static class EtcdPlanner
             return null;
         }
 
-        var context = Context(desired, live, hashes, QuorumGateChecks.Check) with { IsPostponed = true };
+        var context = new EtcdPlanningContext(desired, live, hashes, QuorumGateChecks.Check) { IsPostponed = true };
         if (CertificateRules.Renewal(context) is { } renewal)
         {
             return (renewal, PlannerRules.Certificates);
@@ -79,23 +78,5 @@ public static class EtcdPlanner
     }
 
     internal static EtcdPlanningContext Context(EtcdDesired desired, EtcdLive live) =>
-        Context(desired, live, EtcdHashes.Rendered, QuorumGateChecks.Check);
-
-    private static EtcdPlanningContext Context(EtcdDesired desired, EtcdLive live, EtcdHashes hashes, QuorumGate gate) =>
-        new(desired, live, hashes, gate, CompareWithReviewed);
-
-    /// <summary>
-    /// Describes how the current plan is riskier than the plan that reviewers saw. Returns null if the current plan is not riskier. The
-    /// review is ignored when the current plan is computed.
-    /// </summary>
-    private static string? CompareWithReviewed(EtcdPlanningContext context)
-    {
-        if (ReviewRules.Reviewed(context) is not { } reviewed)
-        {
-            return null;
-        }
-
-        var unheld = context.Live with { Record = context.Record with { Held = null } };
-        return PlanReview.WorseThan(reviewed, () => EtcdForecast.Unfold(context.Desired with { Reviewed = null }, unheld, context.Hashes));
-    }
+        new(desired, live, EtcdHashes.Rendered, QuorumGateChecks.Check);
 }

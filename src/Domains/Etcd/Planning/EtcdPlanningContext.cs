@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -8,16 +10,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// Holds the desired state, the live state and the derived values that the planner's rules share. This type makes no decisions.
 /// </summary>
 /// <param name="Gate">Checks whether a step that changes etcd may run now.</param>
-/// <param name="Review">
-/// Describes how the current plan is riskier than the plan that reviewers saw. Returns null if the current plan is not riskier.
-/// </param>
-internal sealed record EtcdPlanningContext(
-    EtcdDesired Desired,
-    EtcdLive Live,
-    EtcdHashes Hashes,
-    QuorumGate Gate,
-    Func<EtcdPlanningContext, string?> Review
-)
+internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, EtcdHashes Hashes, QuorumGate Gate)
 {
     /// <summary>
     /// The number of Raft log entries by which a member may lag the leader and still count as caught up. The margin covers writes that
@@ -31,7 +24,7 @@ internal sealed record EtcdPlanningContext(
     /// A description of how the current plan is riskier than the plan that reviewers saw. Null if the plan is not riskier or the change was
     /// not reviewed. The value is cached, because several rules read it and computing it requires simulating the whole plan.
     /// </summary>
-    public string? WorseThanReviewed => (_reviewed = _reviewed.Known ? _reviewed : (true, Review(this))).Worse;
+    public string? WorseThanReviewed => (_reviewed = _reviewed.Known ? _reviewed : (true, ReviewRules.Compare(this))).Worse;
 
     /// <summary>True if the planner's first choice may not run now, for example because the maintenance window is closed.</summary>
     public bool IsPostponed { get; init; }
@@ -51,6 +44,9 @@ internal sealed record EtcdPlanningContext(
 
     /// <summary>The desired state from the last manifest that the operator accepted.</summary>
     public EtcdDesired Accepted { get; } = Desired.InForce(Live);
+
+    /// <summary>The spec that members run while they wait for their restart, or the accepted spec if no member is waiting.</summary>
+    public EtcdSpec PreviousSpec => Record.Waiting is { } waiting ? Desired.Ran(waiting) : Accepted.Spec;
 
     /// <summary>
     /// The target number of voters. The target is zero while an import is being reverted, because the operator's members must then leave
@@ -114,6 +110,8 @@ internal sealed record EtcdPlanningContext(
     public int? MinAvailable => VoterBudget.MinAvailable(Accepted, Live, Hashes);
 
     public string Name(int index) => Names.Member(index);
+
+    public BlockerFix DeletePod(string pod, bool isForced = false) => new BlockerFix.DeletePod(Live.Cluster.Namespace, pod, isForced);
 
     public EtcdApprovals Digests => new(Desired.Cluster);
 

@@ -153,7 +153,8 @@ internal static class AcceptanceRules
     public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
     {
         var asked = context.Desired.Spec;
-        var former = DocumentOf(context, version);
+        var isPrevious = context.Accepted.Spec.Version != version && context.PreviousSpec.Version == version;
+        var former = isPrevious ? context.PreviousSpec : context.Accepted.Spec;
         var spec = asked with { Version = version };
         if (asked.ImageDetails is { Tag: not null } or { Digest: not null })
         {
@@ -162,17 +163,6 @@ internal static class AcceptanceRules
 
         var isSupported = EtcdFlags.TakenBy(spec.Version, spec.Options.ExtraFlags).Count == spec.Options.ExtraFlags.Count;
         return isSupported ? spec : spec with { Options = spec.Options with { ExtraFlags = former.Options.ExtraFlags } };
-    }
-
-    /// <summary>
-    /// Returns the spec that specifies the given etcd version. This is either the accepted spec, or the previous spec that some members
-    /// still run.
-    /// </summary>
-    private static EtcdSpec DocumentOf(EtcdPlanningContext context, EtcdVersion version)
-    {
-        var accepted = context.Accepted.Spec;
-        var ran = context.Record.Waiting is { } waiting ? context.Desired.Ran(waiting) : accepted;
-        return accepted.Version != version && ran.Version == version ? ran : accepted;
     }
 
     /// <summary>

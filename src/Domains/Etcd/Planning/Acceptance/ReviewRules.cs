@@ -21,6 +21,21 @@ internal static class ReviewRules
         Reviewed(context) is { } reviewed && context.WorseThanReviewed is { } worse ? new(PlanReview.Blocks(reviewed, worse)) : null;
 
     /// <summary>
+    /// Describes how the current plan is riskier than the plan that reviewers saw. Returns null if the current plan is not riskier. The
+    /// review is ignored when the current plan is computed.
+    /// </summary>
+    public static string? Compare(EtcdPlanningContext context)
+    {
+        if (Reviewed(context) is not { } reviewed)
+        {
+            return null;
+        }
+
+        var unheld = context.Live with { Record = context.Record with { Held = null } };
+        return PlanReview.WorseThan(reviewed, () => EtcdForecast.Unfold(context.Desired with { Reviewed = null }, unheld, context.Hashes));
+    }
+
+    /// <summary>
     /// Returns the plan that reviewers saw for the pending change. Returns null if the change was not reviewed or the spec in Git equals
     /// the accepted spec.
     /// </summary>

@@ -16,19 +16,13 @@ internal enum ToolPodState
 }
 
 /// <summary>The life cycle of the snapshot pod or the restore pod. Such a pod runs once, and a retry requires deleting the pod.</summary>
-internal sealed class ToolPod(string kind, string space, string name, SnapshotLive? live, Func<string, EtcdStep> delete)
+internal sealed class ToolPod(EtcdPlanningContext context, string kind, string name, SnapshotLive? live, Func<string, EtcdStep> delete)
 {
     public static ToolPod Snapshot(EtcdPlanningContext context) =>
-        new(
-            "snapshot",
-            context.Live.Cluster.Namespace,
-            context.Names.SnapshotPod,
-            context.Live.Snapshot,
-            uid => new EtcdStep.EndSnapshot(uid)
-        );
+        new(context, "snapshot", context.Names.SnapshotPod, context.Live.Snapshot, uid => new EtcdStep.EndSnapshot(uid));
 
     public static ToolPod Restore(EtcdPlanningContext context) =>
-        new("restore", context.Live.Cluster.Namespace, context.Names.RestorePod, context.Live.Restore, uid => new EtcdStep.EndRestore(uid));
+        new(context, "restore", context.Names.RestorePod, context.Live.Restore, uid => new EtcdStep.EndRestore(uid));
 
     public ToolPodState State =>
         live switch
@@ -71,7 +65,7 @@ internal sealed class ToolPod(string kind, string space, string name, SnapshotLi
     /// <param name="or">The alternative fixes, such as "or revert spec.version".</param>
     public Blocked Block(BlockerRule rule, string action, Remedy or, string note = "") =>
         State == ToolPodState.Failed
-            ? new(rule, $"cannot {action}: {Fault}{note}", $"Fix the error and retry with {new BlockerFix.DeletePod(space, name)}, {or}")
+            ? new(rule, $"cannot {action}: {Fault}{note}", $"Fix the error and retry with {context.DeletePod(name)}, {or}")
             : new(
                 rule,
                 $"cannot {action}, because pod {name} cannot start: {Fault}{note}",

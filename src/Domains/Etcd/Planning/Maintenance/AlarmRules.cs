@@ -218,16 +218,13 @@ internal static class AlarmRules
     /// <summary>Returns the effective quota in bytes. A larger quota takes effect only after all members have restarted.</summary>
     private static long QuotaOf(EtcdPlanningContext context)
     {
-        var quota = EtcdVolumeSizing.QuotaOf(context.Accepted.Spec);
-        return context.Record.Waiting is { } waiting
-            ? Math.Min(quota, context.Voters.Min(RunningQuota) ?? EtcdVolumeSizing.QuotaOf(context.Desired.Ran(waiting)))
-            : quota;
+        var (quota, previous) = (EtcdVolumeSizing.QuotaOf(context.Accepted.Spec), EtcdVolumeSizing.QuotaOf(context.PreviousSpec));
+        return context.Record.Waiting is null ? quota : Math.Min(quota, context.Voters.Min(RunningQuota) ?? previous);
 
         long? RunningQuota(MemberLive voter)
         {
             var current = context.Target(voter).Current;
-            var isRunning = voter.Pod?.DesiredHash == context.Hashes.Desired(current, voter.Index);
-            return EtcdVolumeSizing.QuotaOf(isRunning ? current.Spec : context.Desired.Ran(context.Record.Waiting!));
+            return voter.Pod?.DesiredHash == context.Hashes.Desired(current, voter.Index) ? EtcdVolumeSizing.QuotaOf(current.Spec) : previous;
         }
     }
 

@@ -22,14 +22,11 @@ internal static class DepartureRules
     public static Decision<EtcdStep>? DepartureUnconfirmed(EtcdPlanningContext context) =>
         context
             .Live.Members.Where(m => IsUnlisted(context, m))
-            .Select(m => Unconfirmed(context, m, announced: IsRemovalAnnounced(context, m)))
+            .Select(m => Unconfirmed(context, m))
             .FirstOrDefault(answer => answer is not null);
 
     private static bool IsUnlisted(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.IsUnlisted(member) && !context.IsDiscarded(member);
-
-    private static bool IsRemovalAnnounced(EtcdPlanningContext context, MemberLive gone) =>
-        context.IsLeaving(gone) && context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0 };
 
     public static Decision<EtcdStep>? DepartedMember(EtcdPlanningContext context) =>
         context.Intent is null && context.Live.Members.FirstOrDefault(m => IsUnlisted(context, m)) is { } departed
@@ -40,12 +37,8 @@ internal static class DepartureRules
             )
             : null;
 
-    /// <param name="announced">
-    /// True if the cluster record shows that the operator is removing this member. The member then does not count toward the quorum.
-    /// Without this exception, a cluster could never shrink from two members to one.
-    /// </param>
     /// <returns>A decision to wait, to block or to discard diverged data. Null if the member's removal is confirmed.</returns>
-    private static Decision<EtcdStep>? Unconfirmed(EtcdPlanningContext context, MemberLive gone, bool announced)
+    private static Decision<EtcdStep>? Unconfirmed(EtcdPlanningContext context, MemberLive gone)
     {
         // If the StatefulSet, pod and volume are already deleted, there is no data left to protect.
         if (gone is { Claim: null, Pod: null, StatefulSet: null })
@@ -53,6 +46,8 @@ internal static class DepartureRules
             return null;
         }
 
+        // A member that the operator is removing does not count toward the quorum, or a cluster could never shrink from two members to one.
+        var announced = context.IsLeaving(gone) && context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0 };
         var (all, witnesses) = CountWitnesses(context, except: announced ? gone.Index : null);
         var quorum = Quorum.Majority(all);
         var isApproved = context.IsApproved(DigestOf(context, gone)) && !IsBehind(context);

@@ -40,7 +40,7 @@ internal static class RepairRules
             }
 
             var fate = UnrunnableMemberRules.LacksNode(approved) ? "has permanently lost its node" : "is permanently unable to start";
-            return Replace(context, approved, RemovalReason.Lost, $"{fate} (confirmed by an approval)", isGivenUp: true);
+            return Replace(context, approved, RemovalReason.Lost, $"{fate} (confirmed by an approval)");
         }
 
         return
@@ -53,14 +53,8 @@ internal static class RepairRules
             : null;
     }
 
-    /// <param name="isGivenUp">Whether a user has approved the replacement.</param>
-    public static Decision<EtcdStep>? Replace(
-        EtcdPlanningContext context,
-        MemberLive broken,
-        RemovalReason reason,
-        string because,
-        bool isGivenUp = false
-    )
+    /// <summary>Starts a replacement. For a member that Kubernetes cannot run, the caller must have checked the approval.</summary>
+    public static Decision<EtcdStep>? Replace(EtcdPlanningContext context, MemberLive broken, RemovalReason reason, string because)
     {
         // Finish one removal before starting the next. The cluster record holds only one removal. If each new removal overwrote the
         // previous one, no removal would complete.
@@ -70,7 +64,7 @@ internal static class RepairRules
             return null;
         }
 
-        var intent = new EtcdIntent.Remove(broken.Index, entry.Id, reason) { GivenUp = isGivenUp };
+        var intent = new EtcdIntent.Remove(broken.Index, entry.Id, reason) { GivenUp = reason == RemovalReason.Lost && MemberHealth.IsUnrunnable(broken) };
         var record = RetentionRules.Retaining(context.Record, broken) with { Intent = intent };
         var announcement = new EtcdStep.WriteRecord(record, $"{context.Name(broken.Index)} {because} and will be replaced");
         return Gated(context, new EtcdStep.RemoveMember(broken.Index, entry.Id), announcement);

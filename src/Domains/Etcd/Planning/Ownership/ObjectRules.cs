@@ -139,7 +139,7 @@ internal static class ObjectRules
             { StatefulSet: null, Pod.Terminating: false } => new Blocked(
                 EtcdBlockers.PodWithoutStatefulSet,
                 $"pod {context.Names.Pod(member.Index)} {whose}. Its StatefulSet was deleted, so no controller will stop the pod",
-                $"Delete the pod: {new BlockerFix.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index))}"
+                $"Delete the pod: {context.DeletePod(context.Names.Pod(member.Index))}"
             ),
             { Entry: null, Pod: { Terminating: true, Uid: var uid } pod }
                 when pod is { StuckOn: not null } or { NodeNotReadyReason: not null }
@@ -150,7 +150,7 @@ internal static class ObjectRules
                 $"pod {context.Names.Pod(member.Index)} is stuck terminating, because node {node} is down or unreachable. "
                     + "The pod may still be running on that node",
                 $"Recover the node. If the node is permanently lost, force-delete the pod: "
-                    + $"{new BlockerFix.DeletePod(context.Names.Cluster.Namespace, context.Names.Pod(member.Index), IsForced: true)}"
+                    + $"{context.DeletePod(context.Names.Pod(member.Index), isForced: true)}"
             ),
             { StatefulSet: not null } or { Pod: not null } => new Progress($"pod {context.Names.Pod(member.Index)} to terminate"),
             _ => withClaim || member.Claim is { Terminating: true } ? DeleteClaim(context, member.Index, member.Claim) : null,

@@ -49,7 +49,7 @@ internal static class PendingRestoreRules
             Members = context.Live.Members.RemoveAll(member => member.Index == successor.Seed),
             AskedSnapshotFault = context.Live.AskedSnapshotFault ?? Overwritten(context, successor),
         };
-        return new(desired, live, context.Hashes, context.Gate, context.Review) { IsPostponed = context.IsPostponed };
+        return new(desired, live, context.Hashes, context.Gate) { IsPostponed = context.IsPostponed };
     }
 
     /// <summary>

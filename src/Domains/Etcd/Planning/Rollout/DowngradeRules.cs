@@ -104,9 +104,7 @@ internal static class DowngradeRules
         var isUntouched = context.Live.Members.All(member =>
             !HasAnotherImageWaiting(member) && context.Target(member).LastVersion is { } last && accepted.Version.IsOfNewerMinorThan(last)
         );
-        return isUntouched && context.Record is { Intent: not EtcdIntent.Update, Waiting: { } waiting }
-            ? context.Desired.Ran(waiting)
-            : accepted;
+        return isUntouched && context.Intent is not EtcdIntent.Update ? context.PreviousSpec : accepted;
     }
 
     /// <summary>Returns whether the member's next pod would use a different image than its current pod.</summary>

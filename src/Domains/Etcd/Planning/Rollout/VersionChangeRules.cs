@@ -75,19 +75,9 @@ internal static class VersionChangeRules
     }
 
     /// <summary>Returns the member's client TLS mode. For a stopped member, returns the mode that it last ran with.</summary>
-    private static TlsMode ClientsOf(EtcdPlanningContext context, MemberLive member)
-    {
-        if (member.StatefulSet is { } set)
-        {
-            return set.Clients;
-        }
-
-        return ClientsOf(
-            context.Record.Waiting is { } waiting && waiting.Indexes.Contains(member.Index)
-                ? context.Desired.Ran(waiting)
-                : context.Accepted.Spec
-        );
-    }
+    private static TlsMode ClientsOf(EtcdPlanningContext context, MemberLive member) =>
+        member.StatefulSet?.Clients
+        ?? ClientsOf(context.Record.Waiting?.Indexes.Contains(member.Index) == true ? context.PreviousSpec : context.Accepted.Spec);
 
     private static TlsMode ClientsOf(EtcdSpec spec) => spec.Tls?.Clients ?? TlsMode.Disabled;
 
@@ -137,9 +127,8 @@ internal static class VersionChangeRules
         context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } from }
             ?
             [
-                .. (context.Record.Earlier?.Files ?? [])
-                    .Append(context.Record.Snapshot)
-                    .OfType<KeptSnapshot>()
+                .. KeptSnapshot
+                    .AllOf(context.Record)
                     .Where(kept => from.Store is not null ? kept.Object == from.File : from.Claim is null && kept.File == from.File)
                     .Select(kept => kept.Of),
             ]
