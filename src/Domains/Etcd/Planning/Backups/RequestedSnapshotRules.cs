@@ -87,16 +87,13 @@ internal static class RequestedSnapshotRules
     /// Deletes the snapshot pod if it is working on a snapshot other than the requested one. If a version change needs that other snapshot,
     /// the pod is kept for as long as it can make progress.
     /// </summary>
-    private static Decision<EtcdStep>? DeleteOtherSnapshotPod(EtcdPlanningContext context, SnapshotLive pod)
-    {
-        var first = context.Record.SnapshotDue ? SnapshotRules.SnapshotFirst(context) : null;
-        return first switch
+    private static Decision<EtcdStep>? DeleteOtherSnapshotPod(EtcdPlanningContext context, SnapshotLive pod) =>
+        SnapshotRules.SnapshotFirst(context) switch
         {
             Act noted => noted,
             Progress => null,
             _ => new Act(new EtcdStep.EndSnapshot(pod.Uid)),
         };
-    }
 
     private static Decision<EtcdStep>? Follow(EtcdPlanningContext context, string file, SnapshotLive pod)
     {

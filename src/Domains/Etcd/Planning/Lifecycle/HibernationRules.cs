@@ -65,17 +65,10 @@ internal static class HibernationRules
             Hibernates = false,
             Unreached = context.Desired.Mode == DriftMode.Report,
             DowngradedFrom = null,
-        };
-        if (awake.Accepted is { Spec: { Hibernate: true } spec } accepted)
-        {
-            // Clear spec.hibernate in the accepted manifest too. Otherwise the operator would hibernate the cluster again if it restarted
-            // while the manifest in Git is unusable.
-            awake = awake with
-            {
-                Accepted = accepted.InPart(spec with { Hibernate = false }),
-            };
-        }
 
+            // Clear spec.hibernate too, or a restarted operator would hibernate the cluster again while the manifest in Git is unusable.
+            Accepted = context.Record.Accepted?.InPart(context.Accepted.Spec with { Hibernate = false }),
+        };
         return Write(context, awake, "hibernation has ended, and the members will restart from their existing volumes");
     }
 

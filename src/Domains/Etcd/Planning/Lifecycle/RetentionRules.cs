@@ -11,22 +11,19 @@ internal static class RetentionRules
 {
     /// <summary>Returns the cluster record with the replaced member's volume marked as retained.</summary>
     public static EtcdRecord Retaining(EtcdRecord record, MemberLive replaced) =>
-        replaced.Claim is { Uid: var uid } ? Retain(record, [.. Others(record, replaced.Index), new(replaced.Index, uid)]) : record;
+        replaced.Claim is { Uid: var uid } ? Mark(record, replaced.Index, new MemberVolume(replaced.Index, uid)) : record;
 
     /// <summary>
     /// Returns the cluster record with the member's volume no longer marked as retained. Used when a replacement is canceled and the member
     /// keeps its volume.
     /// </summary>
-    public static EtcdRecord NoLonger(EtcdRecord record, int index) => Retain(record, [.. Others(record, index)]);
+    public static EtcdRecord NoLonger(EtcdRecord record, int index) => Mark(record, index);
 
-    private static IEnumerable<MemberVolume> Others(EtcdRecord record, int index) =>
-        (record.Retained?.Members ?? []).Where(volume => volume.Index != index);
-
-    private static EtcdRecord Retain(EtcdRecord record, MemberVolume[] volumes) =>
-        record with
-        {
-            Retained = volumes.Length == 0 ? null : new(volumes),
-        };
+    private static EtcdRecord Mark(EtcdRecord record, int index, params MemberVolume[] retained)
+    {
+        MemberVolume[] volumes = [.. (record.Retained?.Members ?? []).Where(volume => volume.Index != index), .. retained];
+        return record with { Retained = volumes.Length == 0 ? null : new(volumes) };
+    }
 
     public static bool IsRetained(EtcdPlanningContext context, MemberLive member) =>
         context.Record.Retained is { } retained && member.Claim is not null && retained.Members.Any(volume => volume.IsOf(member));

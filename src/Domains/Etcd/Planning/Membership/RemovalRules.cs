@@ -39,7 +39,6 @@ internal static class RemovalRules
 
     private static Decision<EtcdStep> Leave(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove remove)
     {
-        var name = context.Name(member.Index);
         var reprieve = remove.Reason switch
         {
             RemovalReason.Lost or RemovalReason.Wiped when member.Entry is { IsLearner: false } => RecheckVoter(context, member),
@@ -47,22 +46,16 @@ internal static class RemovalRules
                 WriteIntent(
                     context,
                     new EtcdIntent.Add(member.Index),
-                    $"{name} is now responding, so it will continue joining the cluster"
+                    $"{context.Name(member.Index)} is now responding, so it will continue joining the cluster"
                 ),
-            RemovalReason.Discarded when !context.IsDiscarded(member) => ClearIntent(
-                context,
-                $"keeping {name} because the approval to discard it was withdrawn"
-            ),
-            RemovalReason.Corrupt when IsAlarmDisarmed(context, member) => CancelReplacement(
-                context,
-                member,
-                "its corruption alarm was disarmed"
-            ),
+            RemovalReason.Discarded when !context.IsDiscarded(member) => Keep(context, member, "the approval to discard it was withdrawn"),
+            RemovalReason.Corrupt when IsAlarmDisarmed(context, member) => Keep(context, member, "its corruption alarm was disarmed"),
 
             // A user may have removed another member in the meantime. This removal would then make the cluster too small.
-            RemovalReason.Shrink when context.Voters.Length <= context.Size => ClearIntent(
+            RemovalReason.Shrink when context.Voters.Length <= context.Size => Keep(
                 context,
-                $"keeping {name} because the cluster would otherwise be smaller than spec.size ({context.Size})"
+                member,
+                $"the cluster would otherwise be smaller than spec.size ({context.Size})"
             ),
             _ => null,
         };
@@ -102,19 +95,19 @@ internal static class RemovalRules
     {
         return MemberHealth.StateOf(member) switch
         {
-            MemberState.Responding => Keep("it is responding again"),
+            MemberState.Responding => Spare("it is responding again"),
             _ when MemberHealth.IsWiped(member) => null,
-            _ when MemberHealth.IsOutOfReach(member) => Keep("its pod is ready again, although the operator cannot reach it"),
+            _ when MemberHealth.IsOutOfReach(member) => Spare("its pod is ready again, although the operator cannot reach it"),
             _ when UnrunnableMemberRules.IsReplacementApproved(context, member) => null,
-            _ when MemberHealth.IsUnrunnable(member) => Keep($"Kubernetes cannot run its pod ({MemberHealth.GetNotRunningReason(member)})"),
+            _ when MemberHealth.IsUnrunnable(member) => Spare($"Kubernetes cannot run its pod ({MemberHealth.GetNotRunningReason(member)})"),
             _ when MemberHealth.IsUnresponsiveBeyondGrace(member) => null,
             _ => new Progress($"{context.Name(member.Index)} to respond or for the grace period to expire"),
         };
 
-        Decision<EtcdStep> Keep(string why) => CancelReplacement(context, member, why);
+        Decision<EtcdStep> Spare(string why) => Keep(context, member, why);
     }
 
-    private static Decision<EtcdStep> CancelReplacement(EtcdPlanningContext context, MemberLive member, string why)
+    private static Decision<EtcdStep> Keep(EtcdPlanningContext context, MemberLive member, string why)
     {
         var record = RetentionRules.NoLonger(context.Record, member.Index) with { Intent = null };
         return Write(context, record, $"keeping {context.Name(member.Index)} because {why}");

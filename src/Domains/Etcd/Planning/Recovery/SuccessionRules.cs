@@ -34,7 +34,8 @@ internal static class SuccessionRules
 
         if (Obsolete(context, successor) is { } why)
         {
-            return Undo(context, successor, why);
+            return RestoreRules.Discard(context, successor.Seed)
+                ?? Write(context, context.Record with { Successor = null }, $"canceling the restore because {why}");
         }
 
         if (!successor.IsRestored)
@@ -180,10 +181,6 @@ internal static class SuccessionRules
         && successor.Approval != RestoreRequest.Digest(context, from)
         // Also accept an approval from an earlier operator release, which identified the file only by name.
         && successor.Approval != context.Digests.Restore(context.Record.Incarnation, from, snapshot: null);
-
-    private static Decision<EtcdStep> Undo(EtcdPlanningContext context, SuccessorCluster successor, string why) =>
-        RestoreRules.Discard(context, successor.Seed)
-        ?? Write(context, context.Record with { Successor = null }, $"canceling the restore because {why}");
 
     /// <summary>
     /// Takes a snapshot of the surviving member. No writes are possible without quorum, so the snapshot contains the member's final state.

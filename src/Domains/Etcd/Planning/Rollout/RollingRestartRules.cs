@@ -42,12 +42,8 @@ internal static class RollingRestartRules
             return first;
         }
 
-        if (context.Accepted.Spec.Storage is EtcdStorage.Ephemeral)
-        {
-            return Exchange(context, outdated, isRepair: false);
-        }
-
-        if (outdated.Where(m => VolumeRules.NeedsDifferentVolume(context, m)).ToArray() is { Length: > 0 } moving)
+        var isEphemeral = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
+        if (outdated.Where(m => isEphemeral || VolumeRules.NeedsDifferentVolume(context, m)).ToArray() is { Length: > 0 } moving)
         {
             return Exchange(context, moving, isRepair: false);
         }
