@@ -265,12 +265,11 @@ internal static class AcceptanceRules
 
     private static string Changes(EtcdPlanningContext context)
     {
-        var was = context.Accepted.Spec;
-        var desired = context.Desired.Spec;
+        var (was, desired) = (context.Accepted.Spec, context.Desired.Spec);
         string[] changes =
         [
-            .. was.Version == desired.Version ? Array.Empty<string>() : [$"version {was.Version} -> {desired.Version}"],
-            .. was.Size == desired.Size ? Array.Empty<string>() : [$"size {was.Size} -> {desired.Size}"],
+            .. EtcdPlanSummary.Change("version", was.Version, desired.Version),
+            .. EtcdPlanSummary.Change("size", was.Size, desired.Size),
         ];
         return changes.Length == 0 ? "" : $": {string.Join(", ", changes)}";
     }

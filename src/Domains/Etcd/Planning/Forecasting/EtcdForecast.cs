@@ -44,13 +44,8 @@ public static class EtcdForecast
             isSuspended: desired.Spec.Suspend
         );
         forecast = UnappliedManifest.CorrectVerdict(desired, forecast);
-        if (start.Import is { IsAskedAfterMerge: true } && forecast.Actions.IsEmpty && forecast.Stop?.Kind == ReconcileBlockers.Waiting)
-        {
-            return ProposedImport.Plan(desired, desired.Spec.ImportFrom!);
-        }
-
         var steps = ClientEffects.Judge(forecast.Steps, forecast.Actions, start.Record?.Accepted?.Spec, desired.Spec);
-        return new(
+        var plan = new PlanForecast(
             start.Cluster,
             $"{desired.Source.Path}:{desired.Source.Line}",
             desired.Source.Commit,
@@ -72,6 +67,9 @@ public static class EtcdForecast
             ],
             Outline = EtcdOutline.Summarize(steps, forecast.Actions),
         };
+        return start.Import is { IsAskedAfterMerge: true } && forecast.Actions.IsEmpty && forecast.Stop?.Kind == ReconcileBlockers.Waiting
+            ? ProposedImport.Complete(plan, desired, desired.Spec.ImportFrom!.Endpoint)
+            : plan;
     }
 
     /// <summary>Returns the simulated cluster state immediately after the given step.</summary>
@@ -137,25 +135,23 @@ public static class EtcdForecast
             .Members.Where(m =>
                 m is { Entry: not null, Pod.DataLost: false } && MemberHealth.IsUnresponsive(m) && !MemberHealth.IsUnresponsiveForLong(m)
             )
+            .Select(m => new EtcdNames(start.Cluster).Member(m.Index))
             .ToArray();
         return
         [
             "no member fails during the change (the operator rechecks the cluster before each step that changes etcd)",
-            .. actions.Any(a => a is EtcdStep.AddLearner or EtcdStep.StartSeed)
-                ? new[] { "the nodes have enough capacity for each new pod and its volume" }
-                : [],
-            .. actions.Any(a => a is EtcdStep.UpdateMember)
-                ? new[] { "each restarted member recovers within the grace period, and the leader changes only as shown in the plan" }
-                : [],
-            .. actions.Any(a => a is EtcdStep.AddLearner) ? new[] { "a new member catches up with the leader before it is promoted" } : [],
-            .. actions.Any(a => a is EtcdStep.RemoveForeignMember)
-                ? new[]
-                {
-                    "the original and new members can reach each other at the addresses in the etcd member list, and the tool that "
-                        + "managed the original cluster has been stopped",
-                    "clients can reach the new members before the original members are removed",
-                }
-                : [],
+            .. When(a => a is EtcdStep.AddLearner or EtcdStep.StartSeed, "the nodes have enough capacity for each new pod and its volume"),
+            .. When(
+                a => a is EtcdStep.UpdateMember,
+                "each restarted member recovers within the grace period, and the leader changes only as shown in the plan"
+            ),
+            .. When(a => a is EtcdStep.AddLearner, "a new member catches up with the leader before it is promoted"),
+            .. When(
+                a => a is EtcdStep.RemoveForeignMember,
+                "the original and new members can reach each other at the addresses in the etcd member list, and the tool that "
+                    + "managed the original cluster has been stopped",
+                "clients can reach the new members before the original members are removed"
+            ),
             .. IsAuthorityReplaced(desired, start, actions) && desired.Spec.Tls!.TimeToChangeOver is { Ticks: > 0 } overlap
                 ? new[]
                 {
@@ -164,14 +160,10 @@ public static class EtcdForecast
                 }
                 : [],
             .. Version(start, actions),
-            .. silent.Length > 0
-                ? new[]
-                {
-                    $"{string.Join(", ", silent.Select(m => new EtcdNames(start.Cluster).Member(m.Index)))} will respond again within the "
-                        + "grace period",
-                }
-                : [],
+            .. silent.Length > 0 ? new[] { $"{string.Join(", ", silent)} will respond again within the grace period" } : [],
         ];
+
+        string[] When(Func<EtcdStep, bool> isPlanned, params string[] assumptions) => actions.Any(isPlanned) ? assumptions : [];
     }
 
     private static bool IsAuthorityReplaced(EtcdDesired desired, EtcdLive start, ImmutableArray<EtcdStep> actions) =>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Plans;
 
@@ -57,16 +56,15 @@ internal static class EtcdOutline
         var removals = steps.Count(step => step.Step is EtcdStep.RemoveMember);
         return work switch
         {
-            Work.Restart when restarts > 1 => string.Create(CultureInfo.InvariantCulture, $"restart {restarts} members one at a time")
+            Work.Restart when restarts > 1 => $"restart {restarts} members one at a time"
                 + (steps.Any(step => step.Step is EtcdStep.MoveLeader) ? ", ending with the leader" : "")
                 + (
                     steps.FirstOrDefault(step => !step.Said.Reversible).Said is { } forGood
                         ? $". One step cannot be undone: {forGood.Sentence}"
                         : ""
                 ),
-            Work.Add when additions > 1 => string.Create(CultureInfo.InvariantCulture, $"add {additions} members one at a time")
-                + ", each as a learner until it has caught up",
-            Work.Remove when removals > 1 => string.Create(CultureInfo.InvariantCulture, $"remove {removals} members one at a time")
+            Work.Add when additions > 1 => $"add {additions} members one at a time" + ", each as a learner until it has caught up",
+            Work.Remove when removals > 1 => $"remove {removals} members one at a time"
                 + (steps.Any(step => step.Step is EtcdStep.DeleteClaim) ? " and delete their volumes" : ""),
             _ => string.Join(", then ", steps.Select(step => step.Said.Sentence)),
         };

@@ -45,17 +45,14 @@ internal static class EtcdPlanSummary
             return Pair(added, removed: old, replaceable: old, restarted);
         }
 
-        var removals = actions
-            .OfType<EtcdStep.WriteRecord>()
-            .Select(w => w.Record.Intent)
-            .OfType<EtcdIntent.Remove>()
-            .DistinctBy(r => r.Index)
-            .ToArray();
+        var removals = actions.OfType<EtcdStep.WriteRecord>().Select(w => w.Record.Intent).OfType<EtcdIntent.Remove>();
         var deleting = actions.Any(a => a is EtcdStep.DeleteShared);
         var removed = actions.Count(a =>
             a is EtcdStep.RemoveMember or EtcdStep.RemoveForeignMember || (deleting && a is EtcdStep.DeleteMember)
         );
-        var broken = removals.Count(r => r.Reason is RemovalReason.Wiped or RemovalReason.Lost or RemovalReason.Corrupt);
+        var broken = removals
+            .DistinctBy(r => r.Index)
+            .Count(r => r.Reason is RemovalReason.Wiped or RemovalReason.Lost or RemovalReason.Corrupt);
         return Pair(added, removed, replaceable: Math.Min(broken, removed), restarted);
     }
 
@@ -99,6 +96,6 @@ internal static class EtcdPlanSummary
         || !was.Pods.Equals(desired.Pods)
         || was.Tls != desired.Tls;
 
-    private static string[] Change<T>(string field, T was, T desired) =>
+    public static string[] Change<T>(string field, T was, T desired) =>
         EqualityComparer<T>.Default.Equals(was, desired) ? [] : [$"{field} {was} -> {desired}"];
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
@@ -132,10 +131,7 @@ internal static class ImportRules
         if (import.Members.FirstOrDefault(m => m.Status!.DbSizeBytes >= quota) is { } large)
         {
             return (
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{large.Member.Name} stores {large.Status!.DbSizeBytes >> 20}Mi, but the new cluster's quota is {quota >> 20}Mi"
-                ),
+                $"{large.Member.Name} stores {large.Status!.DbSizeBytes >> 20}Mi, but the new cluster's quota is {quota >> 20}Mi",
                 "Increase options.quotaBackendBytes and storage.size"
             );
         }

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -11,18 +10,17 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class ProposedImport
 {
-    public static PlanForecast Plan(EtcdDesired desired, ExternalEtcd from) =>
-        new(
-            desired.Cluster,
-            $"{desired.Source.Path}:{desired.Source.Line}",
-            desired.Source.Commit,
-            [$"new cluster of size {desired.Spec.Size}, etcd {desired.Spec.Version}, imported from {from.Endpoint}"],
+    public static PlanForecast Complete(PlanForecast waiting, EtcdDesired desired, string endpoint) =>
+        waiting with
+        {
+            Change = [$"new cluster of size {desired.Spec.Size}, etcd {desired.Spec.Version}, imported from {endpoint}"],
+            Steps =
             [
                 new(
                     '+',
                     "TakeOver",
                     desired.Cluster.Name,
-                    $"import the cluster at {from.Endpoint} one member at a time, if it meets the import requirements",
+                    $"import the cluster at {endpoint} one member at a time, if it meets the import requirements",
                     [],
                     "none, if clients are configured with both the old and the new endpoints",
                     RiskClass.None,
@@ -30,16 +28,12 @@ internal static class ProposedImport
                     Minor: false
                 ),
             ],
-            new(desired.Spec.Size, 0, 0, 0),
-            ["no member fails during the change (the operator rechecks the cluster before each step that changes etcd)"],
-            PlanVerdict.Changes,
-            Stop: null
-        )
-        {
-            Noun = "member",
+            Summary = new(desired.Spec.Size, 0, 0, 0),
+            Verdict = PlanVerdict.Changes,
+            Stop = null,
             Warnings =
             [
-                $"cannot check whether the cluster at {from.Endpoint} can be imported, because the operator does not contact that "
+                $"cannot check whether the cluster at {endpoint} can be imported, because the operator does not contact that "
                     + "address until this pull request is merged. To run the check before merging, add the address to "
                     + "repositories.allow.importFrom in the operator's configuration",
             ],

@@ -224,7 +224,9 @@ internal static class AlarmRules
         long? RunningQuota(MemberLive voter)
         {
             var current = context.Target(voter).Current;
-            return voter.Pod?.DesiredHash == context.Hashes.Desired(current, voter.Index) ? EtcdVolumeSizing.QuotaOf(current.Spec) : previous;
+            return voter.Pod?.DesiredHash == context.Hashes.Desired(current, voter.Index)
+                ? EtcdVolumeSizing.QuotaOf(current.Spec)
+                : previous;
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -47,7 +46,8 @@ internal static class DepartureRules
         }
 
         // A member that the operator is removing does not count toward the quorum, or a cluster could never shrink from two members to one.
-        var announced = context.IsLeaving(gone) && context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0 };
+        var announced =
+            context.IsLeaving(gone) && context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0 };
         var (all, witnesses) = CountWitnesses(context, except: announced ? gone.Index : null);
         var quorum = Quorum.Majority(all);
         var isApproved = context.IsApproved(DigestOf(context, gone)) && !IsBehind(context);
@@ -113,11 +113,8 @@ internal static class DepartureRules
 
     private static string Behind(EtcdPlanningContext context) =>
         IsBehind(context)
-            ? string.Create(
-                CultureInfo.InvariantCulture,
-                $". The responding members are at Raft index {Furthest(context)!.Index}, "
-                    + $"but the operator previously recorded index {context.Record.Reached!.Index}"
-            ) + ", so their data is outdated or has diverged"
+            ? $". The responding members are at Raft index {Furthest(context)!.Index}, but the operator previously recorded index "
+                + $"{context.Record.Reached!.Index}, so their data is outdated or has diverged"
             : "";
 
     private static Remedy? RemovedOnPurpose(EtcdPlanningContext context, MemberLive gone)

@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -38,10 +37,7 @@ internal static class QuorumGateChecks
             .ToArray();
         return ids.Length == 1 && (context.Record.ClusterId is not { } latched || latched == ids[0])
             ? Ok(EtcdBlockers.OneClusterId, $"all responding members report cluster ID {ids[0]:x}")
-            : Stops(
-                EtcdBlockers.OneClusterId,
-                "cluster ID mismatch: members report " + string.Join(", ", ids.Select(id => id.ToString("x", CultureInfo.InvariantCulture)))
-            );
+            : Stops(EtcdBlockers.OneClusterId, "cluster ID mismatch: members report " + string.Join(", ", ids.Select(id => $"{id:x}")));
     }
 
     private static GateCheck OneLeader(EtcdPlanningContext context) =>

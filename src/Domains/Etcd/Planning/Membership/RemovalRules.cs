@@ -99,7 +99,9 @@ internal static class RemovalRules
             _ when MemberHealth.IsWiped(member) => null,
             _ when MemberHealth.IsOutOfReach(member) => Spare("its pod is ready again, although the operator cannot reach it"),
             _ when UnrunnableMemberRules.IsReplacementApproved(context, member) => null,
-            _ when MemberHealth.IsUnrunnable(member) => Spare($"Kubernetes cannot run its pod ({MemberHealth.GetNotRunningReason(member)})"),
+            _ when MemberHealth.IsUnrunnable(member) => Spare(
+                $"Kubernetes cannot run its pod ({MemberHealth.GetNotRunningReason(member)})"
+            ),
             _ when MemberHealth.IsUnresponsiveBeyondGrace(member) => null,
             _ => new Progress($"{context.Name(member.Index)} to respond or for the grace period to expire"),
         };

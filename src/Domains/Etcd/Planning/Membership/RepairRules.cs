@@ -64,7 +64,10 @@ internal static class RepairRules
             return null;
         }
 
-        var intent = new EtcdIntent.Remove(broken.Index, entry.Id, reason) { GivenUp = reason == RemovalReason.Lost && MemberHealth.IsUnrunnable(broken) };
+        var intent = new EtcdIntent.Remove(broken.Index, entry.Id, reason)
+        {
+            GivenUp = reason == RemovalReason.Lost && MemberHealth.IsUnrunnable(broken),
+        };
         var record = RetentionRules.Retaining(context.Record, broken) with { Intent = intent };
         var announcement = new EtcdStep.WriteRecord(record, $"{context.Name(broken.Index)} {because} and will be replaced");
         return Gated(context, new EtcdStep.RemoveMember(broken.Index, entry.Id), announcement);

@@ -138,11 +138,9 @@ internal static class LostRecordRules
     /// <summary>Returns whether members that are created from the manifest would mount their existing volumes.</summary>
     private static bool KeepsVolumes(EtcdPlanningContext context) => context.Desired.Spec.Storage is EtcdStorage.Persistent;
 
-    private static Remedy WithStart(EtcdPlanningContext context, string digest)
-    {
-        return $"{BringRecordBack}. All members are currently stopped. To start them with their existing data, using the etcd version in "
-            + $"{context.Desired.Source.Path}, add the annotation {new BlockerFix.Approve(digest)} to that manifest";
-    }
+    private static Remedy WithStart(EtcdPlanningContext context, string digest) =>
+        $"{BringRecordBack}. All members are currently stopped. To start them with their existing data, using the etcd version in "
+        + $"{context.Desired.Source.Path}, add the annotation {new BlockerFix.Approve(digest)} to that manifest";
 
     /// <summary>
     /// Starts the stopped members of a cluster whose record ConfigMap is missing. The members receive no client traffic until a quorum has

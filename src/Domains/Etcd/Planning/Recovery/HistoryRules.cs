@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -166,11 +165,8 @@ internal static class HistoryRules
 
         return new Blocked(
             EtcdBlockers.OlderHistory,
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"the data on {context.NamesOf(context.Voters)} is at Raft index {now.Index} (term {now.Term}), "
-                    + $"but the operator previously recorded index {reached.Index} (term {reached.Term}). "
-            )
+            $"the data on {context.NamesOf(context.Voters)} is at Raft index {now.Index} (term {now.Term}), "
+                + $"but the operator previously recorded index {reached.Index} (term {reached.Term}). "
                 + "Raft positions never decrease, so the cluster must be running on an older copy of its data. Recent writes are missing. "
                 + "The operator will not change or delete any resources",
             $"Restore the newer volumes. If they are lost and you want to continue with the older data, {AddApproval(context, digest)}"
@@ -186,7 +182,7 @@ internal static class HistoryRules
         && context.Live.Settled
         && context.CertainPosition is { } now
         && (context.Record.Reached is not { } reached || (!now.IsBehind(reached) && now.Index / 2 > reached.Index + PositionStep))
-            ? Write(context, context.Record, string.Create(CultureInfo.InvariantCulture, $"the members reached Raft index {now.Index}"))
+            ? Write(context, context.Record, $"the members reached Raft index {now.Index}")
             : null;
 
     private static string DigestOf(EtcdPlanningContext context, HistoryChoice.Side side) =>
@@ -203,12 +199,10 @@ internal static class HistoryRules
     private static string DescribeMemberHistory(EtcdPlanningContext context, MemberLive member, MembershipLive membership)
     {
         var status = MemberHealth.Status(member)!;
-        var follows = DescribeLeader(context, status);
-        var lists = DescribeList(context, member, status, membership);
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{context.Name(member.Index)} {follows} (term {status.RaftTerm}, index {status.RaftIndex}) and {lists}"
-        );
+        var other = context.Live.OtherLists.FirstOrDefault(other => other.Index == member.Index);
+        var list = other is null && status.LinearizableRead ? membership : other?.List;
+        return $"{context.Name(member.Index)} {DescribeLeader(context, status)} (term {status.RaftTerm}, index {status.RaftIndex}) and "
+            + (list is null ? "reports no member list" : $"reports the member list [{Listed(context, list)}]");
     }
 
     private static string DescribeLeader(EtcdPlanningContext context, EndpointStatus status)
@@ -224,18 +218,7 @@ internal static class HistoryRules
         }
 
         var leader = context.Live.Members.FirstOrDefault(m => MemberHealth.Status(m)?.MemberId == status.LeaderId);
-        return $"follows {(leader is null ? status.LeaderId.ToString("x", CultureInfo.InvariantCulture) : context.Name(leader.Index))}";
-    }
-
-    private static string DescribeList(EtcdPlanningContext context, MemberLive member, EndpointStatus status, MembershipLive membership)
-    {
-        var other = context.Live.OtherLists.FirstOrDefault(other => other.Index == member.Index);
-        if (other is null && status.LinearizableRead)
-        {
-            return $"reports the member list [{Listed(context, membership)}]";
-        }
-
-        return other?.List is { } own ? $"reports the member list [{Listed(context, own)}]" : "reports no member list";
+        return leader is null ? $"follows {status.LeaderId:x}" : $"follows {context.Name(leader.Index)}";
     }
 
     private static string Listed(EtcdPlanningContext context, MembershipLive membership) =>

@@ -115,7 +115,7 @@ internal static class LostQuorumRules
             + $"Any writes that are missing from the recovered data will be lost. {Remedy.Join(". ", ways)}. "
             + $"The remaining volumes are kept";
 
-        static Remedy By(string with, string digest) => $"To recover from {with}, add {RestoreRequest.Annotation(digest)}";
+        static Remedy By(string with, string digest) => $"To recover from {with}, add the annotation {new BlockerFix.Approve(digest)}";
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -47,9 +48,9 @@ internal static class RestoreRequest
                 ReconcileBlockers.NeedsApproval,
                 $"spec.restore would replace all data in this cluster with {Described(context, from)}. Any newer data would be "
                     + $"lost{Unlisted(context, from)}. No changes from this commit are applied",
-                $"To approve the restore, add {Annotation(Digest(context, from))} to the manifest in {context.Desired.Source.Path}. The "
-                    + $"operator then restores the snapshot, stops the cluster and restarts it with the restored data. The current "
-                    + $"volumes are kept. To cancel the restore, remove spec.restore"
+                $"To approve the restore, {AddApproval(context, Digest(context, from))}. The operator then restores the snapshot, stops "
+                    + $"the cluster and restarts it with the restored data. The current volumes are kept. To cancel the restore, remove "
+                    + $"spec.restore"
             )
             {
                 Approval = Digest(context, from),
@@ -124,8 +125,6 @@ internal static class RestoreRequest
     }
 
     public static string Shown(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
-
-    public static Remedy Annotation(string digest) => $"the annotation {new BlockerFix.Approve(digest)}";
 
     public static string Described(EtcdPlanningContext context, EtcdRestore from) =>
         from.Describe(context.Names.SnapshotClaim)
