@@ -119,6 +119,17 @@ public sealed class HibernationTests
         Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Tls(Scene.Desired(3), new()), asleep));
     }
 
+    /// <summary>The manifest would prevent the wake-up, so the status must not hide the rejection until then.</summary>
+    [Fact]
+    public void Hibernated_cluster_reports_a_rejected_manifest()
+    {
+        var asleep = Scene.AtRest(Sleeping, Scene.Running(3));
+
+        var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Tls(Sleeping, new()), asleep));
+
+        Assert.Equal(EtcdBlockers.ClientsCutOff, refused.By.Kind);
+    }
+
     /// <summary>Backups and certificates must not be reported as overdue while a cluster is hibernated.</summary>
     [Fact]
     public void Hibernated_cluster_reports_no_backup_status()

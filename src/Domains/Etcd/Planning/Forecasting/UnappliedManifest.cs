@@ -5,8 +5,8 @@ using GitOpsOperator.Reconcile.Plans;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// During hibernation and in <c>report</c> mode, the planner stops before it reaches the rules that explain why a manifest is not accepted.
-/// The plan must not present such a manifest as applied.
+/// A hibernating cluster accepts no manifest. In <c>report</c> mode, the planner stops before it reaches the rules that explain why a
+/// manifest is not accepted. The plan must not present such a manifest as applied.
 /// </summary>
 internal static class UnappliedManifest
 {

@@ -25,7 +25,7 @@ internal static class HibernationRules
     private static Decision<EtcdStep> Stop(EtcdPlanningContext context) =>
         ToolPod.Snapshot(context).Delete()
         ?? ObjectRules.DeleteObjects(context, context.Live.Members.OrderByDescending(member => member.Index), withClaims: false)
-        ?? (Decision<EtcdStep>?)RestoreRequest.RestoreRefused(context)
+        ?? (Decision<EtcdStep>?)VersionChangeRules.ChangeRefused(context)
         ?? new Converged();
 
     /// <summary>
