@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -8,16 +10,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// Holds the desired state, the live state and the derived values that the planner's rules share. This type makes no decisions.
 /// </summary>
 /// <param name="Gate">Checks whether a step that changes etcd may run now.</param>
-/// <param name="Review">
-/// Describes how the current plan is riskier than the plan that reviewers saw. Returns null if the current plan is not riskier.
-/// </param>
-internal sealed record EtcdPlanningContext(
-    EtcdDesired Desired,
-    EtcdLive Live,
-    EtcdHashes Hashes,
-    QuorumGate Gate,
-    Func<EtcdPlanningContext, string?> Review
-)
+internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, EtcdHashes Hashes, QuorumGate Gate)
 {
     /// <summary>
     /// The number of Raft log entries by which a member may lag the leader and still count as caught up. The margin covers writes that
@@ -31,7 +24,7 @@ internal sealed record EtcdPlanningContext(
     /// A description of how the current plan is riskier than the plan that reviewers saw. Null if the plan is not riskier or the change was
     /// not reviewed. The value is cached, because several rules read it and computing it requires simulating the whole plan.
     /// </summary>
-    public string? WorseThanReviewed => (_reviewed = _reviewed.Known ? _reviewed : (true, Review(this))).Worse;
+    public string? WorseThanReviewed => (_reviewed = _reviewed.Known ? _reviewed : (true, ReviewRules.Compare(this))).Worse;
 
     /// <summary>True if the planner's first choice may not run now, for example because the maintenance window is closed.</summary>
     public bool IsPostponed { get; init; }
@@ -51,6 +44,9 @@ internal sealed record EtcdPlanningContext(
 
     /// <summary>The desired state from the last manifest that the operator accepted.</summary>
     public EtcdDesired Accepted { get; } = Desired.InForce(Live);
+
+    /// <summary>The spec that members run while they wait for their restart, or the accepted spec if no member is waiting.</summary>
+    public EtcdSpec PreviousSpec => Record.Waiting is { } waiting ? Desired.Ran(waiting) : Accepted.Spec;
 
     /// <summary>
     /// The target number of voters. The target is zero while an import is being reverted, because the operator's members must then leave
@@ -84,6 +80,9 @@ internal sealed record EtcdPlanningContext(
     /// <summary>The current leader, if the leader is an original member of a cluster that is being imported. Otherwise null.</summary>
     public ForeignMemberLive? ForeignLeader => LeaderId is { } id ? ForeignVoters.FirstOrDefault(v => v.Id == id) : null;
 
+    /// <summary>The status of the leader, which may be an original member of a cluster that is being imported.</summary>
+    public EndpointStatus? LeaderStatus => Leader is { } leader ? MemberHealth.Status(leader) : ForeignLeader?.Status;
+
     private ulong? LeaderId => Statuses.Select(s => s.LeaderId).Distinct().ToArray() is [var id] ? id : null;
 
     /// <summary>
@@ -112,6 +111,8 @@ internal sealed record EtcdPlanningContext(
 
     public string Name(int index) => Names.Member(index);
 
+    public BlockerFix DeletePod(string pod, bool isForced = false) => new BlockerFix.DeletePod(Live.Cluster.Namespace, pod, isForced);
+
     public EtcdApprovals Digests => new(Desired.Cluster);
 
     public bool IsApproved(string digest) => Desired.Approvals.Contains(digest);
@@ -137,7 +138,7 @@ internal sealed record EtcdPlanningContext(
     /// Returns whether the member has applied the leader's Raft log. A small lag is allowed, because the two members are queried at
     /// different times.
     /// </summary>
-    public bool IsCaughtUp(MemberLive member) => Leader is { } leader && IsCaughtUpWith(MemberHealth.Status(leader), member);
+    public bool IsCaughtUp(MemberLive member) => MemberHealth.Status(member)?.AppliedIndex + CaughtUpWithin >= LeaderStatus?.RaftIndex;
 
     /// <summary>
     /// Chooses the next leader among the given voters. Prefers the caught-up voter with the lowest member index, because scaling down
@@ -147,9 +148,7 @@ internal sealed record EtcdPlanningContext(
     public MemberLive? ChooseNextLeader(IEnumerable<MemberLive> voters) =>
         voters
             .Where(MemberHealth.IsHealthyVoter)
-            .OrderByDescending(m =>
-                IsCaughtUp(m) || IsCaughtUpWith(ForeignLeader?.Status, m) ? ulong.MaxValue : MemberHealth.Status(m)!.RaftIndex
-            )
+            .OrderByDescending(m => IsCaughtUp(m) ? ulong.MaxValue : MemberHealth.Status(m)!.RaftIndex)
             .ThenBy(m => m.Index)
             .FirstOrDefault();
 
@@ -185,7 +184,4 @@ internal sealed record EtcdPlanningContext(
             EtcdIntent.Update => true,
             _ => false,
         };
-
-    private static bool IsCaughtUpWith(EndpointStatus? leader, MemberLive member) =>
-        leader is not null && MemberHealth.Status(member) is { } own && own.AppliedIndex + CaughtUpWithin >= leader.RaftIndex;
 }

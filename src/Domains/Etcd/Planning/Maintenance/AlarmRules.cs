@@ -218,15 +218,16 @@ internal static class AlarmRules
     /// <summary>Returns the effective quota in bytes. A larger quota takes effect only after all members have restarted.</summary>
     private static long QuotaOf(EtcdPlanningContext context)
     {
-        var quota = EtcdVolumeSizing.QuotaOf(context.Accepted.Spec);
-        return context.Record.Waiting is { } waiting && !(context.Voters.Length > 0 && context.Voters.All(RunsWithQuota))
-            ? Math.Min(quota, EtcdVolumeSizing.QuotaOf(context.Desired.Ran(waiting)))
-            : quota;
+        var (quota, previous) = (EtcdVolumeSizing.QuotaOf(context.Accepted.Spec), EtcdVolumeSizing.QuotaOf(context.PreviousSpec));
+        return context.Record.Waiting is null ? quota : Math.Min(quota, context.Voters.Min(RunningQuota) ?? previous);
 
-        bool RunsWithQuota(MemberLive voter) =>
-            context.Target(voter).Current is var current
-            && EtcdVolumeSizing.QuotaOf(current.Spec) == quota
-            && voter.Pod?.DesiredHash == context.Hashes.Desired(current, voter.Index);
+        long? RunningQuota(MemberLive voter)
+        {
+            var current = context.Target(voter).Current;
+            return voter.Pod?.DesiredHash == context.Hashes.Desired(current, voter.Index)
+                ? EtcdVolumeSizing.QuotaOf(current.Spec)
+                : previous;
+        }
     }
 
     private static bool Has(MemberLive member, string alarm) => MemberHealth.Status(member)?.Alarms.Contains(alarm) == true;
