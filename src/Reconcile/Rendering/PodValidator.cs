@@ -56,6 +56,7 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
             );
         }
 
+        WarnOfTemplateWithoutSpec(spec, read["storage"]);
         CheckVolumes(spec);
         CheckContainers(spec, "containers");
         CheckContainers(spec, "initContainers");
@@ -81,6 +82,20 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
     private bool HasWebPort(SpecNode spec) =>
         spec["listenLocal"].Boolean != true
         && !spec["containers"].Items.Any(container => container["name"].Text == containers[0] && container["ports"].Exists);
+
+    private void WarnOfTemplateWithoutSpec(Fields spec, SpecNode storage)
+    {
+        var template = storage["volumeClaimTemplate"];
+        if (template.Exists && !template["spec"].Exists && !storage["emptyDir"].Exists && !storage["ephemeral"].Exists)
+        {
+            spec.Warn(
+                "storage",
+                "volumeClaimTemplate has no spec, so the pods use an emptyDir and lose their data when they are deleted. "
+                    + "Set volumeClaimTemplate.spec.resources.requests.storage to a size such as 50Gi",
+                withoutEffect
+            );
+        }
+    }
 
     /// <summary>Validates the labels and annotations of the pods.</summary>
     private static void CheckMetadata(Fields spec, SpecNode read)

@@ -7,16 +7,21 @@ namespace GitOpsOperator.Reconcile.Rendering;
 /// <summary>Renders <c>spec.storage</c> for the prometheus-operator kinds.</summary>
 public static class StorageFields
 {
+    /// <summary>
+    /// Returns whether each replica gets a PVC. As in prometheus-operator, a blank template next to another storage type is ignored.
+    /// </summary>
+    public static bool HasClaim(SpecNode storage) => !storage["volumeClaimTemplate"]["spec"].IsBlank;
+
     /// <summary>Renders the volume claim template. Returns null if the pod uses ephemeral storage, such as an emptyDir.</summary>
     /// <param name="defaultName">The template name to use if the manifest does not specify one.</param>
     public static V1PersistentVolumeClaim? Claim(SpecNode storage, string defaultName)
     {
-        var given = storage["volumeClaimTemplate"];
-        if (!given["spec"].Exists)
+        if (!HasClaim(storage))
         {
             return null;
         }
 
+        var given = storage["volumeClaimTemplate"];
         var spec = given["spec"];
         return new()
         {
@@ -30,7 +35,7 @@ public static class StorageFields
             },
             Spec = new V1PersistentVolumeClaimSpec
             {
-                AccessModes = spec["accessModes"].Exists ? [.. spec["accessModes"].Texts] : ["ReadWriteOnce"],
+                AccessModes = spec["accessModes"].Count > 0 ? [.. spec["accessModes"].Texts] : ["ReadWriteOnce"],
                 StorageClassName = spec["storageClassName"].Text,
                 VolumeMode = spec["volumeMode"].NonEmptyText,
                 Selector = Own<V1LabelSelector>(spec["selector"]),

@@ -31,7 +31,7 @@ internal static class SchedulingValidator
     /// </summary>
     private static bool IsOfKubernetes(string path) =>
         path.Contains("ffinity", StringComparison.Ordinal)
-        || path.Contains("ephemeral.volumeClaimTemplate", StringComparison.Ordinal)
+        || path.Contains("volumeClaimTemplate", StringComparison.Ordinal)
         || path.Contains("networkPolicy", StringComparison.Ordinal)
         || path.Contains("topologySpreadConstraints", StringComparison.Ordinal);
 

@@ -98,9 +98,10 @@ public sealed partial class SpecReader(
             }
         }
 
-        foreach (var (field, at, message, rule) in StructureValidator.Find(type, mapping, path))
+        foreach (var error in StructureValidator.Find(type, mapping, path))
         {
-            findings.Error(at.Location, FindingList.Below(path, field), message, rule);
+            var parent = error.Parent is null ? path : $"{path}.{error.Parent}";
+            findings.Error(error.At.Location, FindingList.Below(parent, error.Field), error.Message, error.Rule);
         }
 
         json.WriteEndObject();

@@ -10,6 +10,9 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <param name="Message">The problem and its fix.</param>
 internal readonly record struct StructureError(string Field, YamlNode At, string Message, Rule Rule)
 {
+    /// <summary>The path from the validated structure to the field's parent, or null if the field is in the structure itself.</summary>
+    public string? Parent { get; init; }
+
     public static StructureError Value(YamlMapping structure, string field, string message) =>
         new(field, structure[field] ?? structure, message, DocumentRules.FieldValue);
 

@@ -4,7 +4,7 @@ using static GitOpsOperator.Specs.Kubernetes.StructureValidator;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Validates volumes and PVC templates as the API server does.</summary>
+/// <summary>Validates volumes as the API server does.</summary>
 internal static class VolumeValidator
 {
     public const string DnsLabelFix = "use at most 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit";
@@ -22,6 +22,7 @@ internal static class VolumeValidator
         {
             "Volume" => ValidateVolume(structure, path),
             "KeySelector" when path.EndsWith("KeyRef", StringComparison.Ordinal) => ValidateName(structure),
+            "Storage" => ClaimValidator.ValidateStorage(structure),
             "ClusterTrustBundle" or "PodCertificate" => [],
             _ when IsInVolume(path) && FieldTable.Kubernetes.Has(type) => ValidateFieldsNotEmpty(type, structure)
                 .Concat(ValidateSource(type, structure)),
@@ -29,17 +30,19 @@ internal static class VolumeValidator
         };
 
     private static bool IsInVolume(string path) =>
-        path.Contains(".volumes[", StringComparison.Ordinal) || path.Contains(".ephemeral.", StringComparison.Ordinal);
+        path.Contains(".volumes[", StringComparison.Ordinal)
+        || path.Contains(".ephemeral.", StringComparison.Ordinal)
+        || path.Contains(".volumeClaimTemplate.spec", StringComparison.Ordinal);
 
     private static IEnumerable<StructureError> ValidateSource(string type, YamlMapping source) =>
         type switch
         {
             "ConfigMap" or "ConfigMap2" => ValidateName(source).Concat(VolumeFileValidator.Find(type, source)),
             "Source" => ValidateSingleSource(source),
-            "VolumeClaimTemplate" => ValidateClaimSize(source).Concat(ValidateAccessModes(source)),
-            "VolumeClaimMetadata" => ValidateClaimMetadata(source),
-            "Spec" => ValidateClaimSpec(source),
-            "DataSource" or "DataSourceRef" => ValidateDataSource(source),
+            "VolumeClaimTemplate" => ClaimValidator.ValidateEphemeralTemplate(source),
+            "VolumeClaimMetadata" => ClaimValidator.ValidateEphemeralMetadata(source),
+            "Spec" => ClaimValidator.ValidateSpec(source),
+            "DataSource" or "DataSourceRef" => ClaimValidator.ValidateDataSource(source),
             _ => VolumeFileValidator.Find(type, source).Concat(VolumeDriverValidator.Find(type, source)),
         };
 
@@ -97,100 +100,4 @@ internal static class VolumeValidator
 
     private static IEnumerable<StructureError> ValidateName(YamlMapping reference) =>
         reference["name"].TextOf() is null or "" ? [StructureError.Missing(reference, "name", "specify the name of the object")] : [];
-
-    private static IEnumerable<StructureError> ValidateClaimSize(YamlMapping template) =>
-        template["spec"] is YamlMapping spec && GetRequests(spec)?["storage"].TextOf() is null
-            ? [StructureError.Value(template, "spec", "resources.requests.storage is missing. Set a size such as 50Gi")]
-            : [];
-
-    private static YamlMapping? GetRequests(YamlMapping spec) => (spec["resources"] as YamlMapping)?["requests"] as YamlMapping;
-
-    /// <summary>
-    /// Reports missing access modes in the PVC template of an ephemeral volume. The operator adds no default access mode to that template.
-    /// </summary>
-    private static IEnumerable<StructureError> ValidateAccessModes(YamlMapping template) =>
-        template["spec"] is YamlMapping spec && !spec["accessModes"].HasItems()
-            ? [StructureError.Value(template, "spec", "accessModes is missing. Set accessModes: [ReadWriteOnce]")]
-            : [];
-
-    private static IEnumerable<StructureError> ValidateClaimMetadata(YamlMapping metadata)
-    {
-        foreach (var field in ((string[])["name", "namespace"]).Where(field => metadata[field].TextOf() is { Length: > 0 }))
-        {
-            yield return StructureError.Value(
-                metadata,
-                field,
-                "cannot be set, because Kubernetes derives the value from the pod. Remove the field"
-            );
-        }
-
-        foreach (var (key, value) in metadata["labels"].GetSetEntries())
-        {
-            if (!KubernetesText.IsLabelKey(key.Text) || !KubernetesText.IsLabelValue(value.TextOf() ?? ""))
-            {
-                yield return new(
-                    "labels",
-                    key,
-                    $"invalid label {DisplayText.Quoted(key.Text)}. Limit the name and value to 63 letters, digits, '-', '_' and '.' each",
-                    DocumentRules.FieldValue
-                );
-            }
-        }
-
-        foreach (
-            var (key, _) in metadata["annotations"]
-                .GetSetEntries()
-                .Where(entry => !KubernetesText.IsLabelKey(entry.Key.Text.ToLowerInvariant()))
-        )
-        {
-            yield return new(
-                "annotations",
-                key,
-                $"invalid annotation key {DisplayText.Quoted(key.Text)}. Use a key such as example.com/team",
-                DocumentRules.FieldValue
-            );
-        }
-    }
-
-    private static IEnumerable<StructureError> ValidateClaimSpec(YamlMapping spec)
-    {
-        var modes = ((spec["accessModes"] as YamlSequence)?.Items ?? []).Select(mode => mode.TextOf()).ToHashSet();
-        if (modes.Contains("ReadWriteOncePod") && modes.Count > 1)
-        {
-            yield return StructureError.Value(
-                spec,
-                "accessModes",
-                "cannot combine ReadWriteOncePod with other modes. Remove either ReadWriteOncePod or the other modes"
-            );
-        }
-
-        if (Quantity.TryParse(GetRequests(spec)?["storage"].TextOf(), out var size) && size.Approximate == 0)
-        {
-            yield return StructureError.Value(spec, "resources", "requests.storage must be greater than zero. Set a size such as 50Gi");
-        }
-
-        foreach (
-            var fault in ValidateText(
-                spec,
-                "storageClassName",
-                KubernetesText.IsHost,
-                "StorageClass name",
-                "use lowercase letters, digits, hyphens and dots"
-            )
-        )
-        {
-            yield return fault;
-        }
-    }
-
-    private static IEnumerable<StructureError> ValidateDataSource(YamlMapping source) =>
-        source["apiGroup"].TextOf() is null or ""
-            ? ValidateText(
-                source,
-                "kind",
-                kind => kind == "PersistentVolumeClaim",
-                "kind",
-                "use PersistentVolumeClaim, or set apiGroup if you need a different kind"
-            )
-            : [];
 }

@@ -6,6 +6,5 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 internal static class KeptVolumes
 {
     public static bool Has(SpecNode spec) =>
-        spec["storage"]["volumeClaimTemplate"]["spec"].Exists
-        && spec["persistentVolumeClaimRetentionPolicy"]["whenScaled"].Text != "Delete";
+        StorageFields.HasClaim(spec["storage"]) && spec["persistentVolumeClaimRetentionPolicy"]["whenScaled"].Text != "Delete";
 }

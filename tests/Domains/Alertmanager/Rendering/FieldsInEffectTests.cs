@@ -35,7 +35,7 @@ public sealed class FieldsInEffectTests
     private static readonly string[] Company =
     [
         "",
-        """, "storage": {"volumeClaimTemplate": {"spec": {} } }""",
+        """, "storage": {"volumeClaimTemplate": {"spec": {"resources": {"requests": {"storage": "1Gi"} } } } }""",
         """, "alertmanagerConfiguration": {"name": "main"}""",
     ];
 

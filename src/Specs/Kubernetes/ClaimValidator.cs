@@ -1,0 +1,145 @@
+using GitOpsOperator.Specs.Yaml;
+using static GitOpsOperator.Specs.Kubernetes.StructureValidator;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>Validates the PVC templates of StatefulSets and ephemeral volumes as the API server does.</summary>
+internal static class ClaimValidator
+{
+    private const string NameFix = "use lowercase letters, digits, hyphens and dots";
+
+    /// <summary>Validates the PVC template in <c>spec.storage</c> of a prometheus-operator kind.</summary>
+    public static IEnumerable<StructureError> ValidateStorage(YamlMapping storage)
+    {
+        if (storage["volumeClaimTemplate"] is not YamlMapping template || template["spec"] is not YamlMapping spec)
+        {
+            return [];
+        }
+
+        // Manifests that Go programs export have a blank template next to the storage type that is in use.
+        if (IsBlank(spec) && (storage["emptyDir"] is YamlMapping || storage["ephemeral"] is YamlMapping))
+        {
+            return [];
+        }
+
+        return
+        [
+            .. Below("volumeClaimTemplate", ValidateClaimSize(template)),
+            .. template["metadata"] is YamlMapping metadata ? Below("volumeClaimTemplate.metadata", ValidatePairs(metadata)) : [],
+        ];
+    }
+
+    public static IEnumerable<StructureError> ValidateEphemeralTemplate(YamlMapping template) =>
+        ValidateClaimSize(template).Concat(ValidateAccessModes(template));
+
+    private static bool IsBlank(YamlNode node) => node is YamlMapping && node.GetSetEntries().All(entry => IsBlank(entry.Value));
+
+    private static IEnumerable<StructureError> Below(string parent, IEnumerable<StructureError> errors) =>
+        errors.Select(error => error with { Parent = parent });
+
+    private static IEnumerable<StructureError> ValidateClaimSize(YamlMapping template) =>
+        template["spec"] is YamlMapping spec && GetRequests(spec)?["storage"].TextOf() is null
+            ? [StructureError.Value(template, "spec", "resources.requests.storage is missing. Set a size such as 50Gi")]
+            : [];
+
+    private static YamlMapping? GetRequests(YamlMapping spec) => (spec["resources"] as YamlMapping)?["requests"] as YamlMapping;
+
+    /// <summary>
+    /// Reports missing access modes in the PVC template of an ephemeral volume. The operator adds no default access mode to that template.
+    /// </summary>
+    private static IEnumerable<StructureError> ValidateAccessModes(YamlMapping template) =>
+        template["spec"] is YamlMapping spec && !spec["accessModes"].HasItems()
+            ? [StructureError.Value(template, "spec", "accessModes is missing. Set accessModes: [ReadWriteOnce]")]
+            : [];
+
+    public static IEnumerable<StructureError> ValidateEphemeralMetadata(YamlMapping metadata)
+    {
+        foreach (var field in ((string[])["name", "namespace"]).Where(field => metadata[field].TextOf() is { Length: > 0 }))
+        {
+            yield return StructureError.Value(
+                metadata,
+                field,
+                "cannot be set, because Kubernetes derives the value from the pod. Remove the field"
+            );
+        }
+
+        foreach (var error in ValidatePairs(metadata))
+        {
+            yield return error;
+        }
+    }
+
+    private static IEnumerable<StructureError> ValidatePairs(YamlMapping metadata)
+    {
+        foreach (var (key, value) in metadata["labels"].GetSetEntries())
+        {
+            if (!KubernetesText.IsLabelKey(key.Text) || !KubernetesText.IsLabelValue(value.TextOf() ?? ""))
+            {
+                yield return new(
+                    "labels",
+                    key,
+                    $"invalid label {DisplayText.Quoted(key.Text)}. Limit the name and value to 63 letters, digits, '-', '_' and '.' each",
+                    DocumentRules.FieldValue
+                );
+            }
+        }
+
+        foreach (
+            var (key, _) in metadata["annotations"]
+                .GetSetEntries()
+                .Where(entry => !KubernetesText.IsLabelKey(entry.Key.Text.ToLowerInvariant()))
+        )
+        {
+            yield return new(
+                "annotations",
+                key,
+                $"invalid annotation key {DisplayText.Quoted(key.Text)}. Use a key such as example.com/team",
+                DocumentRules.FieldValue
+            );
+        }
+    }
+
+    public static IEnumerable<StructureError> ValidateSpec(YamlMapping spec)
+    {
+        var modes = ((spec["accessModes"] as YamlSequence)?.Items ?? []).Select(mode => mode.TextOf()).ToHashSet();
+        if (modes.Contains("ReadWriteOncePod") && modes.Count > 1)
+        {
+            yield return StructureError.Value(
+                spec,
+                "accessModes",
+                "cannot combine ReadWriteOncePod with other modes. Remove either ReadWriteOncePod or the other modes"
+            );
+        }
+
+        if (Quantity.TryParse(GetRequests(spec)?["storage"].TextOf(), out var size) && size.Approximate == 0)
+        {
+            yield return StructureError.Value(spec, "resources", "requests.storage must be greater than zero. Set a size such as 50Gi");
+        }
+
+        if (spec["dataSource"] is YamlMapping source && spec["dataSourceRef"] is YamlMapping reference && !IsSame(source, reference))
+        {
+            yield return StructureError.Value(spec, "dataSource", "must match dataSourceRef. Remove one of the two fields");
+        }
+
+        var names = ValidateText(spec, "storageClassName", KubernetesText.IsHost, "StorageClass name", NameFix)
+            .Concat(ValidateText(spec, "volumeAttributesClassName", KubernetesText.IsHost, "VolumeAttributesClass name", NameFix));
+        foreach (var error in names)
+        {
+            yield return error;
+        }
+    }
+
+    private static bool IsSame(YamlMapping source, YamlMapping reference) =>
+        ((string[])["apiGroup", "kind", "name"]).All(field => source[field].TextOf() == reference[field].TextOf());
+
+    public static IEnumerable<StructureError> ValidateDataSource(YamlMapping source) =>
+        source["apiGroup"].TextOf() is null or ""
+            ? ValidateText(
+                source,
+                "kind",
+                kind => kind == "PersistentVolumeClaim",
+                "kind",
+                "use PersistentVolumeClaim, or set apiGroup if you need a different kind"
+            )
+            : ValidateText(source, "apiGroup", KubernetesText.IsHost, "API group", NameFix);
+}
