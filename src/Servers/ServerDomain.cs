@@ -5,6 +5,7 @@ using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Servers.Live;
 using GitOpsOperator.Servers.Steps;
 using GitOpsOperator.Specs;
@@ -53,11 +54,37 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
     /// <inheritdoc/>
     protected sealed override TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
 
-    /// <summary>Returns whether any shard has all of its replicas down.</summary>
-    protected sealed override bool IsUrgent(TLive live) =>
-        live.Shards.Any(shard =>
-            shard.Set is { Replicas: > 0 } && shard.Replicas.All(replica => ServerComparison.StateOf(replica) == Availability.Down)
-        );
+    /// <summary>Returns false, because a fault never makes every step urgent. The planner marks the steps that are repairs.</summary>
+    protected sealed override bool IsUrgent(TLive live) => false;
+
+    /// <inheritdoc/>
+    protected sealed override (bool Urgent, bool? HasBegun) ClassifyForAdmission(TLive live, ServerStep step) =>
+        ServerAdmission.Classify(step);
+
+    /// <inheritdoc/>
+    protected sealed override Task<StepOutcome> ExecuteAsync(
+        TDesired desired,
+        TLive live,
+        long observedAt,
+        ServerStep step,
+        CancellationToken cancellationToken
+    )
+    {
+        if (ServerAdmission.EndsRollout(step))
+        {
+            Services.Admission.Release(desired.Cluster);
+        }
+
+        return ExecuteStepAsync(desired, live, step, cancellationToken);
+    }
+
+    /// <summary>Executes one step based on an observation. The step may be interrupted at any point and executed again.</summary>
+    protected abstract Task<StepOutcome> ExecuteStepAsync(
+        TDesired desired,
+        TLive live,
+        ServerStep step,
+        CancellationToken cancellationToken
+    );
 
     /// <inheritdoc/>
     protected sealed override IEnumerable<string> ListUnresponsive(TLive live) =>

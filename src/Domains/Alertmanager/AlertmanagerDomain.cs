@@ -165,10 +165,9 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         AlertmanagerPlanner.Decide(desired.For(live), live);
 
     /// <inheritdoc/>
-    protected override Task<StepOutcome> ExecuteAsync(
+    protected override Task<StepOutcome> ExecuteStepAsync(
         AlertmanagerDesired desired,
         AlertmanagerLive live,
-        long observedAt,
         ServerStep step,
         CancellationToken cancellationToken
     )

@@ -188,10 +188,16 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         PrometheusPlanner.Decide(desired.For(live), live, PrometheusHashes.Rendered);
 
     /// <inheritdoc/>
-    protected override Task<StepOutcome> ExecuteAsync(
+    protected override (Decision<ServerStep> Decision, string Rule)? DecideWhilePostponed(
         PrometheusDesired desired,
         PrometheusLive live,
-        long observedAt,
+        Func<ServerStep, bool> mayRun
+    ) => ShardRules.HeldByVersion(new(desired.For(live), live, PrometheusHashes.Rendered)) is { } held ? (held, "repair") : null;
+
+    /// <inheritdoc/>
+    protected override Task<StepOutcome> ExecuteStepAsync(
+        PrometheusDesired desired,
+        PrometheusLive live,
         ServerStep step,
         CancellationToken cancellationToken
     )

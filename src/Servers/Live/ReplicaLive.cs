@@ -34,6 +34,10 @@ public sealed record ReplicaLive(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestartDue { get; init; }
 
+    /// <summary>Whether the server keeps crashing or cannot be started, as determined by <see cref="FailingPods"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsFailing { get; init; }
+
     /// <inheritdoc cref="PodMessages.IsNodeSilent"/>
     public bool IsNodeSilent { get; init; }
 

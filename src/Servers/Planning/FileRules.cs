@@ -181,13 +181,10 @@ internal static class FileRules
     /// a rejection.
     /// </summary>
     private static (ShardLive? Shard, RejectedFiles? Rejected) RefusalOf(ServerComparison context) =>
-        // While the shards use different pod templates, the operator cannot determine which template a rejection applies to.
-        context.IsHalfApplied
-            ? (null, null)
-            : FilesOnTrial(context)
-                .Where(files => context.IsPublished(files) && !context.IsKnownAsRefused(files))
-                .Select(files => RefusalOf(context, files))
-                .FirstOrDefault(refusal => refusal.Rejected is not null);
+        FilesOnTrial(context)
+            .Where(files => context.IsPublished(files) && !context.IsKnownAsRefused(files))
+            .Select(files => RefusalOf(context, files))
+            .FirstOrDefault(refusal => refusal.Rejected is not null);
 
     private static IEnumerable<ServerFiles> FilesOnTrial(ServerComparison context) =>
         context.FilesToPublish is { } files ? context.FilesOfGit.Append(files) : context.FilesOfGit;
@@ -198,13 +195,20 @@ internal static class FileRules
         var orphans = context.Readers.Where(entry =>
             entry.Shard.Set is null && entry.Replica.TemplateHash == context.TemplateHash(entry.Shard.Index)
         );
-        foreach (var (shard, replica) in context.Current.Concat(orphans).Where(entry => !context.RunsPublished(entry.Shard, entry.Replica)))
+
+        // A repair can leave the shards with different pod templates until the next maintenance window. A rejection is recorded for only
+        // one template, so only a failed reload with the desired template counts during that time.
+        var isHalfApplied = context.IsHalfApplied;
+        var judges = isHalfApplied
+            ? context.Current.Where(entry => entry.Replica.Refusal is not null && context.IsTemplateAsDesired(entry.Shard))
+            : context.Current.Concat(orphans);
+        foreach (var (shard, replica) in judges.Where(entry => !context.RunsPublished(entry.Shard, entry.Replica)))
         {
             if (ErrorOf(context, replica, files) is { } error)
             {
                 var rejected = new RejectedFiles(files.Digest, $"{context.Replica(shard, replica)}: {error}")
                 {
-                    Template = context.PodsTemplate,
+                    Template = isHalfApplied ? context.TemplateHash(0) : context.PodsTemplate,
                     Repeated = context.Live.Rejected is { } before && before.Digest == files.Digest ? before.Repeated + 1 : 0,
                 };
                 return (shard, rejected);

@@ -24,7 +24,7 @@ public static class ReplicaRules
                 entry.Replica is { Running: false, StartError: not null, MadeAfterFiles: false }
                 && entry.Shard.ConfigurationDigest is not null
             )
-            .Select(entry => new Act(context.Restart(entry.Shard, entry.Replica)))
+            .Select(entry => new Act(context.Restart(entry.Shard, entry.Replica) with { Purpose = StepPurpose.Repair }))
             .FirstOrDefault();
 
     internal static Decision<ServerStep>? RestartOutdated(ServerComparison context)
@@ -64,7 +64,7 @@ public static class ReplicaRules
     /// restart from the lowest ordinal. This order is needed because the StatefulSet controller stops creating pods when it reaches a pod
     /// whose volumes differ from the template.
     /// </summary>
-    private static ReplicaLive Next(ShardLive shard, IReadOnlyCollection<ReplicaLive> outdated) =>
+    internal static ReplicaLive Next(ShardLive shard, IReadOnlyCollection<ReplicaLive> outdated) =>
         outdated.Where(replica => shard.Set!.StopsAt(replica)).MinBy(replica => replica.Ordinal)
         ?? outdated.OrderBy(ServerComparison.StateOf).ThenBy(ServerComparison.IsReady).ThenByDescending(replica => replica.Ordinal).First();
 

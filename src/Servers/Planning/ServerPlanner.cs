@@ -51,6 +51,7 @@ public sealed class ServerPlanner<TContext>
             new("revert-drift", DriftRules.Revert),
             .. own.BeforeSets,
             new("grow-claims", StorageRules.GrowClaims),
+            new("repair", RepairRules.Repair),
             new("take-over", SetRules.TakeOver),
             new("orphan-statefulset", StorageRules.Orphan),
             new("begin", SetRules.Begin),

@@ -1,5 +1,6 @@
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Servers.Live;
 using GitOpsOperator.Servers.Steps;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.Steps.ServerStep>;
 
@@ -114,10 +115,23 @@ internal static class SetRules
         var canStandIn = staying.Count >= replicas && staying.TrueForAll(replica => ReplicaRules.CanStandIn(context, shard, replica));
         if (replicas >= shard.Set!.Replicas || canStandIn)
         {
-            return new Act(context.ApplySet(shard.Index, replicas, isNew: false));
+            return new Act(context.ApplySet(shard.Index, replicas, isNew: false) with { Purpose = PurposeOfUpdate(context, shard) });
         }
 
         return ReplicaRules.Unanswered(context, staying.Select(replica => (shard, replica)), "before scaling down")
             ?? new Progress($"the remaining replicas in {context.Names.Shard(shard.Index)} {context.Words.ToCatchUp} before scaling down");
+    }
+
+    /// <summary>
+    /// Returns the purpose of a planned update of a shard's workload. A new pod template starts a rollout, unless the rollout of that
+    /// template has already reached another shard whose pods are waiting for their restart.
+    /// </summary>
+    public static StepPurpose PurposeOfUpdate(ServerComparison context, ShardLive shard)
+    {
+        var hasBegun = context.Live.Shards.Any(other =>
+            (other.Set is null || context.IsTemplateAsDesired(other))
+            && other.Replicas.Any(replica => replica.TemplateHash != other.Set?.TemplateHash)
+        );
+        return hasBegun || context.IsTemplateAsDesired(shard) ? StepPurpose.Continuation : StepPurpose.NewRollout;
     }
 }

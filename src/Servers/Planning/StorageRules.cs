@@ -99,8 +99,16 @@ internal static class StorageRules
     }
 
     public static Act? Orphan(ServerComparison context) =>
-        context.Running.FirstOrDefault(shard => IsApplied(context, shard) && IsToBeAnother(context, shard)) is { } shard
-            ? new(new ServerStep.OrphanStatefulSet(shard.Index, shard.Set!.Uid))
+        context.Running.Select(shard => Orphan(context, shard)).FirstOrDefault(step => step is not null) is { } step ? new(step) : null;
+
+    /// <summary>Returns the step that deletes the shard's StatefulSet, or null if no immutable field changes.</summary>
+    public static ServerStep? Orphan(ServerComparison context, ShardLive shard) =>
+        IsApplied(context, shard) && IsToBeAnother(context, shard)
+            ? new ServerStep.OrphanStatefulSet(shard.Index, shard.Set!.Uid)
+            {
+                ChangesTemplate = !context.IsTemplateAsDesired(shard),
+                Purpose = SetRules.PurposeOfUpdate(context, shard),
+            }
             : null;
 
     /// <summary>

@@ -17,7 +17,7 @@ public abstract partial record ServerStep
                 Symbol = IsNew ? StepSymbol.Add : StepSymbol.Change,
                 Subject = before.Names.Shard(Shard),
                 Sentence = Sentence(before),
-                ClientImpact = Impact(before),
+                ClientImpact = NoteRepair(Impact(before)),
                 Risk = RiskClass.None,
                 Undo = IsNew ? $"remove {What}" : "apply the previous StatefulSet",
                 IsMinor = false,

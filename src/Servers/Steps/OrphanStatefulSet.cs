@@ -11,17 +11,23 @@ public abstract partial record ServerStep
     /// </summary>
     public sealed record OrphanStatefulSet(int Shard, string Uid) : ServerStep
     {
+        /// <summary>
+        /// Whether the recreated StatefulSet has a new pod template. The step is then disruptive, because every pod that Kubernetes
+        /// recreates afterward gets that template.
+        /// </summary>
+        public bool ChangesTemplate { get; init; }
+
         public override StepDescription Describe(ServersLive before) =>
             new()
             {
                 Symbol = StepSymbol.Change,
                 Subject = before.Names.Shard(Shard),
                 Sentence = $"delete StatefulSet {before.Names.Shard(Shard)} so that it can be recreated (the pods and volumes are kept)",
-                ClientImpact = "none: the pods keep running",
+                ClientImpact = NoteRepair("none: the pods keep running"),
                 Risk = RiskClass.None,
                 Undo = "recreate the previous StatefulSet",
                 IsMinor = false,
-                IsDisruptive = false,
+                IsDisruptive = ChangesTemplate,
             };
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)

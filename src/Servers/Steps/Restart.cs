@@ -14,7 +14,7 @@ public abstract partial record ServerStep
                 Symbol = StepSymbol.Change,
                 Subject = before.PodOf(Shard, Ordinal),
                 Sentence = $"restart {before.PodOf(Shard, Ordinal)}",
-                ClientImpact = Impact(before),
+                ClientImpact = NoteRepair(Impact(before)),
                 Risk = Risk(before),
                 Undo = Risk(before) == RiskClass.Data ? null : "restart the replica with the previous pod template",
                 IsMinor = false,

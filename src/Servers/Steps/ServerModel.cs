@@ -144,6 +144,7 @@ public abstract class ServerModel
             IsPodReady = true,
             HasBeenReady = true,
             IsNodeSilent = false,
+            IsFailing = false,
             Terminating = false,
             NotReadyReason = null,
             Refusal = null,

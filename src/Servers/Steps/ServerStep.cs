@@ -11,6 +11,8 @@ public abstract partial record ServerStep : IStep<ServersLive>
 {
     protected static readonly StepOutcome Done = new StepOutcome.Done();
 
+    public StepPurpose Purpose { get; init; }
+
     /// <inheritdoc/>
     public abstract StepDescription Describe(ServersLive before);
 
@@ -23,6 +25,18 @@ public abstract partial record ServerStep : IStep<ServersLive>
 
     /// <summary>Returns the expected state immediately after the step succeeds. This method has no side effects.</summary>
     public abstract ServersLive ApplyTo(ServersLive live, ServerModel model);
+
+    /// <summary>Returns the client impact of a disruptive step, with a note if the step is a repair.</summary>
+    protected string NoteRepair(string impact)
+    {
+        if (Purpose != StepPurpose.Repair)
+        {
+            return impact;
+        }
+
+        const string Repair = "repairs a failing replica, so this step does not wait for a maintenance window";
+        return impact.Length == 0 ? Repair : $"{impact} ({Repair})";
+    }
 
     /// <summary>Describes a minor bookkeeping step that does not need to be shown to users.</summary>
     protected static StepDescription Note(ServersLive before, string sentence) =>

@@ -9,9 +9,19 @@ internal sealed class ServerVerdicts(ServerSubject subject, string newerVersion,
 {
     public const string LargerVolumes = "{storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 4Gi}}}}}}";
 
-    private const string Volumes = "{storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 2Gi}}}}}}";
+    public const string Volumes = "{storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 2Gi}}}}}}";
 
-    public static readonly string[] States = ["new", "converged", "without volumes", "upgrading", "expanding", "degraded", "paused"];
+    public static readonly string[] States =
+    [
+        "new",
+        "converged",
+        "without volumes",
+        "upgrading",
+        "expanding",
+        "degraded",
+        "failing",
+        "paused",
+    ];
 
     /// <summary>
     /// The changes that the planner treats specially. Their plans are checked at each pass, instead of only at the commit.
@@ -85,6 +95,10 @@ internal sealed class ServerVerdicts(ServerSubject subject, string newerVersion,
                     0,
                     shard => shard with { Replicas = shard.Replicas.SetItem(0, SimulatedShards.Stop(shard.Replicas[0])) }
                 ),
+            },
+            "failing" => running with
+            {
+                Shards = running.Shards.Change(0, shard => shard with { Replicas = [.. shard.Replicas.Select(SimulatedShards.Fail)] }),
             },
             "paused" => running.Commit(ServerScenario.Parse($"{{paused: true, version: {newerVersion}}}"))!,
             _ => running,

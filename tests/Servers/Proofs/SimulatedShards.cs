@@ -66,7 +66,10 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
             Server = null,
         };
 
-    private static ReplicaLive Terminate(ReplicaLive replica) => Stop(replica) with { Terminating = true };
+    /// <summary>Returns the replica after it has crashed repeatedly.</summary>
+    public static ReplicaLive Fail(ReplicaLive replica) => Stop(replica) with { IsFailing = true, NotReadyReason = "CrashLoopBackOff" };
+
+    public static ReplicaLive Terminate(ReplicaLive replica) => Stop(replica) with { Terminating = true, IsFailing = false };
 
     private SimulatedShards AdvanceShard(ShardLive shard, ServerSubject subject, ServerModel model)
     {

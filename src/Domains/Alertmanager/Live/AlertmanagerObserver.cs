@@ -23,6 +23,8 @@ public sealed class AlertmanagerObserver(
 {
     private readonly ReplicaReader _replicas = new(view, AlertmanagerServer.Container, AlertmanagerNames.DataFolder, certificates, time);
 
+    private readonly MissingPods _missing = new(refusals, time);
+
     /// <summary>
     /// Returns the live state. Error messages from the replicas may still contain secrets, which <see cref="ProcessOutput"/> must mask.
     /// </summary>
@@ -128,9 +130,9 @@ public sealed class AlertmanagerObserver(
     {
         var found = operated?.Set ?? own;
         var set = found is null ? null : SetReader.Read(found, AlertmanagerServer.Container.Name, isOthers: operated is not null);
-        if (set is not null && pods.Count < set.Replicas)
+        if (set is not null)
         {
-            set = set with { PodRefusal = await refusals.ReadAsync(desired.Cluster.Namespace, set.Uid, cancellationToken) };
+            set = await _missing.ExplainAsync(desired.Cluster.Namespace, set, pods.Count, cancellationToken);
         }
 
         return new(0)

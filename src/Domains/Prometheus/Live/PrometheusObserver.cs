@@ -32,6 +32,8 @@ public sealed class PrometheusObserver(
 
     private readonly ReplicaObserver _replicas = new(view, endpoints, certificates, time);
 
+    private readonly MissingPods _missing = new(refusals, time);
+
     private CachedKind<V1Secret> Secrets =>
         view.Secrets ?? throw new InvalidOperationException("Cannot read configurations: Secrets are not being watched");
 
@@ -206,9 +208,9 @@ public sealed class PrometheusObserver(
             {
                 Layout = PrometheusLayout.FromPod(set.Spec.Template.Spec, names),
             };
-        if (read is not null && replicas.Length < read.Replicas)
+        if (read is not null)
         {
-            read = read with { PodRefusal = await refusals.ReadAsync(desired.Cluster.Namespace, read.Uid, cancellationToken) };
+            read = await _missing.ExplainAsync(desired.Cluster.Namespace, read, replicas.Length, cancellationToken);
         }
 
         return new(index)

@@ -1,0 +1,136 @@
+using GitOpsOperator.Reconcile.Deciding;
+
+namespace GitOpsOperator.Servers.Tests.Proofs;
+
+/// <summary>The scenarios that check maintenance windows for each domain.</summary>
+/// <param name="newerVersion">A version to which the subject's manifest can be upgraded.</param>
+internal sealed class ServerWindows(ServerSubject subject, string newerVersion)
+{
+    /// <summary>Returns a converged cluster whose window is closed.</summary>
+    public async Task<WindowSimulation> StartAsync(string size, bool hasVolumes = true)
+    {
+        var sized = ServerScenario.Create(subject).Commit(ServerScenario.Parse(size))!;
+        return new(await sized.ReachAsync(hasVolumes ? ServerVerdicts.Volumes : "{paused: false}"));
+    }
+
+    public async Task AssertDrainedReplicaKeepsItsTemplateAsync(string size, string otherChange)
+    {
+        var run = await StartAsync(size);
+        run.Commit($"{{version: {newerVersion}}}");
+        run.Commit(otherChange);
+        await run.RunAsync(6);
+        run.Drain(0, 0);
+        await run.RunAsync(12);
+
+        Assert.Empty(run.Disruptions);
+        Assert.All(run.Replicas, entry => Assert.True(ServerComparison.Serves(entry.Replica)));
+    }
+
+    /// <summary>Crashes the last shard, and asserts that exactly the steps that the plan calls repairs run and cure the shard.</summary>
+    public async Task<WindowSimulation> AssertCrashedShardIsRepairedAsync(string size, string otherChange, bool hasVolumes = true)
+    {
+        var run = await StartAsync(size, hasVolumes);
+        run.Commit("{logLevel: debug}");
+        run.Commit(otherChange);
+        run.Crash(run.Live.Shards[^1].Index, 0, 1);
+        var plan = await run.PlanAsync();
+        await run.RunAsync();
+
+        Assert.All(run.Replicas, entry => Assert.True(ServerComparison.Serves(entry.Replica)));
+        Assert.Equal(
+            plan.Steps.Where(step => step.ClientImpact.Contains("maintenance window", StringComparison.Ordinal))
+                .Select(step => step.Sentence),
+            run.Disruptions
+        );
+        return run;
+    }
+
+    /// <param name="crashes">Whether the first updated replica crashes, so that the newer commit may be its fix.</param>
+    public async Task AssertNewerCommitWaitsAsync(bool crashes)
+    {
+        var run = await StartAsync("{replicas: 2}");
+        var first = run.Live.Shards[0].Set!.TemplateHash;
+        run.SetWindow(isOpen: true);
+        run.Commit("{logLevel: debug}");
+        await run.RunAsync(6);
+        Assert.Equal([true, false], run.Replicas.Select(entry => entry.Replica.TemplateHash == first));
+        run.SetWindow(isOpen: false);
+        run.Crash(0, crashes ? [1] : []);
+        run.Commit("{logLevel: warn}");
+        await run.RunAsync();
+
+        Assert.Equal(first, run.Live.Shards[0].Replicas[0].TemplateHash);
+        Assert.All(run.Replicas, entry => Assert.True(ServerComparison.Serves(entry.Replica)));
+    }
+
+    public async Task AssertRefusedPodsAreRepairedAsync(bool lasts)
+    {
+        var start = (await StartAsync("{replicas: 1}")).Scenario;
+        var shards = start.Shards.Change(
+            0,
+            shard => shard with { Replicas = [], Set = shard.Set! with { PodRefusal = "exceeded quota", CannotCreatePods = lasts } }
+        );
+        var run = new WindowSimulation(start with { Shards = shards });
+        run.Commit("{logLevel: debug}");
+        await run.RunAsync(3);
+
+        Assert.Equal(lasts ? 1 : 0, run.Disruptions.Count);
+    }
+
+    public async Task AssertBegunRolloutFinishesAsync(string size)
+    {
+        var run = await StartAsync(size);
+        run.SetWindow(isOpen: true);
+        run.Commit($"{{version: {newerVersion}}}");
+        for (var pass = 0; pass < 10 && run.Disruptions.Count == 0; pass++)
+        {
+            await run.PassAsync();
+        }
+
+        run.SetWindow(isOpen: false);
+        await run.RunAsync(40);
+
+        Assert.IsType<Decision<ServerStep>.Converged>(await run.PassAsync());
+    }
+
+    /// <summary>Runs random commits, faults and windows. Afterward, the plan's verdict must match the rest of the run.</summary>
+    /// <param name="isUrgent">A defect to inject as <see cref="WindowSimulation.IsUrgent"/>, or null.</param>
+    public async Task AssertInvariantAsync(string size, bool hasVolumes, int seeds, Func<ServersLive, bool>? isUrgent = null)
+    {
+        var start = (await StartAsync(size, hasVolumes)).Scenario;
+        for (var seed = 0; seed < seeds; seed++)
+        {
+            var random = new Random(seed);
+            var run = new WindowSimulation(start) { IsUrgent = isUrgent ?? (_ => false) };
+            for (var turn = 0; turn < 12; turn++)
+            {
+                Disturb(run, random, turn, hasVolumes);
+                await run.RunAsync(random.Next(7));
+            }
+
+            Assert.Null(await run.Scenario.FindContradictionAsync(plansEachPass: false));
+        }
+    }
+
+    private void Disturb(WindowSimulation run, Random random, int turn, bool hasVolumes)
+    {
+        var shard = random.Next(run.Scenario.Desired.Shards);
+        var ordinal = random.Next(run.Scenario.Desired.Replicas);
+        var label = $"podMetadata: {{labels: {{turn: t{turn}}}}}";
+        var volumes = ServerVerdicts.Volumes[1..^1].Replace("2Gi", $"{turn + 3}Gi", StringComparison.Ordinal);
+        Action[] events =
+        [
+            () => run.Commit($"{{{label}}}"),
+            () => run.Commit($"{{{label}, version: {newerVersion}}}"),
+            () => run.Commit(hasVolumes ? $"{{{label}, {volumes}}}" : $"{{{label}}}"),
+            () => run.Drain(shard, ordinal),
+            () => run.Drain(shard, 0),
+            () => run.Crash(shard, ordinal),
+            () => run.Crash(shard, 0, 1),
+            () => run.SetWindow(!run.IsOpen),
+            () => run.SetWindow(isOpen: false),
+            run.RestartOperator,
+        ];
+        events[random.Next(events.Length)]();
+    }
+}
