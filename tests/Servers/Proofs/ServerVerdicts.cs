@@ -98,12 +98,20 @@ internal sealed class ServerVerdicts(ServerSubject subject, string newerVersion,
             },
             "failing" => running with
             {
-                Shards = running.Shards.Change(0, shard => shard with { Replicas = [.. shard.Replicas.Select(SimulatedShards.Fail)] }),
+                Shards = running.Shards.Change(0, shard => shard with { Replicas = [.. shard.Replicas.Select(FailDuringStart)] }),
             },
             "paused" => running.Commit(ServerScenario.Parse($"{{paused: true, version: {newerVersion}}}"))!,
             _ => running,
         };
     }
+
+    /// <summary>Returns a replica that has crashed repeatedly and is starting again with its previous settings.</summary>
+    private static ReplicaLive FailDuringStart(ReplicaLive replica) =>
+        SimulatedShards.Fail(replica) with
+        {
+            Running = true,
+            Server = replica.Server! with { Ready = false },
+        };
 
     private static bool HasMixedVersions(ServersLive live) =>
         live.Shards[0].Replicas.Select(replica => replica.Server?.Version).OfType<string>().Distinct().Count() > 1;

@@ -134,6 +134,11 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
             return started with { Server = started.Server! with { Version = Templates[replica.PodUid].Version!, HasSettled = false } };
         }
 
+        if (replica.Server is { Ready: false } starting)
+        {
+            return model.Serving(Live, shard, replica) with { Server = starting with { Ready = true } };
+        }
+
         // A server that listens only on localhost reloads its configuration without the operator.
         var current = replica.Server.IsAssumed ? model.Loaded(Live, shard, replica) : replica;
         return current with { Server = current.Server! with { HasSettled = true } };
