@@ -66,7 +66,10 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
             Server = null,
         };
 
-    private static ReplicaLive Terminate(ReplicaLive replica) => Stop(replica) with { Terminating = true };
+    /// <summary>Returns the replica after it has crashed repeatedly.</summary>
+    public static ReplicaLive Fail(ReplicaLive replica) => Stop(replica) with { IsFailing = true, NotReadyReason = "CrashLoopBackOff" };
+
+    public static ReplicaLive Terminate(ReplicaLive replica) => Stop(replica) with { Terminating = true, IsFailing = false };
 
     private SimulatedShards AdvanceShard(ShardLive shard, ServerSubject subject, ServerModel model)
     {
@@ -129,6 +132,11 @@ internal sealed record SimulatedShards(ServersLive Live, ImmutableDictionary<str
         {
             var started = model.Serving(Live, shard, replica with { PodIp = $"ip-of-{replica.PodUid}" });
             return started with { Server = started.Server! with { Version = Templates[replica.PodUid].Version!, HasSettled = false } };
+        }
+
+        if (replica.Server is { Ready: false } starting)
+        {
+            return model.Serving(Live, shard, replica) with { Server = starting with { Ready = true } };
         }
 
         // A server that listens only on localhost reloads its configuration without the operator.
